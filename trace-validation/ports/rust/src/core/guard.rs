@@ -2,7 +2,7 @@ use super::Raft;
 use crate::Name;
 use std::collections::BTreeMap;
 
-/// A leader's question whether the recipient is still in its term, or the response to that.
+/// The fields of a leadership confirmation request or response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Confirm {
     pub round: u64,
@@ -10,14 +10,14 @@ pub struct Confirm {
     pub promise: u64,
 }
 
-/// Once it is confirmed, the reads that arrived before it began may return the state at `index` or later.
+/// A ReadIndex round. Once it is confirmed, reads that arrived before it began may be served at or after `index`.
 pub struct Round {
     term: u64,
     number: u64,
     pub index: u64,
 }
 
-/// The last round that a server has confirmed in a term, and when its promise ends by this server's clock.
+/// The last round that a peer confirmed in a term, and when its promise expires by the leader's clock.
 #[derive(Clone, Copy, Default)]
 struct Heard {
     term: u64,
@@ -25,19 +25,19 @@ struct Heard {
     until: u64,
 }
 
-/// Takes every decision on which reads and leases depend.
+/// Makes the safety decisions for ReadIndex and lease reads, following `spec/Guard.tla`.
 #[derive(Default)]
 pub struct Guard {
     heard: BTreeMap<Name, Heard>,
     round: u64,
     released_term: u64,
-    /// The term of the leader that has this server's promise; 0 for a promise from before a restart.
+    /// The term in which this server last promised not to vote; 0 for a promise from before a restart.
     promised_term: u64,
     promised_until: u64,
 }
 
 impl Guard {
-    /// Keeps the promises from before a restart.
+    /// Blocks voting until any promise made before a restart has expired. Call it before any other input.
     pub fn resume(until: u64) -> Guard {
         Guard { promised_until: until, ..Guard::default() }
     }
@@ -48,7 +48,7 @@ impl Guard {
         now < self.promised_until
     }
 
-    /// Whether this server may vote in a term, also for itself. If so, its promise has ended.
+    /// Whether this server may vote or campaign in a term. If so, its promise ends.
     pub fn begins_vote(&mut self, term: u64, released: bool, now: u64) -> bool {
         let may_vote = !self.is_bound(now) || (released && self.promised_term > 0 && term == self.promised_term + 1);
         if may_vote {
@@ -57,7 +57,8 @@ impl Guard {
         may_vote
     }
 
-    /// Responds to the leader of the server's term. It promises nothing while an earlier leader has its promise.
+    /// Handles a leadership confirmation request. The response promises nothing while a promise from an earlier term,
+    /// or from before a restart, is unexpired.
     pub fn confirm(&mut self, term: u64, m: Confirm, longest: u64, now: u64) -> Confirm {
         let is_free = !self.is_bound(now) || self.promised_term == term;
         let promise = if is_free { m.promise.min(longest) } else { 0 };
@@ -94,12 +95,12 @@ impl Guard {
     }
 
     pub fn holds_lease(&self, raft: &Raft, drift: u64, now: u64) -> bool {
-        // A promise must outlast this moment. Rounding the clocks down takes one more unit.
+        // Promises must expire strictly after now + drift. Clock rounding costs one more unit.
         let needed = now + drift + 2;
         knows_committed(raft) && self.released_term != raft.term() && self.has_quorum(raft, needed, |heard| heard.until)
     }
 
-    /// Gives up a leader's lease for the rest of its term.
+    /// Releases a leader's lease for the rest of its term.
     pub fn release(&mut self, raft: &Raft) {
         if raft.is_leader() {
             self.released_term = raft.term();

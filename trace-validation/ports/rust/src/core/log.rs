@@ -123,7 +123,7 @@ impl Log {
         }
     }
 
-    /// The index of their entry, or of the snapshot that has them.
+    /// The index of the latest configuration entry, or the snapshot index if that entry has been compacted.
     pub fn voters_index(&self) -> u64 {
         self.changes.last().copied().unwrap_or(self.snapshot.index)
     }

@@ -243,7 +243,7 @@ impl Raft {
         matches!(self.role, Role::Candidate { .. })
     }
 
-    /// The leader of the current term, however long it has been silent.
+    /// The leader of the current term, regardless of when it was last heard from; None if unknown.
     pub fn leader(&self) -> Option<&Name> {
         match &self.role {
             Role::Follower { leader } => leader.as_ref(),

@@ -4,9 +4,9 @@ use crate::{require, Name, Names, Result, LIMIT};
 use std::sync::Arc;
 
 const MIB: u64 = 1 << 20;
-const LONGEST_LEASE: u64 = 3_600_000_000_000;
+const MAX_LEASE: u64 = 3_600_000_000_000;
 
-/// A clock, the length of a promise, and the drift allowed during one, all in nanoseconds.
+/// The lease clock, the lease duration and the maximum clock drift per lease, all in nanoseconds.
 #[derive(Clone)]
 pub struct Leases {
     /// It never goes back, and runs on while the process or machine is paused. It may wrap around.
@@ -24,7 +24,7 @@ pub struct Builder {
     pub heartbeat_interval: u64,
     pub min_election_timeout: u64,
     pub max_election_timeout: u64,
-    /// By default 50 of the longest election timeouts.
+    /// Defaults to 50 maximum election timeouts.
     pub request_timeout: Option<u64>,
     pub seed: u64,
     pub max_packet_bytes: u64,
@@ -55,28 +55,29 @@ impl Builder {
         }
     }
 
-    /// The first state of a server whose name is new in its cluster. Make it durable, and open it.
+    /// Returns the initial state for a server whose name is new to the cluster. Persist it, then open it.
     pub fn create(&self) -> Result<Save> {
-        self.first(CompactedPrefix::of(0, 0, &self.first_voters), None)
+        self.initial_state(CompactedPrefix::of(0, 0, &self.first_voters), None)
     }
 
-    /// The first state of a new cluster that begins with a backup. It has one first voter, and a new name.
+    /// Returns the initial state for a cluster bootstrapped from a backup. It needs a new name and a single initial
+    /// voter.
     pub fn create_from(&self, index: u64, snapshot: Name) -> Result<Save> {
         let is_alone = self.first_voters.iter().eq([&self.id]);
         require(is_alone && self.cluster_name.is_some(), "a backup needs a cluster name, and one first voter")?;
         require((1..=LIMIT / 2).contains(&index), "the snapshot's index is out of range")?;
-        self.first(CompactedPrefix::of(index, 1, &self.first_voters), Some(snapshot))
+        self.initial_state(CompactedPrefix::of(index, 1, &self.first_voters), Some(snapshot))
     }
 
     /// Starts a server from its whole durable state, and the index that its state machine has reached.
     pub fn open(&self, state: &Save, applied_index: u64) -> Result<Server> {
-        self.server(state, applied_index, None)
+        self.new_server(state, applied_index, None)
     }
 
-    /// Starts a server that has nothing saved, whatever it may have had. Give each such start a new UUID as its name.
+    /// Starts a server after disk loss. Pass a fresh UUID on each call.
     pub fn rejoin(&self, start: Name) -> Result<Server> {
         let promise = self.leases.as_ref().map_or(0, |leases| leases.duration);
-        self.server(&Save { number: 0, has_rejoined: true, promise, ..self.create()? }, 0, Some(start))
+        self.new_server(&Save { number: 0, has_rejoined: true, promise, ..self.create()? }, 0, Some(start))
     }
 
     pub(super) fn owner(&self) -> ServerIdentity {
@@ -95,7 +96,7 @@ impl Builder {
         self.tail_bytes.min(self.max_kept_bytes)
     }
 
-    /// For how long a follower waits for an Append that a later one has overtaken.
+    /// How long a follower waits for a missing AppendEntries before rejecting a later one.
     pub(super) fn reorder_ticks(&self) -> u64 {
         self.heartbeat_interval.min(self.min_election_timeout / 3).max(1)
     }
@@ -107,7 +108,7 @@ impl Builder {
         self.min_election_timeout + mixed % (self.max_election_timeout - self.min_election_timeout + 1)
     }
 
-    fn first(&self, prefix: CompactedPrefix, name: Option<Name>) -> Result<Save> {
+    fn initial_state(&self, prefix: CompactedPrefix, name: Option<Name>) -> Result<Save> {
         self.check_ranges()?;
         Ok(Save {
             number: 1,
@@ -123,7 +124,7 @@ impl Builder {
         })
     }
 
-    fn server(&self, state: &Save, applied_index: u64, rejoin_start: Option<Name>) -> Result<Server> {
+    fn new_server(&self, state: &Save, applied_index: u64, rejoin_id: Option<Name>) -> Result<Server> {
         self.check_ranges()?;
         require(self.heartbeat_interval < self.min_election_timeout, "heartbeats are too rare")?;
         require(state.from == state.first_index(), "expected the whole state")?;
@@ -134,8 +135,8 @@ impl Builder {
         let snapshot = &state.snapshot;
         let equals_snapshot = applied_index >= snapshot.last_command;
         require(equals_snapshot || snapshot.name.is_some(), "the state machine has lost what it had reached")?;
-        let reached = if equals_snapshot { applied_index.max(snapshot.index) } else { applied_index };
-        Ok(Server::new(self.clone(), state, reached, rejoin_start))
+        let effective_applied = if equals_snapshot { applied_index.max(snapshot.index) } else { applied_index };
+        Ok(Server::new(self.clone(), state, effective_applied, rejoin_id))
     }
 
     fn check_ranges(&self) -> Result<()> {
@@ -153,7 +154,7 @@ impl Builder {
         require(!self.first_voters.is_empty(), "expected one voter or more")?;
         require(ranges.iter().all(|(value, range)| range.contains(value)), "a setting is out of its range")?;
         let (duration, drift) = self.leases.as_ref().map_or((0, 0), |leases| (leases.duration, leases.drift));
-        require((drift < duration || drift == 0) && duration <= LONGEST_LEASE, "expected drift < duration <= one hour")
+        require((drift < duration || drift == 0) && duration <= MAX_LEASE, "expected drift < duration <= one hour")
     }
 }
 

@@ -3,75 +3,76 @@ use crate::core::LastEntry;
 use crate::{Name, Names, Result};
 use std::collections::BTreeMap;
 
-/// For so many of the longest election timeouts, a server without a vote leaves elections to the voters.
+/// How many maximum election timeouts a non-voter waits before campaigning.
 const LEARNER_DELAY: u64 = 4;
 
-/// The election timer, and PreVote: a server stands only if a quorum would vote for it.
+/// Runs the election timer and PreVote (section 9.6 of the Raft thesis). A server campaigns only if a quorum would vote
+/// for it, so a server that returns from a partition cannot depose a healthy leader.
 #[derive(Default)]
 pub struct Elections {
     pub learners: Names,
-    /// The ticks since the timer was reset, and since a leader was heard.
-    elapsed: u64,
-    silence: u64,
-    /// For each server that has asked for a PreVote in this silence, the value of `silence` when it first did.
-    askers: BTreeMap<Name, u64>,
-    /// The value of `elapsed` at which the server asks again, once it has asked.
+    /// The number of ticks since the election timer was reset.
+    election_elapsed: u64,
+    ticks_since_leader: u64,
+    /// When each peer first requested a PreVote, in `ticks_since_leader`. Cleared on contact with the leader.
+    first_pre_vote_at: BTreeMap<Name, u64>,
+    /// The value of `election_elapsed` at which to retry PreVote, once a round has started.
     retry_at: Option<u64>,
-    /// The servers that have granted a PreVote for `asked_term`; None if no answer counts.
+    /// The servers that granted a PreVote for `pre_vote_term`; None if no PreVote round is in progress.
     granted: Option<Names>,
-    asked_term: u64,
-    /// How often a quorum has granted a PreVote since the reset.
-    quorums: u64,
+    pre_vote_term: u64,
+    /// The number of PreVote rounds won since the timer was reset. A non-voter uses it to delay its campaign.
+    pre_vote_wins: u64,
 }
 
 impl Elections {
-    /// The other servers that vote or learn.
+    /// Returns all voters and learners except this server.
     pub fn peers(&self, node: &Node) -> Names {
         self.learners.iter().chain(node.voters().all()).filter(|peer| *peer != node.id()).cloned().collect()
     }
 
-    /// The leader, if it has been heard within the shortest election timeout.
+    /// The current leader, unless it is unknown or has not been heard from within the minimum election timeout.
     pub fn leader(&self, node: &Node) -> Option<Name> {
         node.raft
             .leader()
-            .filter(|_| node.raft.is_leader() || self.silence < node.settings.min_election_timeout)
+            .filter(|_| node.raft.is_leader() || self.ticks_since_leader < node.settings.min_election_timeout)
             .cloned()
     }
 
-    pub fn heard_leader(&mut self) {
-        self.silence = 0;
-        self.askers.clear();
+    pub fn on_leader_contact(&mut self) {
+        self.ticks_since_leader = 0;
+        self.first_pre_vote_at.clear();
         self.reset_timer();
     }
 
     pub fn reset_timer(&mut self) {
-        self.elapsed = 0;
+        self.election_elapsed = 0;
         self.retry_at = None;
         self.granted = None;
-        self.quorums = 0;
+        self.pre_vote_wins = 0;
     }
 
-    /// A tick of a server that does not lead.
+    /// Advances the election timer of a follower or candidate, and starts a PreVote round when it expires.
     pub fn tick(&mut self, node: &mut Node) -> Result<()> {
-        self.elapsed += 1;
-        self.silence += 1;
-        if self.elapsed >= self.retry_at.unwrap_or_else(|| node.settings.election_timeout(node.term())) {
-            self.ask_for_pre_votes(node)?;
+        self.election_elapsed += 1;
+        self.ticks_since_leader += 1;
+        if self.election_elapsed >= self.retry_at.unwrap_or_else(|| node.settings.election_timeout(node.term())) {
+            self.start_pre_vote(node)?;
         }
         Ok(())
     }
 
     // PreVotes
 
-    pub fn ask_for_pre_votes(&mut self, node: &mut Node) -> Result<()> {
-        self.retry_at = Some(self.elapsed + node.settings.min_election_timeout);
-        self.asked_term = node.term() + 1;
+    pub fn start_pre_vote(&mut self, node: &mut Node) -> Result<()> {
+        self.retry_at = Some(self.election_elapsed + node.settings.min_election_timeout);
+        self.pre_vote_term = node.term() + 1;
         self.granted = Some(Names::new());
         for peer in self.peers(node) {
-            node.outbox.send(self.asked_term, &peer, Body::PreVote(node.raft.log().last_entry()));
+            node.outbox.send(self.pre_vote_term, &peer, Body::PreVote(node.raft.log().last_entry()));
         }
         if self.leader(node).is_none() {
-            self.count(node, node.id().clone())?;
+            self.record_pre_vote(node, node.id().clone())?;
         }
         Ok(())
     }
@@ -80,37 +81,38 @@ impl Elections {
         let now = node.read_clock()?;
         let granted = !node.guard.is_bound(now)
             && last >= node.raft.log().last_entry()
-            && (self.leader(node).is_none() || self.has_asked_long_ago(node, &packet.from));
+            && (self.leader(node).is_none() || self.is_leader_overdue(node, &packet.from));
         node.outbox.send(packet.term, &packet.from, Body::PreVoteResponse { granted });
         Ok(())
     }
 
-    /// Whether this server has asked before, and the leader has missed three heartbeats since.
-    fn has_asked_long_ago(&mut self, node: &Node, server: &Name) -> bool {
+    /// Whether the leader has missed three heartbeats since the given server first requested a PreVote. If so, the
+    /// PreVote may be granted early, so that one server with a long election timeout cannot delay failover.
+    fn is_leader_overdue(&mut self, node: &Node, server: &Name) -> bool {
         if node.raft.is_leader() {
             return false;
         }
-        let first = *self.askers.entry(server.clone()).or_insert(self.silence);
-        self.silence - first > 3 * node.settings.heartbeat_interval
+        let first = *self.first_pre_vote_at.entry(server.clone()).or_insert(self.ticks_since_leader);
+        self.ticks_since_leader - first > 3 * node.settings.heartbeat_interval
     }
 
     pub fn handle_pre_vote_response(&mut self, node: &mut Node, packet: &Packet, granted: bool) -> Result<()> {
-        if granted && packet.term == self.asked_term && self.asked_term == node.term() + 1 {
-            self.count(node, packet.from.clone())?;
+        if granted && packet.term == self.pre_vote_term && self.pre_vote_term == node.term() + 1 {
+            self.record_pre_vote(node, packet.from.clone())?;
         }
         Ok(())
     }
 
-    fn count(&mut self, node: &mut Node, server: Name) -> Result<()> {
+    fn record_pre_vote(&mut self, node: &mut Node, server: Name) -> Result<()> {
         let Some(granted) = &mut self.granted else { return Ok(()) };
         if !granted.insert(server) || !node.voters().is_quorum(granted) {
             return Ok(());
         }
         self.granted = None;
-        let waited = self.quorums * node.settings.min_election_timeout;
-        self.quorums += 1;
+        let waited = self.pre_vote_wins * node.settings.min_election_timeout;
+        self.pre_vote_wins += 1;
         if node.is_voter() || waited >= LEARNER_DELAY * node.settings.max_election_timeout {
-            self.stand(node, false)?;
+            self.campaign(node, false)?;
         }
         Ok(())
     }
@@ -119,13 +121,13 @@ impl Elections {
 
     pub fn handle_timeout_now(&mut self, node: &mut Node, packet: &Packet) -> Result<()> {
         if packet.term == node.term() && node.raft.leader() == Some(&packet.from) && node.is_voter() {
-            self.stand(node, true)?;
+            self.campaign(node, true)?;
         }
         Ok(())
     }
 
     /// Starts an election, unless a promise forbids it.
-    fn stand(&mut self, node: &mut Node, released: bool) -> Result<()> {
+    fn campaign(&mut self, node: &mut Node, released: bool) -> Result<()> {
         let now = node.read_clock()?;
         if node.raft.is_leader() || !node.guard.begins_vote(node.raft.term() + 1, released, now) {
             return Ok(());
@@ -148,30 +150,32 @@ impl Elections {
         is_named: bool,
     ) -> Result<()> {
         if node.raft.is_leader() && packet.term <= node.term() {
-            return Ok(()); // A refusal would be a fence, and the leader's Appends tell its peers as much.
+            return Ok(()); // A rejection would stall replication until the next fsync.
         }
         let now = node.read_clock()?;
         if !node.guard.begins_vote(packet.term, released, now) {
             return Ok(());
         }
         let granted = node.step(|raft| raft.handle_request_vote(packet.term, &packet.from, last));
-        // Even a response that changes nothing depends on the whole log.
+        // The vote decision depends on the whole log, so even a rejection must wait until the log is durable.
         node.fence();
         node.send(&packet.from, Body::VoteResponse { granted, request: is_named.then_some(last) });
-        let is_own_late_successor = released
+        let is_from_transfer_target = released
             && packet.term == node.guard.released_term() + 1
             && packet.term == node.term()
             && node.raft.leader().is_none();
         if granted {
             self.reset_timer();
-        } else if is_own_late_successor && last < node.raft.log().last_entry() && node.is_voter() {
-            // It has deposed this leader, and will hardly win. So do not wait for a timeout.
-            self.stand(node, false)?;
+        } else if is_from_transfer_target && last < node.raft.log().last_entry() && node.is_voter() {
+            // The transfer target has deposed this leader, but is unlikely to win with its stale log. Campaign now
+            // instead of waiting for the election timeout.
+            self.campaign(node, false)?;
         }
         Ok(())
     }
 
-    /// A server that has rejoined may have stood in this term before, with another log. Votes for that do not count.
+    /// Counts a vote. A server that lost its disk may have campaigned in this term before with a different log, so it
+    /// counts only votes that echo its current last entry.
     pub fn handle_vote_response(node: &mut Node, packet: &Packet, granted: bool, request: Option<LastEntry>) {
         if !node.saves.has_rejoined || !granted || request == Some(node.raft.log().last_entry()) {
             node.step(|raft| raft.handle_request_vote_response(packet.term, &packet.from, granted));

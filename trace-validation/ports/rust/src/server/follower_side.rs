@@ -1,50 +1,52 @@
 use super::reorder_buffer::{Received, ReorderBuffer};
-use super::responses::Responses;
+use super::response_buffer::ResponseBuffer;
 use super::{Append, Body, CompactedPrefix, Node, Packet};
 use crate::core::{AppendResponse, Confirm, Snapshot};
 use crate::{trust, Name, Result};
 use std::mem::replace;
 
-/// The copy of a snapshot that has arrived after its sender's term. The present leader is told of it.
+/// A snapshot whose transfer finished after its sender was deposed, so that the core rejected it for its stale term.
+/// The follower reports it to the new leader, which can have it installed without a second transfer.
 #[derive(Clone)]
-struct LateCopy {
+struct OrphanedSnapshot {
     prefix: CompactedPrefix,
     name: Name,
 }
 
-/// Handles a leader's entries, snapshots and Confirms.
+/// Handles the messages that a follower receives from the leader: AppendEntries, snapshots and leadership
+/// confirmations.
 #[derive(Default)]
 pub struct FollowerSide {
-    pub responses: Responses,
-    early: ReorderBuffer,
-    late_copy: Option<LateCopy>,
+    pub responses: ResponseBuffer,
+    reorder_buffer: ReorderBuffer,
+    orphan: Option<OrphanedSnapshot>,
 }
 
 impl FollowerSide {
     pub fn handle_append(&mut self, node: &mut Node, packet: &Packet, append: &Append) -> Result<()> {
-        // Only a later leader can have removed entries that this server has acknowledged in that term.
+        // Only the leader of a later term can truncate acknowledged entries. Otherwise, a shorter log means data loss.
         let has_acknowledged = packet.term < node.term() || append.acknowledged <= node.last_index();
         trust(has_acknowledged, "this server has lost entries that it has acknowledged")?;
         let received = Received { term: packet.term, from: packet.from.clone(), append: append.clone() };
-        if !self.early.hold(node, &received) {
+        if !self.reorder_buffer.hold(node, &received) {
             self.step(node, Some(received))?;
         }
         Ok(())
     }
 
-    /// Gives the core an Append, and then the early ones that fit.
+    /// Passes an AppendEntries to the core, followed by any buffered ones that are now contiguous with the log.
     fn step(&mut self, node: &mut Node, mut next: Option<Received>) -> Result<()> {
         while let Some(m) = next.take() {
             let message = &m.append.message;
-            for (index, entry) in (message.prev_log_index + 1..=node.commit_index()).zip(&message.entries) {
-                node.check_leader(m.term, index, entry.term)?;
+            for (index, entry) in (message.prev_log_index + 1..=node.durable_commit_index()).zip(&message.entries) {
+                node.check_against_committed(m.term, index, entry.term)?;
             }
             let response = node.step(|raft| raft.handle_append_entries(m.term, &m.from, message))?;
             self.respond(node, m.term, &m.from, response, m.append.attempt);
             if response.success {
-                next = self.early.accepted(node, &m);
+                next = self.reorder_buffer.on_accepted(node, &m);
             } else {
-                self.offer_late_copy(node);
+                self.report_orphan(node);
             }
         }
         Ok(())
@@ -52,7 +54,7 @@ impl FollowerSide {
 
     pub fn tick(&mut self, node: &mut Node) -> Result<()> {
         self.responses.tick();
-        let overdue = self.early.tick(node);
+        let overdue = self.reorder_buffer.tick(node);
         self.step(node, overdue)
     }
 
@@ -65,7 +67,7 @@ impl FollowerSide {
         Ok(())
     }
 
-    /// Handles a snapshot, of which this server has a copy with this name.
+    /// Handles an InstallSnapshot whose data the application has stored locally under `name`.
     pub fn install(
         &mut self,
         node: &mut Node,
@@ -79,20 +81,20 @@ impl FollowerSide {
         Ok(())
     }
 
-    /// Keeps the copy of an Install that the core has refused for its term, if it may help.
-    pub fn keep_late_copy(&mut self, node: &mut Node, prefix: &CompactedPrefix, name: &Name) {
-        if prefix.index() > node.commit_index().max(self.late_index().unwrap_or(0)) {
-            self.keep(node, Some(LateCopy { prefix: prefix.clone(), name: name.clone() }));
-            self.offer_late_copy(node);
+    /// Keeps a snapshot from a deposed leader, unless it is obsolete.
+    pub fn keep_orphan(&mut self, node: &mut Node, prefix: &CompactedPrefix, name: &Name) {
+        if prefix.index() > node.durable_commit_index().max(self.orphan_index().unwrap_or(0)) {
+            self.set_orphan(node, Some(OrphanedSnapshot { prefix: prefix.clone(), name: name.clone() }));
+            self.report_orphan(node);
         }
     }
 
-    /// Handles a UseSnapshot. Returns whether this server has that copy.
-    pub fn use_copy(&mut self, node: &mut Node, packet: &Packet, snapshot: &Snapshot, commit: u64) -> Result<bool> {
-        let Some(copy) = self.late_copy.clone().filter(|copy| copy.prefix.snapshot == *snapshot) else {
+    /// Handles a UseSnapshot. Returns whether this server holds that snapshot.
+    pub fn use_orphan(&mut self, node: &mut Node, packet: &Packet, snapshot: &Snapshot, commit: u64) -> Result<bool> {
+        let Some(orphan) = self.orphan.clone().filter(|orphan| orphan.prefix.snapshot == *snapshot) else {
             return Ok(false);
         };
-        self.install(node, packet, &copy.prefix, commit, &copy.name)?;
+        self.install(node, packet, &orphan.prefix, commit, &orphan.name)?;
         Ok(true)
     }
 
@@ -104,27 +106,27 @@ impl FollowerSide {
         }
     }
 
-    fn late_index(&self) -> Option<u64> {
-        self.late_copy.as_ref().map(|copy| copy.prefix.index())
+    fn orphan_index(&self) -> Option<u64> {
+        self.orphan.as_ref().map(|orphan| orphan.prefix.index())
     }
 
-    fn offer_late_copy(&self, node: &mut Node) {
+    fn report_orphan(&self, node: &mut Node) {
         let leader = node.raft.leader().filter(|_| !node.raft.is_leader()).cloned();
-        if let (Some(index), Some(leader)) = (self.late_index(), leader) {
+        if let (Some(index), Some(leader)) = (self.orphan_index(), leader) {
             node.send(&leader, Body::HasSnapshot { index });
         }
     }
 
-    /// Gives up the late copy once it is installed, or no longer needed.
-    pub fn settle(&mut self, node: &mut Node) {
-        if self.late_index().is_some_and(|index| index <= node.commit_index()) {
-            self.keep(node, None);
+    /// Releases the snapshot from a deposed leader once the commit index has reached it.
+    pub fn release_obsolete_orphan(&mut self, node: &mut Node) {
+        if self.orphan_index().is_some_and(|index| index <= node.durable_commit_index()) {
+            self.set_orphan(node, None);
         }
     }
 
-    fn keep(&mut self, node: &mut Node, copy: Option<LateCopy>) {
-        node.snapshots.names.keep(copy.as_ref().map(|copy| &copy.name));
-        let before = replace(&mut self.late_copy, copy);
-        node.snapshots.names.release(before.as_ref().map(|copy| &copy.name));
+    fn set_orphan(&mut self, node: &mut Node, orphan: Option<OrphanedSnapshot>) {
+        node.snapshots.refs.retain(orphan.as_ref().map(|orphan| &orphan.name));
+        let previous = replace(&mut self.orphan, orphan);
+        node.snapshots.refs.release(previous.as_ref().map(|orphan| &orphan.name));
     }
 }

@@ -7,17 +7,18 @@ use crate::{Name, Names, Result};
 use std::collections::BTreeMap;
 use std::mem::replace;
 
-/// Begins and ends a [`Leadership`] with the core's, and gives it the requests. Without one, it refuses them.
+/// Routes client requests and follower responses to the current `Leadership`, which it creates on election and discards
+/// on stepping down. Requests to a non-leader are rejected.
 #[derive(Default)]
 pub struct LeaderSide {
     pub leadership: Option<Leadership>,
     pub transfer: Option<LeadershipTransfer>,
-    pub sender: SnapshotSender,
-    /// The ticks since the start.
+    pub snapshot_sender: SnapshotSender,
+    /// The number of ticks since startup.
     pub now: u64,
 }
 
-fn refuse(node: &mut Node, elections: &Elections, request: u64, reason: Reason) -> Result<()> {
+fn reject(node: &mut Node, elections: &Elections, request: u64, reason: Reason) -> Result<()> {
     let leader = elections.leader(node);
     node.outbox.answer(request, Outcome::Refused(reason), leader);
     Ok(())
@@ -29,9 +30,9 @@ impl LeaderSide {
         self.leadership.as_ref().map(states).unwrap_or_default()
     }
 
-    /// False if another entry would cost a successor its election.
+    /// False after TimeoutNow has been sent, when a new entry would make the transfer target's log stale.
     fn may_append(&self) -> bool {
-        !self.transfer.as_ref().is_some_and(LeadershipTransfer::has_asked)
+        !self.transfer.as_ref().is_some_and(LeadershipTransfer::has_sent_timeout_now)
     }
 
     // Inputs
@@ -43,17 +44,17 @@ impl LeaderSide {
         if let Some(transfer) = &mut self.transfer {
             transfer.tick(node, &leadership.followers, self.now);
         }
-        if leadership.has_quorum(node, self.now) {
-            leadership.tick(node, elections, &self.sender, self.now, may_append);
+        if leadership.is_quorum_active(node, self.now) {
+            leadership.tick(node, elections, &self.snapshot_sender, self.now, may_append);
         } else {
             node.step_down();
         }
     }
 
-    /// Handles a packet that is meant for a leader.
+    /// Handles a packet from a follower.
     pub fn handle(&mut self, node: &mut Node, packet: &Packet) -> Result<()> {
         match packet.body {
-            // Before a crash, the server may have sent entries that it had not saved.
+            // A former leader may have sent entries and crashed before persisting them.
             Body::AppendResponse { .. } if self.leadership.is_none() && packet.term <= node.term() => {}
             Body::AppendResponse { message, .. } => {
                 node.step(|raft| raft.handle_append_response(packet.term, &packet.from, message))?;
@@ -62,39 +63,40 @@ impl LeaderSide {
             _ => {}
         }
         if let Some(leadership) = &mut self.leadership {
-            leadership.handle(node, &mut self.sender, packet, self.now);
+            leadership.handle(node, &mut self.snapshot_sender, packet, self.now);
         }
         Ok(())
     }
 
     pub fn update_followers(&mut self, node: &Node, elections: &Elections) {
         if let Some(leadership) = &mut self.leadership {
-            leadership.update_followers(node, elections, &self.sender, self.now);
+            leadership.update_followers(node, elections, &self.snapshot_sender, self.now);
         }
     }
 
     pub fn offer_snapshot(&mut self, node: &mut Node, index: u64, name: &Name) {
         if let Some(leadership) = &mut self.leadership {
-            leadership.offer_snapshot(node, &mut self.sender, index, name, self.now);
+            leadership.offer_snapshot(node, &mut self.snapshot_sender, index, name, self.now);
         }
-        self.sender.answered();
+        self.snapshot_sender.clear_requests();
     }
 
-    /// Drops the entries behind the snapshot that no follower is to get, from this leader or as a later one.
-    pub fn trim_tail(&mut self, node: &mut Node) {
+    /// Discards log entries that the latest snapshot covers, except those retained for lagging followers. Non-leaders
+    /// retain some too, in case they are elected.
+    pub fn trim_log(&mut self, node: &mut Node) {
         match &mut self.leadership {
-            Some(leadership) => leadership.followers.trim_tail(node, self.now),
-            None => node.trim_tail(u64::MAX, node.settings.kept_tail_bytes()),
+            Some(leadership) => leadership.followers.trim_log(node, self.now),
+            None => node.trim_log(u64::MAX, node.settings.kept_tail_bytes()),
         }
     }
 
-    /// Draws the consequences of an input.
-    pub fn settle(&mut self, node: &mut Node, elections: &mut Elections) -> Result<()> {
+    /// Reacts to winning or losing leadership, and completes any requests that the last input has decided.
+    pub fn after_input(&mut self, node: &mut Node, elections: &mut Elections) -> Result<()> {
         if let Some(mut leadership) = self.leadership.take() {
-            if leadership.settle(node, self.now, self.may_append())? {
+            if leadership.after_input(node, self.now, self.may_append())? {
                 self.leadership = Some(leadership);
             } else {
-                leadership.end(node, elections.leader(node));
+                leadership.on_step_down(node, elections.leader(node));
                 elections.reset_timer();
             }
         }
@@ -104,22 +106,22 @@ impl LeaderSide {
             self.update_followers(node, elections);
         }
         let followers = self.leadership.as_ref().map(|leadership| &leadership.followers);
-        self.transfer.take_if(|transfer| transfer.settle(node, followers, self.now));
+        self.transfer.take_if(|transfer| transfer.after_input(node, followers, self.now));
         Ok(())
     }
 
     // Requests
 
     pub fn propose(&mut self, node: &mut Node, elections: &mut Elections, request: u64, command: &[u8]) -> Result<()> {
-        let Some(leadership) = &mut self.leadership else { return refuse(node, elections, request, Reason::NotLeader) };
-        let is_refused = |transfer: &LeadershipTransfer| transfer.refuses_writes(node, &leadership.followers, self.now);
-        if leadership.is_leaving || self.transfer.as_ref().is_some_and(is_refused) {
-            return refuse(node, elections, request, Reason::Transferring);
+        let Some(leadership) = &mut self.leadership else { return reject(node, elections, request, Reason::NotLeader) };
+        let is_refused = |transfer: &LeadershipTransfer| transfer.blocks_writes(node, &leadership.followers, self.now);
+        if leadership.is_being_removed || self.transfer.as_ref().is_some_and(is_refused) {
+            return reject(node, elections, request, Reason::Transferring);
         }
-        let committed = node.commit_index();
+        let committed = node.durable_commit_index();
         leadership.writes.add(node, request, command, self.now);
-        if node.commit_index() > committed {
-            self.settle(node, elections)?;
+        if node.durable_commit_index() > committed {
+            self.after_input(node, elections)?;
         }
         Ok(())
     }
@@ -127,7 +129,7 @@ impl LeaderSide {
     pub fn read(&mut self, node: &mut Node, elections: &Elections, request: u64) -> Result<()> {
         match &mut self.leadership {
             Some(leadership) => leadership.reads.add(node, request, self.now),
-            None => refuse(node, elections, request, Reason::NotLeader),
+            None => reject(node, elections, request, Reason::NotLeader),
         }
     }
 
@@ -139,17 +141,18 @@ impl LeaderSide {
         expected: Option<&Names>,
         voters: Names,
     ) -> Result<()> {
-        // The request may become a read, which must not fail after it has changed anything.
+        // A membership change to the current voters is served as a linearizable read, which needs the lease clock.
+        // Check the clock first, so that a failure leaves the state unchanged.
         node.read_clock()?;
-        let Some(leadership) = &mut self.leadership else { return refuse(node, elections, request, Reason::NotLeader) };
+        let Some(leadership) = &mut self.leadership else { return reject(node, elections, request, Reason::NotLeader) };
         if self.transfer.is_some() {
-            return refuse(node, elections, request, Reason::Transferring);
+            return reject(node, elections, request, Reason::Transferring);
         }
-        if leadership.changes.add(node, request, expected, voters, self.now) {
-            leadership.ask_for_responses(node);
+        if leadership.membership.add(node, request, expected, voters, self.now) {
+            leadership.recheck_followers(node);
         }
         self.update_followers(node, elections);
-        self.settle(node, elections)
+        self.after_input(node, elections)
     }
 
     pub fn transfer(
@@ -160,19 +163,19 @@ impl LeaderSide {
         successor: Name,
     ) -> Result<()> {
         let may_append = self.may_append();
-        let Some(leadership) = &mut self.leadership else { return refuse(node, elections, request, Reason::NotLeader) };
+        let Some(leadership) = &mut self.leadership else { return reject(node, elections, request, Reason::NotLeader) };
         if !may_append {
-            return refuse(node, elections, request, Reason::Transferring);
+            return reject(node, elections, request, Reason::Transferring);
         } else if successor == *node.id() {
             self.replace_transfer(node, None);
             return self.read(node, elections, request);
-        } else if leadership.followers.named(&successor).is_none() || !node.voters().include(&successor) {
-            return refuse(node, elections, request, Reason::NotAVoter);
+        } else if leadership.followers.get(&successor).is_none() || !node.voters().include(&successor) {
+            return reject(node, elections, request, Reason::NotAVoter);
         }
-        leadership.ask_for_responses(node);
+        leadership.recheck_followers(node);
         let transfer = LeadershipTransfer::new(node, successor, request, self.now);
         self.replace_transfer(node, Some(transfer));
-        self.settle(node, elections)
+        self.after_input(node, elections)
     }
 
     fn replace_transfer(&mut self, node: &mut Node, next: Option<LeadershipTransfer>) {
@@ -189,7 +192,7 @@ impl LeaderSide {
 
     pub fn send(&mut self, node: &mut Node) {
         if let Some(leadership) = &mut self.leadership {
-            leadership.send(node, &mut self.sender, self.now);
+            leadership.send(node, &mut self.snapshot_sender, self.now);
         }
     }
 }

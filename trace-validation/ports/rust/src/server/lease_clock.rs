@@ -1,23 +1,24 @@
 use super::Leases;
 use crate::{trust, Result, LIMIT};
 
-/// The time of leases, in nanoseconds since the server started, and the length of its promises. Without leases, 0.
+/// The monotonic clock for leases, in nanoseconds since startup. It always reads 0 if leases are disabled.
 pub struct LeaseClock {
     leases: Option<Leases>,
     origin: u64,
-    /// The longest promise that the server may have made before this start.
-    earlier_promise: u64,
+    /// The longest lease that this server may have granted before it restarted, in nanoseconds.
+    promise_before_restart: u64,
     pub last_read: u64,
     is_broken: bool,
 }
 
 impl LeaseClock {
-    pub fn new(leases: Option<Leases>, earlier_promise: u64) -> LeaseClock {
+    pub fn new(leases: Option<Leases>, promise_before_restart: u64) -> LeaseClock {
         let origin = leases.as_ref().map_or(0, |leases| (leases.clock)());
-        LeaseClock { leases, origin, earlier_promise, last_read: 0, is_broken: false }
+        LeaseClock { leases, origin, promise_before_restart, last_read: 0, is_broken: false }
     }
 
-    /// Reads the clock. One that has gone back once is never trusted again.
+    /// Reads the clock. This can fail, so call it before changing any state. A clock that has gone backwards is never
+    /// trusted again, because a lease could then outlast the followers' promises not to vote.
     pub fn now(&mut self) -> Result<u64> {
         let now = self.peek();
         self.is_broken = now.is_none();
@@ -26,7 +27,7 @@ impl LeaseClock {
         Ok(self.last_read)
     }
 
-    /// Reads the clock without remembering the time. None if it is broken.
+    /// Reads the clock without side effects. Returns None if it has gone backwards or is out of range.
     pub fn peek(&self) -> Option<u64> {
         let now = self.leases.as_ref().map_or(0, |leases| (leases.clock)().wrapping_sub(self.origin));
         (!self.is_broken && (self.last_read..LIMIT).contains(&now)).then_some(now)
@@ -44,8 +45,8 @@ impl LeaseClock {
         self.duration() > 0
     }
 
-    /// The time after which a leader relies on no promise that it has asked for so far.
-    pub fn end_of_promises(&self) -> u64 {
+    /// The time by which every lease that this leader has requested so far will have expired.
+    pub fn promise_expiry(&self) -> u64 {
         self.last_read + self.duration()
     }
 
@@ -53,11 +54,11 @@ impl LeaseClock {
         self.last_read >= time
     }
 
-    pub fn longest_promise(&self) -> u64 {
-        if self.has_passed(self.earlier_promise) {
+    pub fn max_promise(&self) -> u64 {
+        if self.has_passed(self.promise_before_restart) {
             self.duration()
         } else {
-            self.duration().max(self.earlier_promise)
+            self.duration().max(self.promise_before_restart)
         }
     }
 }

@@ -4,32 +4,32 @@ mod builder;
 mod configurations;
 mod durability_gate;
 mod elections;
+mod follower_activity;
 mod follower_progress;
 mod follower_side;
+mod inflight_window;
 mod leader_side;
 mod leadership;
 mod leadership_transfer;
 mod lease_clock;
 mod log_sizes;
+mod membership_changes;
 mod node;
 mod outbox;
 mod output;
 mod packet;
+mod pending_reads;
+mod pending_writes;
 mod progress_tracker;
-mod reads;
 mod rejoining;
 mod reorder_buffer;
-mod responses;
-mod responsiveness;
+mod response_buffer;
 mod save;
 mod save_builder;
-mod snapshot_names;
+mod snapshot_refs;
 mod snapshot_sender;
 mod snapshots;
 mod status;
-mod voter_changes;
-mod window;
-mod writes;
 
 pub use builder::{Builder, Leases};
 pub use output::{Answer, Command, Outcome, Output, Reason};
@@ -56,14 +56,14 @@ pub struct Server {
     leader_side: LeaderSide,
     status_changes: StatusChanges,
     rejoining: Option<Rejoining>,
-    requests: u64,
+    last_request_id: u64,
 }
 
 impl Server {
-    fn new(settings: Builder, state: &Save, applied_index: u64, rejoin_start: Option<Name>) -> Server {
+    fn new(settings: Builder, state: &Save, applied_index: u64, rejoin_id: Option<Name>) -> Server {
         let mut node = Node::new(settings, state, applied_index);
-        if rejoin_start.is_none() {
-            // Each start saves something. The caller then also syncs what a killed process has left in the page cache.
+        if rejoin_id.is_none() {
+            // Forces a write at startup. Its fsync also flushes anything that a killed process left in the page cache.
             node.save_with_fence();
         }
         Server {
@@ -72,8 +72,8 @@ impl Server {
             follower_side: FollowerSide::default(),
             leader_side: LeaderSide::default(),
             status_changes: StatusChanges::default(),
-            rejoining: rejoin_start.map(Rejoining::new),
-            requests: 0,
+            rejoining: rejoin_id.map(Rejoining::new),
+            last_request_id: 0,
         }
     }
 
@@ -87,15 +87,15 @@ impl Server {
         }
         self.node.gate.tick();
         self.follower_side.tick(&mut self.node)?;
-        let led = self.node.raft.is_leader();
+        let was_leader = self.node.raft.is_leader();
         self.leader_side.tick(&mut self.node, &self.elections);
-        if !led {
+        if !was_leader {
             self.elections.tick(&mut self.node)?;
         }
-        self.settle()?;
-        self.leader_side.trim_tail(&mut self.node);
+        self.after_input()?;
+        self.leader_side.trim_log(&mut self.node);
         self.status_changes.tick(self.leader_side.follower_states(&self.node));
-        if self.node.gate.is_disk_broken() {
+        if self.node.gate.is_disk_stalled() {
             self.node.outbox.drop_packets();
         }
         Ok(())
@@ -103,10 +103,10 @@ impl Server {
 
     /// Reports that the Save of an Output is durable. Never call this earlier: safety depends on it.
     pub fn saved(&mut self, save: &Save) -> Result<()> {
-        self.node.gate.saved(save)?;
-        self.node.commit();
+        self.node.gate.on_save_durable(save)?;
+        self.node.advance_durable_commit();
         self.node.release_replaced_snapshots();
-        self.settle()
+        self.after_input()
     }
 
     /// Handles a packet that has no snapshot.
@@ -117,7 +117,7 @@ impl Server {
             Some(rejoining) => rejoining.handle(&mut self.node, packet),
             None => self.handle(packet)?,
         }
-        self.settle()
+        self.after_input()
     }
 
     /// Handles a packet that has a snapshot, once a whole copy of that is durable under a new name.
@@ -126,17 +126,17 @@ impl Server {
             return Err(Error::Invalid("the packet has no snapshot"));
         };
         self.check_address(packet)?;
-        self.node.snapshots.names.add(prefix.index(), name)?;
-        if self.rejoining.as_ref().is_some_and(|rejoining| !rejoining.ends_with(prefix.index())) {
+        self.node.snapshots.refs.add(prefix.index(), name)?;
+        if self.rejoining.as_ref().is_some_and(|rejoining| !rejoining.accepts_snapshot(prefix.index())) {
             return Ok(());
         }
         self.rejoining = None;
         self.follower_side.install(&mut self.node, packet, prefix, *leader_commit, name)?;
-        self.heard(packet);
+        self.record_leader_contact(packet);
         if packet.term < self.node.term() {
-            self.follower_side.keep_late_copy(&mut self.node, prefix, name);
+            self.follower_side.keep_orphan(&mut self.node, prefix, name);
         }
-        self.settle()
+        self.after_input()
     }
 
     /// Reports that sending a packet with a snapshot has ended, whether it arrived or not.
@@ -145,18 +145,18 @@ impl Server {
             packet.snapshot().is_some() && packet.from == *self.node.id(),
             "expected an own packet with a snapshot",
         )?;
-        self.leader_side.sender.reported(&mut self.node, packet, self.leader_side.now);
+        self.leader_side.snapshot_sender.on_transfer_ended(&mut self.node, packet, self.leader_side.now);
         Ok(())
     }
 
-    /// Replaces the log up to an index by a durable snapshot. Without a name, the state machine on disk stands for it.
+    /// Compacts the log up to a durable snapshot. Without a name, a persistent state machine takes its place.
     pub fn compact(&mut self, index: u64, name: Option<&Name>) -> Result<()> {
         self.add_snapshot(index, name)?;
-        self.node.snapshot_made(index, name.cloned());
+        self.node.on_snapshot_taken(index, name.cloned());
         if let Some(name) = name {
             self.leader_side.offer_snapshot(&mut self.node, index, name);
         }
-        self.leader_side.trim_tail(&mut self.node);
+        self.leader_side.trim_log(&mut self.node);
         Ok(())
     }
 
@@ -169,20 +169,20 @@ impl Server {
 
     fn add_snapshot(&mut self, index: u64, name: Option<&Name>) -> Result<()> {
         require(index <= self.node.outbox.applied_index, "no Output has handed out the snapshot's index")?;
-        name.map_or(Ok(()), |name| self.node.snapshots.names.add(index, name))
+        name.map_or(Ok(()), |name| self.node.snapshots.refs.add(index, name))
     }
 
     /// Asks for PreVotes now, without waiting for the election timeout.
     pub fn campaign(&mut self) -> Result<()> {
         self.node.read_clock()?;
         if !self.node.raft.is_leader() && self.rejoining.is_none() {
-            self.elections.ask_for_pre_votes(&mut self.node)?;
-            self.settle()?;
+            self.elections.start_pre_vote(&mut self.node)?;
+            self.after_input()?;
         }
         Ok(())
     }
 
-    /// Sets the servers that get the log without having a vote. This is neither saved nor replicated.
+    /// Replaces the set of learners, which is neither persisted nor replicated.
     pub fn set_learners(&mut self, learners: Names) {
         self.elections.learners = learners;
         self.leader_side.update_followers(&self.node, &self.elections);
@@ -192,31 +192,31 @@ impl Server {
 
     /// Requests a write.
     pub fn propose(&mut self, command: &[u8]) -> Result<u64> {
-        self.requests += 1;
-        self.leader_side.propose(&mut self.node, &mut self.elections, self.requests, command)?;
-        Ok(self.requests)
+        self.last_request_id += 1;
+        self.leader_side.propose(&mut self.node, &mut self.elections, self.last_request_id, command)?;
+        Ok(self.last_request_id)
     }
 
     /// Requests a linearizable read. When it is done, read the state machine.
     pub fn read_index(&mut self) -> Result<u64> {
-        self.requests += 1;
-        self.leader_side.read(&mut self.node, &self.elections, self.requests)?;
-        Ok(self.requests)
+        self.last_request_id += 1;
+        self.leader_side.read(&mut self.node, &self.elections, self.last_request_id)?;
+        Ok(self.last_request_id)
     }
 
-    /// Requests other voters. It is refused if the present ones are neither the expected nor the new ones.
+    /// Requests a membership change. Given `expected`, it is rejected unless the current voters equal that or `voters`.
     pub fn change_voters(&mut self, expected: Option<&Names>, voters: Names) -> Result<u64> {
         require(!voters.is_empty(), "expected one voter or more")?;
-        self.requests += 1;
-        self.leader_side.change_voters(&mut self.node, &mut self.elections, self.requests, expected, voters)?;
-        Ok(self.requests)
+        self.last_request_id += 1;
+        self.leader_side.change_voters(&mut self.node, &mut self.elections, self.last_request_id, expected, voters)?;
+        Ok(self.last_request_id)
     }
 
-    /// Requests that another voter leads.
+    /// Transfers leadership to another voter.
     pub fn transfer_leadership(&mut self, successor: Name) -> Result<u64> {
-        self.requests += 1;
-        self.leader_side.transfer(&mut self.node, &mut self.elections, self.requests, successor)?;
-        Ok(self.requests)
+        self.last_request_id += 1;
+        self.leader_side.transfer(&mut self.node, &mut self.elections, self.last_request_id, successor)?;
+        Ok(self.last_request_id)
     }
 
     // Outputs
@@ -228,11 +228,11 @@ impl Server {
         node.outbox.has_output(may_send)
             || node.has_save()
             || (may_send && (self.follower_side.responses.has_output(node) || self.leader_side.has_output(node)))
-            || node.snapshots.names.may_have_unused
+            || node.snapshots.refs.may_have_unused
             || self.status_changes.has_output(node, &self.elections)
     }
 
-    /// Returns all that the inputs since the last call ask for.
+    /// Returns the work produced by all inputs since the last call.
     pub fn take_output(&mut self) -> Output {
         let may_send = self.node.gate.is_open();
         if may_send {
@@ -241,7 +241,7 @@ impl Server {
         }
         let save = self.node.take_save();
         let status = self.status_changes.take(&self.node, &self.elections).then(|| self.status());
-        let unused_snapshots = self.node.snapshots.names.take_unused();
+        let unused_snapshots = self.node.snapshots.refs.take_unused();
         Output { save, status, unused_snapshots, ..self.node.outbox.take(may_send) }
     }
 
@@ -255,11 +255,11 @@ impl Server {
         match &packet.body {
             Body::Append(append) => {
                 follower_side.handle_append(node, packet, append)?;
-                self.heard(packet);
+                self.record_leader_contact(packet);
             }
             Body::UseSnapshot { snapshot, leader_commit } => {
-                if follower_side.use_copy(node, packet, snapshot, *leader_commit)? {
-                    self.heard(packet);
+                if follower_side.use_orphan(node, packet, snapshot, *leader_commit)? {
+                    self.record_leader_contact(packet);
                 }
             }
             &Body::Confirm(m) => follower_side.handle_confirm(node, packet, m)?,
@@ -275,17 +275,17 @@ impl Server {
         Ok(())
     }
 
-    /// Notes that a leader's packet has been handled.
-    fn heard(&mut self, packet: &Packet) {
+    /// Resets the election timer if the leader's packet is from the current term.
+    fn record_leader_contact(&mut self, packet: &Packet) {
         if packet.term == self.node.term() {
-            self.elections.heard_leader();
+            self.elections.on_leader_contact();
         }
     }
 
-    /// Draws the consequences of an input.
-    fn settle(&mut self) -> Result<()> {
-        self.leader_side.settle(&mut self.node, &mut self.elections)?;
-        self.follower_side.settle(&mut self.node);
+    /// Reacts to role changes, and completes any requests that the last input has decided.
+    fn after_input(&mut self) -> Result<()> {
+        self.leader_side.after_input(&mut self.node, &mut self.elections)?;
+        self.follower_side.release_obsolete_orphan(&mut self.node);
         Ok(())
     }
 }

@@ -9,7 +9,7 @@ use super::{Body, Builder, Command, CompactedPrefix, Outcome, Packet, Save};
 use crate::core::{Guard, Log, Payload, Raft, Voters};
 use crate::{trust, Name, Result};
 
-/// The core, with all that its steps feed: Java's `GuardedNode`. The server's other parts borrow it for each call.
+/// The core and the components that consume its results, like Java's `GuardedNode`. The other components borrow it.
 pub struct Node {
     pub settings: Builder,
     /// Change it only through [`Node::step`].
@@ -22,7 +22,7 @@ pub struct Node {
     pub snapshots: Snapshots,
     pub configurations: Configurations,
     pub sizes: LogSizes,
-    /// The last index that the core has handed out to be applied. It never falls.
+    /// The last index delivered to the outbox, skipped as applied, or compacted. It never decreases.
     handed_out: u64,
 }
 
@@ -43,18 +43,18 @@ impl Node {
             handed_out: applied_index.max(state.snapshot.index),
             settings,
         };
-        node.configurations.log_changed(state.from, &state.entries);
-        node.sizes.log_changed(state.from, &state.entries);
+        node.configurations.on_log_change(state.from, &state.entries);
+        node.sizes.on_log_change(state.from, &state.entries);
         node.save_promise();
         node
     }
 
     // Steps of the core
 
-    /// Lets the core take a step, and passes on what that asks for.
+    /// Steps the core, and forwards its state changes and committed entries.
     pub fn step<T>(&mut self, step: impl FnOnce(&mut Raft) -> T) -> T {
         let result = self.step_without_commit(step);
-        self.commit();
+        self.advance_durable_commit();
         result
     }
 
@@ -71,11 +71,12 @@ impl Node {
         result
     }
 
-    /// To remove entries is a fence, and so is a leader's own no-op or voters.
+    /// Records a log change. A truncation, or a leader's own no-op or configuration entry, must be durable before
+    /// sending.
     fn log_changed(&mut self, from: u64, last_index_before: u64) {
         let entries = self.raft.log().between(from - 1, self.last_index());
-        self.configurations.log_changed(from, entries);
-        self.sizes.log_changed(from, entries);
+        self.configurations.on_log_change(from, entries);
+        self.sizes.on_log_change(from, entries);
         self.saves.log_changed(from);
         if from <= last_index_before || (self.raft.is_leader() && !entries[0].is_command()) {
             self.fence();
@@ -92,18 +93,19 @@ impl Node {
         }
     }
 
-    /// Raises [`Node::commit_index`] as far as the core and the disk allow.
-    pub fn commit(&mut self) {
+    /// Advances `durable_commit_index` to the last entry that is both committed and on the local disk.
+    pub fn advance_durable_commit(&mut self) {
         if self.gate.is_open() {
-            self.outbox.commit(self.handed_out.min(self.gate.saved_index));
+            self.outbox.commit_to(self.handed_out.min(self.gate.durable_index));
         }
     }
 
-    /// Refuses a leader that contradicts a committed entry. The core does so only up to its own commit index.
-    pub fn check_leader(&self, term: u64, index: u64, entry_term: u64) -> Result<()> {
+    /// Fails if a leader's entry conflicts with a committed one. The core makes the same check, but only up to its own
+    /// commit index, which resets to 0 on restart and when CheckQuorum fails.
+    pub fn check_against_committed(&self, term: u64, index: u64, entry_term: u64) -> Result<()> {
         let log = self.raft.log();
-        let is_known = log.snapshot().index < index && index <= self.commit_index().min(self.last_index());
-        let may_differ = term < self.term() || !is_known;
+        let is_committed = log.snapshot().index < index && index <= self.durable_commit_index().min(self.last_index());
+        let may_differ = term < self.term() || !is_committed;
         trust(may_differ || log.has_term(index, entry_term), "a leader contradicts a committed entry")
     }
 
@@ -123,7 +125,8 @@ impl Node {
 
     // Leases
 
-    /// Also notices a clock that has gone back, and that promises from before the restart have ended.
+    /// Reads the lease clock, and fails if it has gone backwards. If the server restarted with a shorter lease
+    /// duration, this also schedules a write of that duration once the old leases have expired.
     pub fn read_clock(&mut self) -> Result<u64> {
         let now = self.clock.now()?;
         self.save_promise();
@@ -134,20 +137,21 @@ impl Node {
         self.clock.has_leases() && self.gate.is_open() && self.guard.holds_lease(&self.raft, self.clock.drift(), now)
     }
 
-    /// Answers a read at once if this server holds a lease. Returns whether it does.
-    pub fn read_by_lease(&mut self, request: u64) -> Result<bool> {
+    /// Completes a read immediately if this leader holds a lease. Returns whether it did.
+    pub fn try_lease_read(&mut self, request: u64) -> Result<bool> {
         if !self.clock.has_leases() {
             return Ok(false);
         }
         let now = self.read_clock()?;
         let holds_lease = self.holds_lease(now);
         if holds_lease {
-            self.outbox.answer_as_leader(request, Outcome::Done(self.commit_index()));
+            self.outbox.answer_as_leader(request, Outcome::Done(self.durable_commit_index()));
         }
         Ok(holds_lease)
     }
 
-    /// Gives up the lease, and asks a server to stand. A leader that has left office must have given it up before.
+    /// Releases the lease and tells the successor to campaign. After stepping down, this sends nothing unless the lease
+    /// was released beforehand.
     pub fn send_timeout_now(&mut self, successor: &Name) {
         self.guard.release(&self.raft);
         if self.guard.released_term() == self.term() {
@@ -169,19 +173,20 @@ impl Node {
         self.raft.log().last_index()
     }
 
-    /// The index up to which entries are committed, and on this server's disk. The server goes by no other.
-    pub fn commit_index(&self) -> u64 {
-        self.outbox.commit_index
+    /// The highest index that is both committed and on the local disk. It never decreases. The server uses it instead
+    /// of the core's commit index, which counts a leader's unpersisted entries and resets to 0 when CheckQuorum fails.
+    pub fn durable_commit_index(&self) -> u64 {
+        self.outbox.durable_commit_index
     }
 
     pub fn has_committed_in_term(&self) -> bool {
-        self.raft.log().term_at(self.commit_index()) == self.term()
+        self.raft.log().term_at(self.durable_commit_index()) == self.term()
     }
 
-    /// Whether the entry of this term and index is committed, and on this server's disk.
+    /// Whether the entry with this term and index is committed and on the local disk.
     pub fn is_committed(&self, term: u64, index: u64) -> bool {
         let log = self.raft.log();
-        let committed = log.snapshot().index + 1..=self.commit_index().min(self.raft.commit_index());
+        let committed = log.snapshot().index + 1..=self.durable_commit_index().min(self.raft.commit_index());
         committed.contains(&index) && log.term_at(index) == term
     }
 

@@ -5,26 +5,27 @@ use std::mem::take;
 pub struct Restore {
     pub index: u64,
     pub name: Name,
-    /// The snapshot's sender; None after a start.
+    /// The leader that sent the snapshot; None for the local snapshot at startup.
     pub leader: Option<Name>,
 }
 
-/// Collects the packets, commands and answers of the next [`Output`].
+/// Accumulates the packets, commands and answers for the next `Output`. Committed commands are held back until they are
+/// also durable on this server.
 pub struct Outbox {
     pub cluster: u32,
     id: Name,
     packets: Vec<Packet>,
-    /// What the core has handed out. It waits here until it is committed, and on the disk.
+    /// The committed commands above `applied_index`, in log order.
     pub commands: Vec<Command>,
     answers: Vec<Answer>,
-    /// The answers to committed writes. They hold only as long as their commands are in this Output.
-    written: Vec<Answer>,
+    /// The answers to committed writes. Each must be delivered in the same `Output` as its command.
+    write_answers: Vec<Answer>,
     restore: Option<Restore>,
-    /// It waits for the next [`Outbox::commit`].
-    pub next_restore: Option<Restore>,
+    /// A snapshot to restore once the server's state is durable. [`Outbox::commit_to`] moves it to `restore`.
+    pub pending_restore: Option<Restore>,
     pub wants_snapshot: bool,
     pub applied_index: u64,
-    pub commit_index: u64,
+    pub durable_commit_index: u64,
 }
 
 impl Outbox {
@@ -35,12 +36,12 @@ impl Outbox {
             packets: Vec::new(),
             commands: Vec::new(),
             answers: Vec::new(),
-            written: Vec::new(),
+            write_answers: Vec::new(),
             restore: None,
-            next_restore: None,
+            pending_restore: None,
             wants_snapshot: false,
             applied_index,
-            commit_index: applied_index,
+            durable_commit_index: applied_index,
         }
     }
 
@@ -49,25 +50,27 @@ impl Outbox {
         &self.packets[self.packets.len() - 1]
     }
 
-    /// Loses the waiting packets. One with a snapshot stays, since the caller must report it.
+    /// Drops the queued packets, which is safe because Raft tolerates message loss. Snapshot packets are kept, because
+    /// the server waits for the application to report their transfer.
     pub fn drop_packets(&mut self) {
         self.packets.retain(|packet| packet.snapshot().is_some());
     }
 
-    /// Lets the state machine have all up to this index. A snapshot leaves it no result for the commands that it replaces.
-    pub fn commit(&mut self, index: u64) {
-        if let Some(next) = self.next_restore.take() {
+    /// Releases the commands up to `index`, and any pending snapshot, to the state machine. Commands that the snapshot
+    /// covers are never applied here and produce no result, so their writes fail with an unknown outcome.
+    pub fn commit_to(&mut self, index: u64) {
+        if let Some(next) = self.pending_restore.take() {
             self.commands.retain(|command| command.index > next.index);
-            for write in take(&mut self.written) {
+            for write in take(&mut self.write_answers) {
                 self.answer(write.request, Outcome::Unknown(Reason::NotLeader), next.leader.clone());
             }
             self.restore = Some(next);
         }
-        self.commit_index = index;
+        self.durable_commit_index = index;
     }
 
-    pub fn written(&mut self, request: u64, index: u64) {
-        self.written.push(Answer { request, outcome: Outcome::Done(index), leader: Some(self.id.clone()) });
+    pub fn complete_write(&mut self, request: u64, index: u64) {
+        self.write_answers.push(Answer { request, outcome: Outcome::Done(index), leader: Some(self.id.clone()) });
     }
 
     pub fn answer(&mut self, request: u64, outcome: Outcome, leader: Option<Name>) {
@@ -81,17 +84,17 @@ impl Outbox {
     pub fn has_output(&self, may_send: bool) -> bool {
         (may_send && !self.packets.is_empty())
             || !self.answers.is_empty()
-            || !self.written.is_empty()
+            || !self.write_answers.is_empty()
             || self.restore.is_some()
-            || self.commit_index > self.applied_index
+            || self.durable_commit_index > self.applied_index
             || self.wants_snapshot
     }
 
-    /// Returns an Output with its own parts.
+    /// Returns the next Output, except for the fields that other components supply.
     pub fn take(&mut self, may_send: bool) -> Output {
-        self.answers.append(&mut self.written);
-        self.applied_index = self.commit_index;
-        let committed = self.commands.partition_point(|command| command.index <= self.commit_index);
+        self.answers.append(&mut self.write_answers);
+        self.applied_index = self.durable_commit_index;
+        let committed = self.commands.partition_point(|command| command.index <= self.durable_commit_index);
         Output {
             save: None,
             packets: if may_send { take(&mut self.packets) } else { Vec::new() },

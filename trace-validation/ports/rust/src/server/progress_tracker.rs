@@ -4,51 +4,60 @@ use super::Node;
 use crate::{Name, Names};
 use std::collections::BTreeMap;
 
-/// The servers to which a leader replicates, in the order in which it has added them.
+/// Tracks the replication progress of a leader's followers, in insertion order. Each appears once, and the leader
+/// itself is not included.
 #[derive(Default)]
 pub struct ProgressTracker {
     pub all: Vec<FollowerProgress>,
 }
 
 impl ProgressTracker {
-    pub fn named(&self, name: &Name) -> Option<&FollowerProgress> {
+    pub fn get(&self, name: &Name) -> Option<&FollowerProgress> {
         self.all.iter().find(|follower| follower.name == *name)
     }
 
-    /// Replicates to these servers. One that is no longer among them gets entries a while longer, to learn of that.
-    pub fn keep(&mut self, node: &Node, sender: &SnapshotSender, wanted: &Names, tick: u64) {
-        for name in wanted {
-            if name != node.id() && self.named(name).is_none() {
+    /// Sets the servers to replicate to. A removed server keeps receiving entries for one maximum election timeout, so
+    /// that it learns of its removal. This grace period starts only after any snapshot transfer to it has ended,
+    /// because a membership change that timed out during the transfer may be retried.
+    pub fn set_targets(&mut self, node: &Node, snapshot_sender: &SnapshotSender, targets: &Names, tick: u64) {
+        for name in targets {
+            if name != node.id() && self.get(name).is_none() {
                 self.all.push(FollowerProgress::new(name, node, tick));
             }
         }
         for follower in &mut self.all {
-            if wanted.contains(&follower.name) {
-                follower.leaves_at = None;
-            } else if follower.leaves_at.is_none() || sender.is_copying(&follower.name, tick) {
-                follower.leaves_at = Some(tick + node.settings.max_election_timeout);
+            if targets.contains(&follower.name) {
+                follower.remove_at = None;
+            } else if follower.remove_at.is_none() || snapshot_sender.is_transferring(&follower.name, tick) {
+                follower.remove_at = Some(tick + node.settings.max_election_timeout);
             }
         }
-        self.all.retain(|follower| follower.leaves_at.is_none_or(|end| tick < end));
+        self.all.retain(|follower| follower.remove_at.is_none_or(|end| tick < end));
     }
 
-    /// Shortens the tail as far as the followers allow.
-    pub fn trim_tail(&mut self, node: &mut Node, tick: u64) {
-        let (mut needed, mut granted) = (u64::MAX, u64::MAX);
+    /// Discards log entries that the latest snapshot covers, but keeps the last `tail_bytes` of them and whatever
+    /// responsive followers still need. Once the log has grown by `max_kept_bytes` while a follower lags, at most that
+    /// much is kept for it.
+    pub fn trim_log(&mut self, node: &mut Node, tick: u64) {
+        let (mut needed_by_all, mut needed_within_limit) = (u64::MAX, u64::MAX);
         for follower in &mut self.all {
-            let is_within_limit = follower.update_growth(node) < node.settings.max_kept_bytes;
-            if follower.is_awaited(node, tick) {
-                needed = needed.min(follower.needed_after());
-                granted = if is_within_limit { granted.min(follower.needed_after()) } else { granted };
+            let is_within_limit = follower.update_lag_bytes(node) < node.settings.max_kept_bytes;
+            if follower.should_retain_entries(node, tick) {
+                needed_by_all = needed_by_all.min(follower.retain_after());
+                needed_within_limit = if is_within_limit {
+                    needed_within_limit.min(follower.retain_after())
+                } else {
+                    needed_within_limit
+                };
             }
         }
-        node.trim_tail(granted, node.settings.max_kept_bytes);
-        node.trim_tail(needed, node.settings.kept_tail_bytes());
+        node.trim_log(needed_within_limit, node.settings.max_kept_bytes);
+        node.trim_log(needed_by_all, node.settings.kept_tail_bytes());
     }
 
-    /// The names of this leader and of the followers of which something holds.
-    pub fn with_leader(&self, node: &Node, holds: impl Fn(&FollowerProgress) -> bool) -> Names {
-        let followers = self.all.iter().filter(|follower| holds(follower)).map(|follower| &follower.name);
+    /// Returns the names of the leader and of all followers that satisfy the condition, for quorum checks.
+    pub fn leader_and_matching(&self, node: &Node, condition: impl Fn(&FollowerProgress) -> bool) -> Names {
+        let followers = self.all.iter().filter(|follower| condition(follower)).map(|follower| &follower.name);
         followers.chain([node.id()]).cloned().collect()
     }
 

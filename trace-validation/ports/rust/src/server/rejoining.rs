@@ -3,10 +3,11 @@
 use super::{Body, Node, Packet};
 use crate::Name;
 
-/// A server that has nothing saved. Its core gets no input until it has a snapshot that includes its barrier.
+/// The state of a server that is rejoining after disk loss. It neither votes nor acknowledges entries until a leader
+/// has readmitted it and sent it a sufficiently recent snapshot. See `Admission`.
 pub struct Rejoining {
     start: Name,
-    /// That of the first Admit; 0 before.
+    /// The minimum snapshot index that this server may install. It is 0 until the first Admit, and then never changes.
     barrier: u64,
 }
 
@@ -24,26 +25,26 @@ impl Rejoining {
         node.outbox.send(packet.term, &packet.from, Body::Rejoin { start: self.start.clone(), barrier: self.barrier });
     }
 
-    pub fn ends_with(&self, snapshot_index: u64) -> bool {
+    pub fn accepts_snapshot(&self, snapshot_index: u64) -> bool {
         self.barrier > 0 && snapshot_index >= self.barrier
     }
 }
 
-/// What a leader demands before one start of such a server may take part again.
+/// The conditions under which a leader readmits a server after disk loss. See `spec/Cluster.tla`.
 pub struct Admission {
     pub start: Name,
-    /// The index of the leader's next entry when it heard of this start.
+    /// The leader's next log index when it first saw this rejoining process.
     pub barrier: u64,
-    /// The time after which the leader relies on no promise of the lost disk.
-    promises_end: u64,
+    /// The time after which the leader's lease no longer depends on promises made before the disk loss.
+    promise_expiry: u64,
 }
 
 impl Admission {
     pub fn begin(start: &Name, node: &Node) -> Admission {
-        Admission { start: start.clone(), barrier: node.last_index() + 1, promises_end: node.clock.end_of_promises() }
+        Admission { start: start.clone(), barrier: node.last_index() + 1, promise_expiry: node.clock.promise_expiry() }
     }
 
     pub fn is_granted(&self, node: &Node) -> bool {
-        self.barrier <= node.commit_index() && node.clock.has_passed(self.promises_end)
+        self.barrier <= node.durable_commit_index() && node.clock.has_passed(self.promise_expiry)
     }
 }

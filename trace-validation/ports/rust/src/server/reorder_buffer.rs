@@ -17,25 +17,27 @@ impl Received {
     }
 }
 
-/// The Appends that have come before earlier ones of the same attempt. They are kept until the log reaches them.
+/// Buffers AppendEntries that arrive out of order, until the gap before them is filled. To the core, this is
+/// indistinguishable from network delay.
 #[derive(Default)]
 pub struct ReorderBuffer {
-    /// By their `prev_log_index`. All are of this attempt, in the last term in which one was accepted.
-    waiting: BTreeMap<u64, Received>,
+    /// The buffered requests, keyed by prevLogIndex. Invariant: all have the same `term` and `attempt`, and their
+    /// entries add up to `bytes`.
+    buffered: BTreeMap<u64, Received>,
     term: u64,
     attempt: u64,
     bytes: u64,
-    /// For how many ticks the log has lacked what the first one needs.
-    ticks: u64,
-    link_reorders: bool,
+    /// The number of ticks spent waiting for the current gap to be filled.
+    gap_ticks: u64,
+    has_seen_reordering: bool,
 }
 
 impl ReorderBuffer {
-    /// Keeps an Append if it is early, and there is room. Returns whether its refusal is to wait.
+    /// Buffers an out-of-order AppendEntries if there is space. Returns whether to delay its rejection.
     pub fn hold(&mut self, node: &Node, m: &Received) -> bool {
         let after = m.append.message.prev_log_index;
-        let is_early = after > node.last_index() && m.term == self.term && self.term == node.term();
-        if !is_early || m.append.attempt < self.attempt {
+        let is_out_of_order = after > node.last_index() && m.term == self.term && self.term == node.term();
+        if !is_out_of_order || m.append.attempt < self.attempt {
             return false;
         }
         if m.append.attempt > self.attempt {
@@ -44,46 +46,46 @@ impl ReorderBuffer {
         if self.bytes >= node.settings.max_bytes_in_flight {
             return false;
         }
-        if self.waiting.get(&after).is_none_or(|same| same.append.message.entries.is_empty()) {
+        if self.buffered.get(&after).is_none_or(|existing| existing.append.message.entries.is_empty()) {
             self.bytes += m.size();
-            self.waiting.insert(after, m.clone());
+            self.buffered.insert(after, m.clone());
         }
-        self.link_reorders
+        self.has_seen_reordering
     }
 
-    /// Called when the core has accepted an Append. Returns a kept one that fits now.
-    pub fn accepted(&mut self, node: &Node, m: &Received) -> Option<Received> {
+    /// Records that an AppendEntries was accepted. Returns the next buffered one if it is now contiguous with the log.
+    pub fn on_accepted(&mut self, node: &Node, m: &Received) -> Option<Received> {
         if m.term != self.term || m.append.attempt > self.attempt {
-            self.link_reorders &= m.term == self.term;
+            self.has_seen_reordering &= m.term == self.term;
             self.term = m.term;
             self.begin_attempt(m.append.attempt);
         }
-        if *self.waiting.first_key_value()?.0 > node.last_index() {
+        if *self.buffered.first_key_value()?.0 > node.last_index() {
             return None;
         }
-        self.link_reorders = true;
-        self.ticks = 0;
+        self.has_seen_reordering = true;
+        self.gap_ticks = 0;
         self.take_first()
     }
 
-    /// The leader sends everything again in a later attempt.
+    /// Clears the buffer when the leader has rewound nextIndex, because it will retransmit those entries.
     fn begin_attempt(&mut self, attempt: u64) {
         self.attempt = attempt;
-        self.waiting.clear();
+        self.buffered.clear();
         self.bytes = 0;
     }
 
-    /// Returns one that has waited in vain, so that it is refused.
+    /// Advances the timer. On timeout, returns the first buffered request so that it can be rejected.
     pub fn tick(&mut self, node: &Node) -> Option<Received> {
-        self.ticks = if self.waiting.is_empty() { 0 } else { self.ticks + 1 };
-        if self.link_reorders && self.term == node.term() && self.ticks >= node.settings.reorder_ticks() {
+        self.gap_ticks = if self.buffered.is_empty() { 0 } else { self.gap_ticks + 1 };
+        if self.has_seen_reordering && self.term == node.term() && self.gap_ticks >= node.settings.reorder_ticks() {
             return self.take_first();
         }
         None
     }
 
     fn take_first(&mut self) -> Option<Received> {
-        let (_, first) = self.waiting.pop_first()?;
+        let (_, first) = self.buffered.pop_first()?;
         self.bytes -= first.size();
         Some(first)
     }

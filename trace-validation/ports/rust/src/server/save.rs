@@ -2,7 +2,7 @@ use crate::codec::Encoder;
 use crate::core::{Entry, Snapshot, Voters};
 use crate::{require, Error, Name, Names, Result};
 
-/// Which server of which cluster.
+/// Identifies a server and its cluster. It never changes, and is persisted with the server's state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerIdentity {
     pub id: Name,
@@ -11,17 +11,17 @@ pub struct ServerIdentity {
 }
 
 impl ServerIdentity {
-    /// The checksum by which servers notice that they were set up differently.
+    /// A checksum of the cluster name and initial voters, used to reject packets from a differently configured cluster.
     pub fn cluster(&self) -> u32 {
         Encoder::new(0).name_or_empty(self.cluster_name.as_ref()).names(&self.first_voters).checksum()
     }
 }
 
-/// What a server must know of the log up to an index, once it no longer has those entries.
+/// Metadata for the log prefix that compaction has discarded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CompactedPrefix {
     pub snapshot: Snapshot,
-    /// The snapshot's voters or, in joint consensus, the new ones.
+    /// The voters at the snapshot index or, in joint consensus, the incoming voters.
     pub target: Names,
 }
 
@@ -31,7 +31,7 @@ impl CompactedPrefix {
         Ok(CompactedPrefix { snapshot, target })
     }
 
-    /// A prefix in which the voters have never changed.
+    /// Creates the metadata for a compacted log that still has the initial configuration.
     pub fn of(index: u64, term: u64, first_voters: &Names) -> CompactedPrefix {
         CompactedPrefix {
             snapshot: Snapshot { index, term, voters: Voters::of(first_voters) },
@@ -44,17 +44,17 @@ impl CompactedPrefix {
     }
 }
 
-/// A snapshot of the state machine, which the caller has made or received.
+/// Metadata for a state machine snapshot that the application has taken or received.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoredSnapshot {
     pub index: u64,
-    /// No entry after this index and up to `index` is a command.
+    /// An upper bound on the index of the snapshot's last client command.
     pub last_command: u64,
-    /// None if the state machine itself stands for it.
+    /// None if a persistent state machine takes the place of the snapshot, or the index is 0.
     pub name: Option<Name>,
 }
 
-/// One atomic write of a server: a header that replaces the last, and the new end of the log.
+/// One atomic write: a header that replaces the previous one, and a log suffix.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Save {
     pub(crate) number: u64,
@@ -70,7 +70,7 @@ pub struct Save {
 }
 
 impl Save {
-    /// Adds up all records that were saved and not deleted, in their order, to the whole state.
+    /// Recovers the complete state from all records that have not been deleted, in write order.
     pub fn sum<T: AsRef<[u8]>>(records: &[T]) -> Result<Save> {
         let mut saves = records.iter().map(|record| Save::decode(record.as_ref()));
         let first = saves.next().ok_or(Error::Invalid("expected one record or more"))?;
@@ -82,7 +82,7 @@ impl Save {
         Ok(sum)
     }
 
-    /// A gap is no error in itself: the records after the last one must have the whole state.
+    /// Replays the next record. Gaps are allowed if the records after the last one contain the complete state.
     fn followed_by(mut self, next: Save) -> Result<Save> {
         require(next.number > self.number, "expected each record once, in their order")?;
         require(next.owner == self.owner, "the records are of two servers")?;

@@ -7,9 +7,9 @@ pub struct SaveBuilder {
     number: u64,
     pub has_rejoined: bool,
     promise: u64,
-    /// The index up to which the log has stayed since the last Save.
+    /// The log is unchanged up to this index since the last write.
     unchanged: u64,
-    is_due: bool,
+    is_dirty: bool,
 }
 
 impl SaveBuilder {
@@ -19,60 +19,60 @@ impl SaveBuilder {
             has_rejoined: state.has_rejoined,
             promise: state.promise,
             unchanged: state.last_index(),
-            is_due: false,
+            is_dirty: false,
         }
     }
 
-    pub fn changed(&mut self) {
-        self.is_due = true;
+    pub fn mark_dirty(&mut self) {
+        self.is_dirty = true;
     }
 
     pub fn log_changed(&mut self, from: u64) {
         self.unchanged = self.unchanged.min(from - 1);
-        self.changed();
+        self.mark_dirty();
     }
 
-    /// The number of the Save that has, or will have, all changes so far.
-    pub fn last_number(&self) -> u64 {
-        self.number + u64::from(self.is_due)
+    /// The sequence number of the `Save`, issued or upcoming, that covers all changes so far.
+    pub fn required_number(&self) -> u64 {
+        self.number + u64::from(self.is_dirty)
     }
 }
 
 impl Node {
-    /// Holds the server's packets back until all changes so far are durable.
+    /// Holds back outgoing packets until all changes so far are durable.
     pub fn fence(&mut self) {
-        self.gate.fence = self.saves.last_number();
+        self.gate.fence_number = self.saves.required_number();
     }
 
     pub fn save_with_fence(&mut self) {
-        self.saves.changed();
+        self.saves.mark_dirty();
         self.fence();
     }
 
-    /// Saves the longest promise that may be open now, or be made before the next restart.
+    /// Updates the lease duration that the server must wait out after a restart, and schedules a write if it changed.
     pub fn save_promise(&mut self) {
-        if self.saves.promise != self.clock.longest_promise() {
-            self.saves.promise = self.clock.longest_promise();
+        if self.saves.promise != self.clock.max_promise() {
+            self.saves.promise = self.clock.max_promise();
             self.save_with_fence();
         }
     }
 
     pub fn has_save(&self) -> bool {
-        self.saves.is_due && self.gate.saving.is_none()
+        self.saves.is_dirty && self.gate.in_flight.is_none()
     }
 
-    /// Returns all that has changed since the last Save, once that one is durable.
+    /// Returns all changes since the last `Save`, unless there are none or that write is still in flight.
     pub fn take_save(&mut self) -> Option<Save> {
         if !self.has_save() {
             return None;
         }
-        let after = self.saves.unchanged.max(self.snapshots.before_tail);
+        let after = self.saves.unchanged.max(self.snapshots.compacted_index);
         let save = Save {
-            number: self.saves.last_number(),
+            number: self.saves.required_number(),
             owner: self.settings.owner(),
             has_rejoined: self.saves.has_rejoined,
-            prefix: self.prefix_at(self.snapshots.before_tail),
-            snapshot: self.snapshots.newest.clone(),
+            prefix: self.prefix_at(self.snapshots.compacted_index),
+            snapshot: self.snapshots.latest.clone(),
             term: self.term(),
             voted_for: self.raft.voted_for().cloned(),
             promise: self.saves.promise,
@@ -80,7 +80,7 @@ impl Node {
             entries: self.raft.log().between(after, self.last_index()).to_vec(),
         };
         self.saves = SaveBuilder::new(&save);
-        self.gate.saving = Some(save.number);
+        self.gate.in_flight = Some(save.number);
         Some(save)
     }
 }

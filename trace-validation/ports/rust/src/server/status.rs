@@ -28,9 +28,9 @@ pub struct Status {
     pub role: Role,
     pub term: u64,
     pub leader: Option<Name>,
-    /// The last voters in the log; in joint consensus, the old ones.
+    /// The current voters or, in joint consensus, the outgoing voters.
     pub voters: Names,
-    /// The voters that a change is waiting for, or moving to.
+    /// The target voters of a membership change that is waiting to start or is in joint consensus.
     pub next_voters: Option<Names>,
     pub commit_index: u64,
     pub applied_index: u64,
@@ -39,7 +39,7 @@ pub struct Status {
     pub snapshot: Option<Name>,
     pub match_indexes: BTreeMap<Name, u64>,
     pub followers: BTreeMap<Name, FollowerState>,
-    /// The servers for which a change of the voters waits.
+    /// The servers that a membership change is waiting for.
     pub awaited_servers: Names,
     pub has_lease: bool,
     pub successor: Option<Name>,
@@ -55,17 +55,17 @@ impl Server {
             role: self.role(),
             term: node.term(),
             leader: self.elections.leader(node),
-            voters: node.configurations.source().clone(),
-            next_voters: joint_target.or_else(|| leadership?.changes.target()).cloned(),
-            commit_index: node.commit_index(),
+            voters: node.configurations.outgoing().clone(),
+            next_voters: joint_target.or_else(|| leadership?.membership.target()).cloned(),
+            commit_index: node.durable_commit_index(),
             applied_index: node.outbox.applied_index,
             last_index: node.last_index(),
-            snapshot_index: node.snapshots.newest.index,
-            snapshot: node.snapshots.newest.name.clone(),
+            snapshot_index: node.snapshots.latest.index,
+            snapshot: node.snapshots.latest.name.clone(),
             match_indexes: leadership.map(|it| it.followers.by_name(|each| each.match_index)).unwrap_or_default(),
             followers: leader_side.follower_states(node),
             awaited_servers: leadership
-                .map(|it| it.changes.awaited(node, &it.followers, leader_side.now))
+                .map(|it| it.membership.awaited(node, &it.followers, leader_side.now))
                 .unwrap_or_default(),
             has_lease: node.clock.peek().is_some_and(|now| node.holds_lease(now)),
             successor: leader_side.transfer.as_ref().map(|transfer| transfer.successor.clone()),
@@ -85,15 +85,15 @@ impl Server {
     }
 }
 
-/// Notices when an Output should have a status.
+/// Detects when an output needs a new `Output::status`, without building a status for every output.
 #[derive(Default)]
 pub struct StatusChanges {
-    // What the last status has told.
+    // The values in the last status reported.
     term: u64,
     was_candidate: bool,
     leader: Option<Name>,
     voters: Option<Voters>,
-    /// The states at the last tick, and whether they were others at an earlier tick since the last status.
+    /// The followers' replication states as of the last tick.
     followers: BTreeMap<Name, FollowerState>,
     have_followers_changed: bool,
 }
@@ -112,7 +112,7 @@ impl StatusChanges {
             || self.voters.as_ref() != Some(node.voters())
     }
 
-    /// Returns whether there is a change to tell, and forgets it.
+    /// Returns whether the status has changed, and marks it as reported.
     pub fn take(&mut self, node: &Node, elections: &Elections) -> bool {
         if !self.has_output(node, elections) {
             return false;

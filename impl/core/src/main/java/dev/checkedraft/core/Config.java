@@ -89,8 +89,8 @@ public record Config(
     }
 
     /**
-     * The ticks for which a server without a vote leaves elections to the voters: four of the longest timeouts, since
-     * their votes may be split several times. See {@link RaftNode#electionDue}.
+     * How many ticks a non-voter waits before campaigning: four maximum election timeouts, since the voters may have
+     * several split votes. See {@link RaftNode#electionDue}.
      */
     public long learnerDelay() {
         return 4L * maxElectionTimeout;

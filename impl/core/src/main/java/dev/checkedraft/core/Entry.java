@@ -27,7 +27,7 @@ public record Entry(long term, String value, @Nullable Voters voters) {
         this(term, value, null);
     }
 
-    /** An entry that changes the voters. */
+    /** A configuration entry, for a membership change. */
     public static Entry of(long term, Voters voters) {
         return new Entry(term, NO_OP, voters);
     }

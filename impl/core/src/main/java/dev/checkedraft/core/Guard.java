@@ -6,49 +6,52 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Takes every decision on which reads and leases depend (sections 6.4 and 6.4.1 of Ongaro's thesis). Each
- * method is proved to do what {@code spec/Guard.tla} says, and {@code spec/Cluster.tla} has the duties of its
- * caller. Internal: it serves {@code server.RaftServer}.
+ * Makes the safety decisions for ReadIndex and lease reads (sections 6.4 and 6.4.1 of the Raft thesis). Each method is
+ * proved to implement {@code spec/Guard.tla}, and {@code spec/Cluster.tla} specifies what the caller must do. Internal:
+ * used by {@code server.RaftServer}.
  *
- * <p>A leader sends {@link Confirm}s. A server that responds shows that it is still in the leader's term, and may also
- * promise not to vote for a while. A read is current once a quorum has responded to a Confirm that was made after the
- * read arrived, or while a quorum is bound by promises.
+ * <p>The leader sends {@link Confirm}s. A response shows that the follower is still in the leader's term, and may
+ * include a <i>promise</i> not to vote for the lease duration. A read is linearizable once a quorum has answered a
+ * Confirm created after the read arrived, or while the leader holds a lease: unexpired promises from a quorum.
  *
- * <p>A server that makes promises must vote only through {@link #vote} and {@link #stand}. {@code now} is its clock:
- * not negative, never decreasing, and in the same unit on all servers.
+ * <p>A server that makes promises must vote only through {@link #vote}, and campaign only through {@link #stand}.
+ * {@code now} is its monotonic clock, which must be non-negative and use the same unit on all servers.
  */
 public final class Guard {
     /**
-     * A leader's question whether the recipient is still in its term.
+     * A leadership confirmation request, which asks whether the recipient is still in the leader's term.
      *
-     * @param round the last round of reads that the leader has begun
-     * @param stamp the leader's clock
-     * @param promise for how long the leader asks the recipient not to vote; 0 without leases
+     * @param round the leader's latest ReadIndex round
+     * @param stamp the leader's clock when it created the request, or an earlier time
+     * @param promise the requested lease duration; 0 if leases are disabled
      */
     public record Confirm(long term, String from, String to, long round, long stamp, long promise) {}
 
     /**
-     * The response of a server in the leader's term. It repeats {@code round} and {@code stamp}.
+     * A follower's confirmation that it is in the leader's term. It echoes {@code round} and {@code stamp}.
      *
-     * @param promise for how long the sender will not vote, by its own clock
+     * @param promise how long the follower will not vote, by its own clock
      */
     public record ConfirmResponse(long term, String from, String to, long round, long stamp, long promise) {}
 
-    /** Once it is confirmed, the reads that arrived before it began may return the state at {@code index} or later. */
+    /**
+     * A ReadIndex round. Once it is confirmed, reads that arrived before it began may be served at or after
+     * {@code index}.
+     */
     public record Round(long term, long number, long index) {}
 
-    /** The last round that a server has confirmed in a term, and when its promise ends by this server's clock. */
+    /** The last round that a peer confirmed in a term, and when its promise expires by the leader's clock. */
     private record Heard(long term, long round, long until) {}
 
     private final Map<String, Heard> heard;
 
-    /** The number of the last round that this server has begun. */
+    /** The number of the latest ReadIndex round. It never decreases while the server runs. */
     private long round = 0;
 
-    /** The last term in which this server gave up its lease. */
+    /** The last term in which this server released its lease. */
     private long releasedTerm = 0;
 
-    /** The term of the leader that has this server's promise; 0 for a promise from before a restart. */
+    /** The term in which this server last promised not to vote; 0 for a promise from before a restart. */
     private long promisedTerm = 0;
 
     private long promisedUntil = 0;
@@ -68,31 +71,31 @@ public final class Guard {
     // Promises and votes ----------------------------------------------------------------------------------------------
 
     /**
-     * Keeps the promises from before a restart, which the server no longer knows. Call it before any other input.
+     * Blocks voting until any promise made before a restart has expired. Call it before any other input.
      *
-     * @param until the time of the restart, plus the longest promise that the server may have made
+     * @param until the restart time plus the longest lease that the server may have granted
      */
     public static void resume(RaftNode node, long until) {
         node.guard.promisedTerm = 0;
         node.guard.promisedUntil = Math.max(node.guard.promisedUntil, until);
     }
 
-    /** Whether a promise keeps this server from voting, also for itself. */
+    /** Whether an unexpired promise keeps this server from voting or campaigning. */
     public static boolean isBound(RaftNode node, long now) {
         return now < node.guard.promisedUntil;
     }
 
     /**
-     * Whether this server may vote in a term, also for itself. Only the leader that has a promise can end it early.
+     * Whether this server may vote or campaign in a term. Only the leaseholder can release it from a promise early.
      *
-     * @param released whether the leader of the term before has called {@link #release}, and asked for this election
+     * @param released whether the previous term's leader called {@link #release} and requested this election
      */
     public static boolean mayVote(RaftNode node, long term, boolean released, long now) {
         long promisedTerm = node.guard.promisedTerm;
         return !isBound(node, now) || (released && promisedTerm > 0 && term == promisedTerm + 1);
     }
 
-    /** Handles a request for a vote. Invalid unless the server {@link #mayVote} in the request's term. */
+    /** Handles a RequestVote. Requires {@link #mayVote} for the request's term. */
     public static Ready vote(RaftNode node, RequestVote m, boolean released, long now) {
         checkMayVote(node, m.term(), released, now);
         Ready ready = node.step(m);
@@ -100,7 +103,7 @@ public final class Guard {
         return ready;
     }
 
-    /** Starts an election. Invalid on a leader, and unless the server {@link #mayVote} in the next term. */
+    /** Starts an election. Requires {@link #mayVote} for the next term, and that this server is not the leader. */
     public static Ready stand(RaftNode node, boolean released, long now) {
         checkMayVote(node, node.currentTerm() + 1, released, now);
         Ready ready = node.startElection();
@@ -115,10 +118,10 @@ public final class Guard {
     }
 
     /**
-     * Responds to a leader; null if this server is in another term. It promises nothing while an earlier leader still
-     * has its promise.
+     * Handles a leadership confirmation request, and returns null if the terms differ. The response promises nothing
+     * while a promise from an earlier term, or from before a restart, is unexpired.
      *
-     * @param longest the longest promise that this server makes
+     * @param longest the maximum lease duration that this server grants
      */
     public static @Nullable ConfirmResponse confirm(RaftNode node, Confirm m, long longest, long now) {
         Guard guard = node.guard;
@@ -136,14 +139,14 @@ public final class Guard {
 
     // The leader's side -----------------------------------------------------------------------------------------------
 
-    /** The question to send to another server now; null unless this server leads. */
+    /** Creates a leadership confirmation request for a peer. Returns null unless this server is the leader. */
     public static @Nullable Confirm ask(RaftNode node, String peer, long promise, long now) {
         return node.isLeader()
                 ? new Confirm(node.currentTerm(), node.id(), peer, node.guard.round, now, promise)
                 : null;
     }
 
-    /** Counts a response, if it is one to this leader in this term. */
+    /** Records a confirmation, unless it is stale or this server is no longer the leader. */
     public static void confirmed(RaftNode node, ConfirmResponse m) {
         if (node.isLeader() && m.term() == node.currentTerm() && m.round() <= node.guard.round) {
             Heard before = heardFrom(node, m.from());
@@ -153,7 +156,9 @@ public final class Guard {
         }
     }
 
-    /** Begins a round for the reads that have arrived; null until this leader has committed an entry of its term. */
+    /**
+     * Starts a ReadIndex round. Returns null unless this server is the leader and has committed an entry in its term.
+     */
     public static @Nullable Round begin(RaftNode node) {
         if (!knowsCommitted(node)) {
             return null;
@@ -162,7 +167,7 @@ public final class Guard {
         return new Round(node.currentTerm(), node.guard.round, node.commitIndex());
     }
 
-    /** Whether a quorum has confirmed a round, and this server still leads its term. */
+    /** Whether a quorum has confirmed a round, and this server is still the leader of the round's term. */
     public static boolean isConfirmed(RaftNode node, Round round) {
         long number = round.number();
         return node.isLeader()
@@ -171,19 +176,22 @@ public final class Guard {
     }
 
     /**
-     * Whether a read that has arrived by now may return the state at the commit index.
+     * Whether this leader holds a lease, so that it can serve reads at its commit index without contacting a quorum.
      *
-     * @param drift by how much this server's clock may fall behind another's during one promise
+     * @param drift how far this server's clock may fall behind another's during one lease
      */
     public static boolean holdsLease(RaftNode node, long drift, long now) {
-        // A promise must outlast this moment. Rounding the clocks down takes one more unit.
+        // Promises must expire strictly after now + drift. Clock rounding costs one more unit.
         long needed = now + drift + 2;
         return knowsCommitted(node)
                 && node.guard.releasedTerm != node.currentTerm()
                 && node.voters().quorumIndex(voter -> untilOf(node, voter, needed)) >= needed;
     }
 
-    /** Gives up the lease for the rest of the term, before a transfer. Returns whether this server leads. */
+    /**
+     * Releases the lease for the rest of the term, before a leadership transfer. Returns whether this server is the
+     * leader.
+     */
     public static boolean release(RaftNode node) {
         if (node.isLeader()) {
             node.guard.releasedTerm = node.currentTerm();
@@ -191,7 +199,10 @@ public final class Guard {
         return node.isLeader();
     }
 
-    /** A new leader has all committed entries, but knows which these are only once it has committed one of its own. */
+    /**
+     * A new leader has all committed entries, but its commit index is only current once it commits an entry in its
+     * term.
+     */
     private static boolean knowsCommitted(RaftNode node) {
         return node.isLeader() && node.termAt(node.commitIndex()) == node.currentTerm();
     }

@@ -5,13 +5,13 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Role.Leader;
 
 /**
- * Refuses messages that contradict what a server knows for sure. No correct cluster sends one, so some server is broken
- * or has lost its data.
+ * Rejects messages that contradict this server's state. A correct cluster never sends one, so they indicate a faulty
+ * server or data loss.
  */
 final class InputChecks {
     private InputChecks() {}
 
-    /** Refuses an AppendEntries that implies two leaders in one term, or that contradicts a committed entry. */
+    /** Rejects an AppendEntries that implies two leaders in one term, or that contradicts a committed entry. */
     static void checkAppendEntries(Raft raft, AppendEntries m) {
         checkLeader(raft, m.term(), m.from(), m.prevLogIndex(), m.prevLogTerm());
         for (int k = 0; k < m.entries().size() && k < raft.surelyCommitted() - m.prevLogIndex(); k++) {
@@ -24,7 +24,7 @@ final class InputChecks {
         }
     }
 
-    /** Refuses a second leader of a term (section 5.2), or one whose log lacks a committed entry (section 5.4). */
+    /** Rejects a second leader of a term (section 5.2), or one whose log lacks a committed entry (section 5.4). */
     static void checkLeader(Raft raft, long term, String leader, long index, long entryTerm) {
         if (term == raft.currentTerm() && raft.role() instanceof Leader) {
             throw new InvalidInputException(
@@ -38,7 +38,7 @@ final class InputChecks {
         }
     }
 
-    /** Refuses an acknowledgement of entries that this leader never sent. */
+    /** Rejects an acknowledgement of entries that this leader never sent. */
     static void checkAcknowledgement(Raft raft, AppendEntriesResponse m) {
         long last = raft.log().lastIndex();
         if (m.success() && m.term() == raft.currentTerm() && m.matchIndex() > last) {

@@ -25,7 +25,7 @@ public interface RaftState {
         return null;
     }
 
-    /** The configuration in force on the server; null if unknown. */
+    /** The configuration in effect on the server; null if unknown. */
     default @Nullable Voters voters() {
         return null;
     }

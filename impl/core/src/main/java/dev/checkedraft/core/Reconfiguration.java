@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Changes of the voters (section 6; {@code spec/RaftMembership.tla}). A server uses the last configuration in its log,
+ * Membership changes (section 6; {@code spec/RaftMembership.tla}). A server uses the last configuration in its log,
  * committed or not.
  */
 public final class Reconfiguration {
@@ -45,7 +45,9 @@ public final class Reconfiguration {
         raft.sendMissingEntries(leader);
     }
 
-    /** A voter that this server does not list may keep its vote, as one that is down may. It cannot get one. */
+    /**
+     * An existing voter that is not in the peer list may remain a voter, as if it were down. New voters must be listed.
+     */
     private static boolean areKnown(Voters voters, Raft raft) {
         Set<String> known = new TreeSet<>(raft.config().servers());
         for (List<String> set : raft.log().voters().sets()) {
@@ -81,7 +83,7 @@ public final class Reconfiguration {
                 || (!isRemoved(raft) && raft.log().formerVoters().include(id));
     }
 
-    /** Whether the configuration in force lacks this server, and is known to be committed. */
+    /** Whether the latest configuration excludes this server and is known to be committed. */
     static boolean isRemoved(Raft raft) {
         return !raft.log().voters().include(raft.config().id()) && raft.log().votersIndex() <= raft.surelyCommitted();
     }

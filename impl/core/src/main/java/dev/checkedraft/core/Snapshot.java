@@ -6,7 +6,7 @@ package dev.checkedraft.core;
  *
  * @param index the index of the last compacted entry; 0 if there is none
  * @param term the term of that entry; 0 if there is none
- * @param voters the configuration in force at that entry
+ * @param voters the configuration in effect at that entry
  */
 public record Snapshot(long index, long term, Voters voters) {
     public Snapshot {

@@ -1,21 +1,22 @@
 package dev.checkedraft.server;
 
 /**
- * What a leader demands before a server that has lost its disk may take part again ({@code spec/Cluster.tla}).
+ * The conditions under which a leader readmits a server after disk loss. See {@code spec/Cluster.tla}.
  *
- * @param start the name of that server's start. What an earlier start was told does not count
- * @param barrier the index of the leader's next entry when it heard of this start. The lost disk has neither
- *     acknowledged that entry, nor voted for a log that has it. So once it is committed, no old vote can elect a leader
- * @param promisesEnd the time after which the leader relies on no promise of the lost disk
+ * @param rejoinId the UUID of the rejoining process. An admission is not valid for any other process of that server
+ * @param barrier the leader's next log index when it first saw this ID. Before losing its disk, the server can have
+ *     neither acknowledged that entry nor voted for a log that contains it. Once the entry commits, no forgotten vote
+ *     can elect a leader
+ * @param promiseExpiry the time after which the leader's lease no longer depends on promises made before the disk loss
  */
-record Admission(String start, long barrier, long promisesEnd) {
-    static Admission begin(String server, String start, GuardedNode core) {
-        core.tellBarrier(server, start);
-        long promisesEnd = core.endOfPromises();
-        return new Admission(start, core.lastIndex() + 1, promisesEnd);
+record Admission(String rejoinId, long barrier, long promiseExpiry) {
+    static Admission begin(String server, String rejoinId, GuardedNode core) {
+        core.notifyBarrier(server, rejoinId);
+        long promiseExpiry = core.promiseExpiry();
+        return new Admission(rejoinId, core.lastIndex() + 1, promiseExpiry);
     }
 
     boolean isGranted(GuardedNode core) {
-        return barrier <= core.commitIndex() && core.hasPassed(promisesEnd);
+        return barrier <= core.durableCommitIndex() && core.hasPassed(promiseExpiry);
     }
 }

@@ -10,7 +10,7 @@ import dev.checkedraft.core.Message.RequestVoteResponse;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What a {@link Packet} says. */
+/** The payload of a {@link Packet}, with one record per message type. FORMATS.md specifies their encoding. */
 sealed interface Body {
     long term();
 
@@ -18,8 +18,8 @@ sealed interface Body {
 
     String to();
 
-    /** A message of figure 2, with what the server adds to it. */
-    sealed interface OfCore extends Body {
+    /** A RequestVote or AppendEntries request or response (figure 2 of the Raft paper), plus server-specific fields. */
+    sealed interface CoreMessage extends Body {
         Message message();
 
         @Override
@@ -38,8 +38,8 @@ sealed interface Body {
         }
     }
 
-    /** A leader's snapshot. */
-    sealed interface OfSnapshot extends Body {
+    /** A message that tells a follower to install a snapshot. */
+    sealed interface SnapshotMessage extends Body {
         InstallSnapshot message();
 
         @Override
@@ -59,47 +59,54 @@ sealed interface Body {
     }
 
     /**
-     * A request for a vote.
+     * A RequestVote.
      *
-     * @param released whether the candidate stands because it got a {@link TimeoutNow}
-     * @param isNamed whether the response must name this request. A server that has rejoined may have stood in this term
-     *     before, with another log, and must not count the votes for that
+     * @param released whether a {@link TimeoutNow} triggered the election, which releases voters from their lease
+     *     promises to the previous leader
+     * @param isNamed whether the response must echo the candidate's last log index and term. A server that lost its
+     *     disk may have campaigned in this term before with a different log, and must not count those votes
      */
-    record Vote(RequestVote message, boolean released, boolean isNamed) implements OfCore {}
+    record Vote(RequestVote message, boolean released, boolean isNamed) implements CoreMessage {}
 
     /**
-     * A vote, or its refusal.
+     * The response to a RequestVote.
      *
-     * @param request the last entry of the request, if that asked to be named
+     * @param request the candidate's last log index and term, if the request asked for them to be echoed; otherwise
+     *     null
      */
     record VoteResponse(
-            RequestVoteResponse message, @Nullable LastEntry request) implements OfCore {}
+            RequestVoteResponse message, @Nullable LastEntry request) implements CoreMessage {}
 
-    /** The index and term of a log's last entry. Both are 0 if it is empty. */
+    /** The index and term of a log's last entry. Both are 0 for an empty log. */
     record LastEntry(long index, long term) {
-        boolean isAtLeast(LastEntry other) {
+        boolean isAsUpToDateAs(LastEntry other) {
             return term == other.term ? index >= other.index : term > other.term;
         }
     }
 
     /**
-     * Entries, or a heartbeat.
+     * An AppendEntries request, which is a heartbeat if it has no entries.
      *
-     * @param attempt how often the leader has begun to send to this follower; the response repeats it
-     * @param acknowledged the last index that the follower has acknowledged, by which it notices that it lost data
+     * @param attempt incremented each time the leader rewinds the follower's nextIndex. The response echoes it, so that
+     *     the leader can ignore stale rejections
+     * @param acknowledged the leader's matchIndex for the follower, which lets the follower detect that it has lost
+     *     data
      */
-    record Append(AppendEntries message, long attempt, long acknowledged) implements OfCore {}
-
-    /** A response with the request's {@code attempt}; with 0 if that was a snapshot, or of an earlier term. */
-    record AppendResponse(AppendEntriesResponse message, long attempt) implements OfCore {}
+    record Append(AppendEntries message, long attempt, long acknowledged) implements CoreMessage {}
 
     /**
-     * A snapshot, whose data the caller carries.
-     *
-     * @param target the voters of the snapshot or, in joint consensus, the new ones
-     * @param name the sender's name for the snapshot
+     * The response to an AppendEntries or InstallSnapshot. It echoes the request's {@code attempt}, or has 0 for a
+     * snapshot or a request with a stale term.
      */
-    record Install(InstallSnapshot message, Set<String> target, String name) implements OfSnapshot {
+    record AppendResponse(AppendEntriesResponse message, long attempt) implements CoreMessage {}
+
+    /**
+     * An InstallSnapshot request. It contains only metadata; the application transfers the snapshot data.
+     *
+     * @param target the voters at the snapshot index or, in joint consensus, the incoming voters
+     * @param name the snapshot's name on the sender
+     */
+    record Install(InstallSnapshot message, Set<String> target, String name) implements SnapshotMessage {
         public Install {
             CompactedPrefix.check(message.snapshot(), target);
         }
@@ -109,31 +116,33 @@ sealed interface Body {
         }
     }
 
-    /** The sender has a copy of a snapshot with this index, which came from the leader of an earlier term. */
+    /** Tells the leader that the sender already holds a snapshot at this index, received from a previous leader. */
     record HasSnapshot(long term, String from, String to, long index) implements Body {}
 
-    /** The response to {@link HasSnapshot}: a snapshot whose data the recipient has already. */
-    record UseSnapshot(InstallSnapshot message) implements OfSnapshot {}
+    /** The response to {@link HasSnapshot}. It tells the follower to install the snapshot it already holds. */
+    record UseSnapshot(InstallSnapshot message) implements SnapshotMessage {}
 
     /**
-     * What a server without any state says to each Append, in that Append's term.
+     * A request for readmission after disk loss. It is sent in response to an AppendEntries or {@link Admit}, and
+     * carries that message's term.
      *
-     * @param start the name of this start of the sender, which no other start has
-     * @param barrier that of its {@link Admit}; 0 if it has got none
+     * @param start the UUID of the rejoining process
+     * @param barrier the minimum snapshot index from the sender's {@link Admit}; 0 if it has not been admitted yet
      */
     record Rejoin(long term, String from, String to, String start, long barrier) implements Body {}
 
-    /** Grants the recipient's {@link Admission}: it may install any snapshot from the barrier on. */
+    /** Readmits a server after disk loss. It may install any snapshot at or above index {@code barrier}. */
     record Admit(long term, String from, String to, String start, long barrier) implements Body {}
 
-    /** Asks for a PreVote. Its {@code term} is that of the election which would start; the response repeats it. */
+    /** A PreVote request. {@code term} is the term in which the sender would campaign, and the response echoes it. */
     record PreVote(long term, String from, String to, long lastLogIndex, long lastLogTerm) implements Body {}
 
     record PreVoteResponse(long term, String from, String to, boolean voteGranted) implements Body {}
 
-    /** The leader of this term has given up its lease, and asks the recipient to stand. */
+    /** Tells the target of a leadership transfer to campaign immediately. The sender has released its lease. */
     record TimeoutNow(long term, String from, String to) implements Body {}
 
+    /** Asks a follower to confirm the leader's term, for ReadIndex and lease renewal. */
     record Confirm(Guard.Confirm message) implements Body {
         @Override
         public long term() {

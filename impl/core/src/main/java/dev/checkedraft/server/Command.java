@@ -4,8 +4,11 @@ import java.nio.charset.StandardCharsets;
 
 /** A committed command, to be applied to the state machine. Immutable. */
 public final class Command {
-    /** The core's values are strings, with one character for each byte. The empty one is taken by the no-op. */
-    private static final String NO_BYTES = "\u0100";
+    /**
+     * The placeholder for an empty command. The core stores commands as strings with one character per byte, and
+     * reserves the empty string for no-op entries.
+     */
+    private static final String EMPTY_COMMAND = "\u0100";
 
     private final long index;
     private final String value;
@@ -26,20 +29,20 @@ public final class Command {
     }
 
     static String valueOf(byte[] bytes) {
-        return bytes.length == 0 ? NO_BYTES : new String(bytes, StandardCharsets.ISO_8859_1);
+        return bytes.length == 0 ? EMPTY_COMMAND : new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
     static byte[] bytesOf(String value) {
-        return isNoBytes(value) ? new byte[0] : value.getBytes(StandardCharsets.ISO_8859_1);
+        return isEmptyCommand(value) ? new byte[0] : value.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static boolean isNoBytes(String value) {
-        return value.length() == 1 && value.equals(NO_BYTES);
+    private static boolean isEmptyCommand(String value) {
+        return value.length() == 1 && value.equals(EMPTY_COMMAND);
     }
 
-    /** What an entry with this value counts for in the limits on bytes. Even an empty one takes memory. */
+    /** The size of an entry for the purpose of byte limits: its payload plus a fixed overhead. */
     static long sizeOf(String value) {
-        return (isNoBytes(value) ? 0 : value.length()) + 16L;
+        return (isEmptyCommand(value) ? 0 : value.length()) + 16L;
     }
 
     @Override

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a server must know of the log up to an index, once it no longer has those entries.
+ * Metadata for the log prefix that compaction has discarded.
  *
- * @param snapshot the index and term of the last of them, and the voters in force there
- * @param target those voters or, in joint consensus, the new ones
+ * @param snapshot the index and term of the last discarded entry, and the configuration at that index
+ * @param target the voters at that index or, in joint consensus, the incoming voters. It is always one of the
+ *     configuration's voter sets
  */
 record CompactedPrefix(Snapshot snapshot, Set<String> target) {
     CompactedPrefix {
@@ -22,9 +23,9 @@ record CompactedPrefix(Snapshot snapshot, Set<String> target) {
         }
     }
 
-    /** A prefix in which the voters have never changed. */
-    static CompactedPrefix of(long index, long term, Set<String> firstVoters) {
-        return new CompactedPrefix(new Snapshot(index, term, Voters.of(firstVoters)), firstVoters);
+    /** Creates the metadata for a compacted log that still has the initial configuration. */
+    static CompactedPrefix of(long index, long term, Set<String> initialVoters) {
+        return new CompactedPrefix(new Snapshot(index, term, Voters.of(initialVoters)), initialVoters);
     }
 
     long index() {

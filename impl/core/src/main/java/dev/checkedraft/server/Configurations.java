@@ -9,70 +9,72 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The configurations in a server's log, each with the voters that it leads to. The core does not say which set of a
- * joint configuration is the new one, and a new leader must know that to finish the change.
+ * Tracks the membership configurations in the log. The core does not record which half of a joint configuration is the
+ * incoming one, and a new leader needs to know that to finish the membership change.
  */
 final class Configurations {
     private record Configuration(long index, Voters voters, Set<String> target) {}
 
-    /** The first is that in force where the core's log begins. */
-    private final List<Configuration> all = new ArrayList<>();
+    /** The configurations in log order. Never empty: the first is the one in effect at the start of the log. */
+    private final List<Configuration> history = new ArrayList<>();
 
     Configurations(CompactedPrefix prefix) {
-        all.add(new Configuration(prefix.index(), prefix.snapshot().voters(), prefix.target()));
+        history.add(new Configuration(prefix.index(), prefix.snapshot().voters(), prefix.target()));
     }
 
-    void logChanged(LogChange change) {
-        while (all.size() > 1 && last().index() >= change.from()) {
-            all.remove(all.size() - 1);
+    void onLogChange(LogChange change) {
+        while (history.size() > 1 && last().index() >= change.from()) {
+            history.remove(history.size() - 1);
         }
         List<Entry> entries = change.entries();
         for (int k = 0; k < entries.size(); k++) {
             Voters voters = entries.get(k).voters();
             if (voters != null) {
                 List<List<String>> sets = voters.sets();
-                boolean isFirstOld = sets.size() == 2 && last().voters().sets().contains(sets.get(0));
-                all.add(new Configuration(change.from() + k, voters, Names.sorted(sets.get(isFirstOld ? 1 : 0))));
+                boolean isFirstOutgoing =
+                        sets.size() == 2 && last().voters().sets().contains(sets.get(0));
+                history.add(
+                        new Configuration(change.from() + k, voters, Names.sorted(sets.get(isFirstOutgoing ? 1 : 0))));
             }
         }
     }
 
-    /** Forgets the configurations that were replaced before this index. */
-    void compacted(long index) {
-        all.subList(0, inForceAt(index)).clear();
+    /** Discards the configurations that precede the one in effect at {@code index}. */
+    void compactTo(long index) {
+        history.subList(0, positionAt(index)).clear();
     }
 
-    /** The log up to the entry with this index and term. */
+    /** Returns the metadata for the log prefix that ends at the given entry. */
     CompactedPrefix prefixAt(long index, long term) {
-        Configuration inForce = all.get(inForceAt(index));
-        return new CompactedPrefix(new Snapshot(index, term, inForce.voters()), inForce.target());
+        Configuration active = history.get(positionAt(index));
+        return new CompactedPrefix(new Snapshot(index, term, active.voters()), active.target());
     }
 
-    private int inForceAt(long index) {
-        int inForce = 0;
-        while (inForce + 1 < all.size() && all.get(inForce + 1).index() <= index) {
-            inForce++;
+    private int positionAt(long index) {
+        int active = 0;
+        while (active + 1 < history.size() && history.get(active + 1).index() <= index) {
+            active++;
         }
-        return inForce;
+        return active;
     }
 
     private Configuration last() {
-        return all.get(all.size() - 1);
+        return history.get(history.size() - 1);
     }
 
     boolean isJoint() {
         return last().voters().sets().size() == 2;
     }
 
-    /** The voters in force or, in joint consensus, the new ones. */
+    /** The current voters or, in joint consensus, the incoming voters. */
     Set<String> target() {
         return last().target();
     }
 
-    /** The voters in force or, in joint consensus, the old ones. */
-    Set<String> source() {
+    /** The current voters or, in joint consensus, the outgoing voters. */
+    Set<String> outgoing() {
         List<List<String>> sets = last().voters().sets();
-        boolean isFirstNew = isJoint() && sets.get(0).equals(List.copyOf(target()));
-        return Names.sorted(sets.get(isFirstNew ? 1 : 0));
+        boolean isFirstIncoming = isJoint() && sets.get(0).equals(List.copyOf(target()));
+        return Names.sorted(sets.get(isFirstIncoming ? 1 : 0));
     }
 }

@@ -3,89 +3,99 @@ package dev.checkedraft.server;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Keeps the rule "save first" for an opened server: it knows what is durable, and so what may leave.
+ * Enforces Raft's persist-before-send rule under asynchronous log writes. {@code spec/Cluster.tla} models it.
  *
- * <p>A <i>fence</i> is a change that does more than to append commands or to compact: a start, a new term, vote or
- * promise, the removal of entries, an installed snapshot, or a leader's own no-op or voters. Responding to a candidate and
- * stepping down are fences, too. From a fence until all up to it is durable, the gate is closed: no packet leaves, no read is confirmed, and no further entry counts as committed.
+ * <p>A <i>fence</i> is an event that must be durable, along with everything before it, before the server acts on it.
+ * The fences are startup, a change of term, vote or lease duration, log truncation, snapshot installation, a leader's
+ * own no-op or configuration entry, a RequestVote response, and stepping down. While a fence is pending, the gate is
+ * <i>closed</i>: the server sends no packets, confirms no reads and commits no further entries.
  *
- * <p>While the gate is open, the disk differs from the memory only in lacking the entries after {@link #savedIndex}. So
- * all may leave, with each acknowledgement and commit index lowered to that. {@code spec/Cluster.tla} is the model.
+ * <p>Invariant: while the gate is open, the term and vote on disk are current, and the log on disk is the prefix of the
+ * in-memory log that ends at {@link #durableIndex}. Any packet is then safe to send, provided that acknowledgements and
+ * commit indexes are capped at that index.
  *
- * <p>The caller of a started server keeps the rule itself. There, each Save counts as durable at once.
+ * <p>In synchronous mode, the application itself persists before sending, so the gate is always open.
  */
 final class DurabilityGate {
-    /** A disk that takes so many of the longest election timeouts counts as broken. */
-    private static final int PATIENCE = 3;
+    /** The disk is considered stalled once a write has taken more than this many maximum election timeouts. */
+    private static final int STALL_TIMEOUT_FACTOR = 3;
 
     private final boolean asyncWrites;
-    private final long patience;
+    private final long stallTimeout;
 
-    /** The numbers of the last Save that is durable, and of the last one with a fence. */
-    private long saved;
+    /** The sequence number of the last durable {@link Save}. */
+    private long durableNumber;
 
-    private long fence = 0;
-    private long savedIndex;
+    /** The sequence number of the {@link Save} that must be durable before the server may send again. */
+    private long fenceNumber = 0;
 
-    /** The Save that the caller is writing, and for how many ticks it has been. */
-    private @Nullable Save saving = null;
+    private long durableIndex;
 
-    private long savingTicks = 0;
+    /** The write in progress, or null. There is at most one, and its sequence number is {@code durableNumber + 1}. */
+    private @Nullable Save inFlight = null;
+
+    private long inFlightTicks = 0;
 
     DurabilityGate(Settings settings, Save state) {
         asyncWrites = settings.asyncWrites();
-        patience = (long) PATIENCE * settings.maxElectionTimeout();
-        saved = asyncWrites ? state.number : Long.MAX_VALUE;
-        savedIndex = asyncWrites ? state.lastIndex() : Long.MAX_VALUE;
+        stallTimeout = (long) STALL_TIMEOUT_FACTOR * settings.maxElectionTimeout();
+        durableNumber = asyncWrites ? state.number : Long.MAX_VALUE;
+        durableIndex = asyncWrites ? state.lastIndex() : Long.MAX_VALUE;
     }
 
     void fenceAt(long number) {
-        fence = number;
+        fenceNumber = number;
     }
 
-    void saving(Save save) {
+    void onSaveIssued(Save save) {
         if (asyncWrites) {
-            saving = save;
+            inFlight = save;
         }
     }
 
-    void saved(Save save) {
-        Save expected = saving;
+    void onSaveDurable(Save save) {
+        Save expected = inFlight;
         if (expected == null || expected != save) {
             throw new IllegalArgumentException(
                     "expected the object that this server's last Output.save returned, and only once; found " + save);
         }
-        saved = save.number;
-        savedIndex = save.lastIndex();
-        saving = null;
-        savingTicks = 0;
+        durableNumber = save.number;
+        durableIndex = save.lastIndex();
+        inFlight = null;
+        inFlightTicks = 0;
     }
 
     void tick() {
-        if (isSaving()) {
-            savingTicks++;
+        if (hasSaveInFlight()) {
+            inFlightTicks++;
         }
     }
 
-    boolean isSaving() {
-        return saving != null;
+    boolean hasSaveInFlight() {
+        return inFlight != null;
     }
 
     boolean isDurable(long number) {
-        return number <= saved;
+        return number <= durableNumber;
     }
 
-    /** Heartbeats that wait for no Save would keep a leader with a broken disk in office. So such a server is silent. */
-    boolean isDiskBroken() {
-        return savingTicks > patience;
+    /**
+     * Whether the current write has timed out. The server then stops sending: heartbeats do not wait for fsync, so a
+     * leader with a hung disk would otherwise remain leader forever.
+     */
+    boolean isDiskStalled() {
+        return inFlightTicks > stallTimeout;
     }
 
     boolean isOpen() {
-        return isDurable(fence) && !isDiskBroken();
+        return isDurable(fenceNumber) && !isDiskStalled();
     }
 
-    /** The index up to which the disk has the log. It says that only while the gate is open. */
-    long savedIndex() {
-        return savedIndex;
+    /**
+     * The index of the last entry on disk, or {@code Long.MAX_VALUE} in synchronous mode. The disk is only guaranteed
+     * to match the in-memory log up to this index while {@link #isOpen} is true.
+     */
+    long durableIndex() {
+        return durableIndex;
     }
 }

@@ -12,35 +12,35 @@ import java.util.zip.CRC32C;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Writes the values of packets and records: a byte for the format, then the values, then their CRC-32C. A number takes
- * seven bits in each byte, the lowest first; a list or text begins with its length. {@link Decoder} reads them.
+ * Serializes a packet or record as a format byte, the fields, and a CRC-32C. Numbers are unsigned LEB128 varints, and
+ * lists and strings are length-prefixed. {@link Decoder} is the inverse.
  */
 final class Encoder {
     static final int NO_OP = 0;
     static final int COMMAND = 1;
     static final int VOTERS = 2;
 
-    private static final int LONGEST_NUMBER = 10;
+    private static final int MAX_VARINT_BYTES = 10;
 
-    /** Room for the numbers that may follow the entries. */
-    private static final int AFTER_ENTRIES = 4 * LONGEST_NUMBER;
+    /** The buffer space reserved for the varints that follow a list of entries. */
+    private static final int TRAILER_BYTES = 4 * MAX_VARINT_BYTES;
 
     private byte[] out = new byte[128];
     private int size = 0;
 
-    /** @param format says whether a packet or a record follows, and its version */
+    /** Starts the buffer with the format byte, which identifies the type and version of the encoding. */
     Encoder(int format) {
         out[size++] = (byte) format;
     }
 
-    private void reserve(long more) {
-        if (size + more > out.length) {
-            out = Arrays.copyOf(out, Math.toIntExact(Math.max(size + more, out.length * 3L / 2)));
+    private void reserve(long extraBytes) {
+        if (size + extraBytes > out.length) {
+            out = Arrays.copyOf(out, Math.toIntExact(Math.max(size + extraBytes, out.length * 3L / 2)));
         }
     }
 
     Encoder number(long number) {
-        reserve(LONGEST_NUMBER);
+        reserve(MAX_VARINT_BYTES);
         long rest = number;
         for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
             out[size++] = (byte) (rest | 0x80);
@@ -90,8 +90,8 @@ final class Encoder {
     }
 
     Encoder entries(List<Entry> entries) {
-        // Growing step by step would copy large commands several times.
-        long expected = AFTER_ENTRIES;
+        // Preallocate the buffer, so that large commands are not copied repeatedly as it grows.
+        long expected = TRAILER_BYTES;
         for (Entry entry : entries) {
             expected += Command.sizeOf(entry.value());
         }

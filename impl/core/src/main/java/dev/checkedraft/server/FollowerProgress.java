@@ -4,19 +4,28 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.server.Status.FollowerState;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What a leader knows of one follower's log, and what it sends to that follower. */
+/**
+ * The leader's replication state for one follower. It decides which entries to send next.
+ *
+ * <p>Invariants: {@code matchIndex} and {@code prevLogIndex} are between 0 and the leader's last index, and the
+ * in-flight window is empty unless the state is {@code REPLICATING}.
+ */
 final class FollowerProgress {
     private enum State {
         /**
-         * Each entry is sent once, without waiting for earlier ones to be acknowledged. A heartbeat continues after the
-         * last entry sent, so that a refusal reveals any loss.
+         * Pipelining: the leader sends each entry once, without waiting for acknowledgements. Heartbeats use the last
+         * entry sent as their prevLogIndex, so a lost packet causes a rejection.
          */
         REPLICATING,
-        /** It is not known where the logs match. Heartbeats ask, further back after each refusal. */
+        /**
+         * The leader searches for the last matching index with empty AppendEntries, backtracking after each rejection.
+         */
         PROBING,
-        /** The logs do not match even where the leader's tail begins. Heartbeats go on asking there. */
+        /**
+         * The follower needs entries that have been compacted. Heartbeats keep probing the start of the retained log.
+         */
         NEEDS_SNAPSHOT,
-        /** It has said that it has no state. It gets heartbeats, and a snapshot once it is admitted. */
+        /** The follower has lost its disk. It receives heartbeats, and a snapshot once it has been readmitted. */
         REJOINING
     }
 
@@ -24,48 +33,59 @@ final class FollowerProgress {
     private final Settings settings;
     private final GuardedNode core;
     private final Snapshots snapshots;
-    private final Window window;
-    private final Responsiveness responsiveness;
+    private final InflightWindow window;
+    private final FollowerActivity activity;
 
     private State state = State.REPLICATING;
 
-    /** Counts from 1, and rises whenever the leader goes back. A refusal of an earlier attempt tells nothing new. */
+    /**
+     * Incremented each time {@code prevLogIndex} is rewound. Responses echo it, so that stale rejections can be
+     * ignored.
+     */
     private long attempt = 1;
 
-    /** The last index that it has acknowledged. */
+    /** The highest index that the follower has acknowledged in this term. It never decreases. */
     private long matchIndex;
 
-    /** The index after which the next Append continues: the last one sent, or where a probe asks. */
-    private long position;
+    /** The prevLogIndex of the next AppendEntries, which is {@code nextIndex - 1} in the Raft paper. */
+    private long prevLogIndex;
 
-    /** The highest commit index that it can have learned. */
-    private long commitSent = 0;
+    /** The highest commit index that the follower can learn from the last AppendEntries sent. */
+    private long sentCommit = 0;
 
     private boolean isHeartbeatDue = true;
     private boolean isSnapshotDue = false;
 
-    /** The index of the snapshot that it is to get, or is restoring; 0 once it has caught up. */
-    private long snapshotIndex = 0;
+    /**
+     * The index of the snapshot being prepared for, sent to or restored by the follower. Reset to 0 once the follower
+     * has caught up to the commit index.
+     */
+    private long pendingSnapshot = 0;
 
-    /** The size of the committed log when it began to need the tail or a snapshot; -1 if it needs neither. */
-    private long behindSince = -1;
+    /**
+     * The cumulative size of the committed log when the follower fell behind the latest snapshot or was last assigned a
+     * snapshot; -1 if it is not lagging.
+     */
+    private long lagStartBytes = -1;
 
     private @Nullable Admission admission = null;
 
-    /** While it rejoins, the barrier that it was admitted with, by any leader; 0 before that. */
+    /**
+     * In {@code REJOINING}, the minimum snapshot index that the follower accepts; 0 until a leader has readmitted it.
+     */
     private long barrier = 0;
 
     FollowerProgress(String name, Settings settings, GuardedNode core, Snapshots snapshots, long tick) {
-        core.meet(name);
+        core.registerPeer(name);
         this.name = name;
         this.settings = settings;
         this.core = core;
         this.snapshots = snapshots;
-        window = new Window(settings);
-        responsiveness = new Responsiveness(settings, core, tick);
+        window = new InflightWindow(settings);
+        activity = new FollowerActivity(settings, core, tick);
         matchIndex = core.matchIndex(name);
-        // A new leader's last entry is its no-op.
-        position = core.lastIndex() - 1;
+        // Optimistically start with the last entry, which for a new leader is its no-op.
+        prevLogIndex = core.lastIndex() - 1;
     }
 
     String name() {
@@ -76,27 +96,29 @@ final class FollowerProgress {
         return matchIndex;
     }
 
-    Window window() {
+    InflightWindow window() {
         return window;
     }
 
-    Responsiveness responsiveness() {
-        return responsiveness;
+    FollowerActivity activity() {
+        return activity;
     }
 
-    /** Whether the follower would delay a commit by less than an election timeout, if it had a vote. */
-    boolean keepsUp(long tick) {
+    /**
+     * Whether the follower is close enough that, as a voter, it would delay a commit by at most an election timeout.
+     */
+    boolean isKeepingUp(long tick) {
         return state == State.REPLICATING
                 && matchIndex > 0
-                && (matchIndex >= core.commitIndex() || responsiveness.wasRoundQuick(tick));
+                && (matchIndex >= core.durableCommitIndex() || activity.areRoundsFast(tick));
     }
 
     FollowerState publicState(long tick) {
-        if (responsiveness.isSilent(tick)) {
+        if (activity.isUnresponsive(tick)) {
             return FollowerState.SILENT;
         }
         return switch (state) {
-            case REPLICATING, PROBING -> keepsUp(tick) ? FollowerState.KEEPS_UP : FollowerState.CATCHES_UP;
+            case REPLICATING, PROBING -> isKeepingUp(tick) ? FollowerState.KEEPS_UP : FollowerState.CATCHES_UP;
             case NEEDS_SNAPSHOT -> FollowerState.NEEDS_SNAPSHOT;
             case REJOINING -> FollowerState.REJOINING;
         };
@@ -104,150 +126,164 @@ final class FollowerProgress {
 
     // Responses -------------------------------------------------------------------------------------------------------
 
-    /** Called after the core has handled a response of this term. */
-    void responded(AppendEntriesResponse m, long ofAttempt, long tick) {
+    /** Updates the progress from an AppendEntries response of the current term, after the core has processed it. */
+    void onAppendResponse(AppendEntriesResponse m, long responseAttempt, long tick) {
         if (m.success()) {
-            acknowledged(m.matchIndex());
-        } else if (ofAttempt == attempt && matchIndex < m.matchIndex() && m.matchIndex() <= core.lastIndex()) {
-            refused(m.matchIndex());
+            onAck(m.matchIndex());
+        } else if (responseAttempt == attempt && matchIndex < m.matchIndex() && m.matchIndex() <= core.lastIndex()) {
+            onReject(m.matchIndex());
         }
-        responsiveness.responded(matchIndex, tick);
+        activity.onAppendResponse(matchIndex, tick);
     }
 
-    private void acknowledged(long index) {
+    private void onAck(long index) {
         matchIndex = Math.max(matchIndex, index);
-        window.acknowledged(matchIndex);
-        if (matchIndex >= core.commitIndex()) {
-            snapshotIndex = 0;
+        window.onAck(matchIndex);
+        if (matchIndex >= core.durableCommitIndex()) {
+            pendingSnapshot = 0;
         }
         if (state == State.REPLICATING) {
-            // A late acknowledgement of an earlier attempt may be ahead of this one.
-            position = Math.max(position, matchIndex);
-        } else if (index >= position) {
+            // A delayed acknowledgement from before a rewind may be ahead of prevLogIndex.
+            prevLogIndex = Math.max(prevLogIndex, matchIndex);
+        } else if (index >= prevLogIndex) {
             state = State.REPLICATING;
-            position = matchIndex;
+            prevLogIndex = matchIndex;
             isSnapshotDue = false;
         }
     }
 
-    private void refused(long index) {
-        long beforeTail = snapshots.beforeTail();
-        if (index <= beforeTail) {
-            goBack(State.NEEDS_SNAPSHOT, beforeTail);
+    private void onReject(long index) {
+        long compactedIndex = snapshots.compactedIndex();
+        if (index <= compactedIndex) {
+            rewind(State.NEEDS_SNAPSHOT, compactedIndex);
             isSnapshotDue = true;
             return;
         }
         if (matchIndex > 0) {
-            // Its log has matched in this term, so a packet was lost or overtaken.
-            goBack(State.REPLICATING, matchIndex);
+            // The logs have matched in this term, so a packet was lost or reordered. Resend from matchIndex.
+            rewind(State.REPLICATING, matchIndex);
         } else {
-            // Twice as far from the end: the match is found in O(log n) rounds, and at most 2n entries are sent.
-            long further = index - Math.max(1, core.lastIndex() - index);
-            goBack(State.PROBING, Math.max(further, beforeTail));
+            // Double the distance from the end of the log. If the follower lacks n entries, this finds a match in O(log
+            // n) round trips and sends at most 2n entries.
+            long probeIndex = index - Math.max(1, core.lastIndex() - index);
+            rewind(State.PROBING, Math.max(probeIndex, compactedIndex));
         }
         isHeartbeatDue = true;
     }
 
-    private void goBack(State next, long index) {
+    private void rewind(State next, long index) {
         state = next;
-        position = index;
+        prevLogIndex = index;
         attempt++;
-        window.lost();
+        window.onLoss();
     }
 
-    /** Handles a Rejoin. Returns the admission to tell it of; null if there is none. */
+    /**
+     * Handles a request to rejoin after disk loss. Returns the admission if an Admit should be sent now, or else null.
+     */
     @Nullable
-    Admission rejoins(Body.Rejoin m, long tick) {
+    Admission onRejoin(Body.Rejoin m, long tick) {
         if (m.barrier() > 0 && m.barrier() <= matchIndex) {
-            return null; // It has rejoined since.
+            return null; // Stale request: the follower has already rejoined.
         }
-        responsiveness.askedToRejoin(tick);
+        activity.onRejoin(tick);
         if (state != State.REJOINING) {
-            goBack(State.REJOINING, snapshots.beforeTail());
+            rewind(State.REJOINING, snapshots.compactedIndex());
         }
         barrier = m.barrier();
         isSnapshotDue = barrier > 0;
         if (barrier > 0) {
             return null;
         }
-        Admission known = admission;
-        Admission current =
-                known != null && known.start().equals(m.start()) ? known : Admission.begin(name, m.start(), core);
+        Admission previous = admission;
+        Admission current = previous != null && previous.rejoinId().equals(m.start())
+                ? previous
+                : Admission.begin(name, m.start(), core);
         admission = current;
         return current.isGranted(core) ? current : null;
     }
 
-    /** Whether its admission waits for an entry that the leader has not appended yet. */
+    /** Whether the leader must append a new entry before it can readmit this follower. See {@link Admission}. */
     boolean needsBarrier() {
         return admission != null && admission.barrier() > core.lastIndex();
     }
 
-    // Snapshots and the tail ------------------------------------------------------------------------------------------
+    // Snapshots and log retention -------------------------------------------------------------------------------------
 
     boolean needsSnapshot() {
         return state == State.NEEDS_SNAPSHOT || (state == State.REJOINING && barrier > 0);
     }
 
-    /** Returns whether the follower has just said that it needs a snapshot, and forgets that. */
+    /** Returns whether a snapshot should be sent to the follower now, and clears the flag. */
     boolean takeSnapshotDue() {
         boolean isDue = isSnapshotDue && needsSnapshot();
         isSnapshotDue = false;
         return isDue;
     }
 
-    /** The lowest index of a snapshot that would help it. */
-    long leastSnapshot() {
-        return Math.max(Math.max(1, snapshots.beforeTail()), state == State.REJOINING ? barrier : 0);
+    /** The lowest snapshot index from which the follower can resume replication. */
+    long minSnapshotIndex() {
+        return Math.max(Math.max(1, snapshots.compactedIndex()), state == State.REJOINING ? barrier : 0);
     }
 
-    /** It is to get a snapshot of this index or a later one, so it will need the entries after that. */
-    void awaitSnapshot(long index) {
-        snapshotIndex = index;
-        behindSince = committedBytes();
+    /**
+     * Records that the follower will receive a snapshot at or above {@code index}, so that later entries are retained.
+     */
+    void setPendingSnapshot(long index) {
+        pendingSnapshot = index;
+        lagStartBytes = committedBytes();
     }
 
-    /** The index after which it needs entries. */
-    long neededAfter() {
-        return Math.max(matchIndex, snapshotIndex);
+    /** The index after which the follower still needs log entries. */
+    long retainAfter() {
+        return Math.max(matchIndex, pendingSnapshot);
     }
 
-    /** Whether entries should be kept for it. It may be silent for long while it restores a snapshot. */
-    boolean isAwaited(long tick) {
-        boolean mayRestore = snapshotIndex > 0 && snapshotIndex >= snapshots.beforeTail();
-        return !responsiveness.isSilent(tick)
-                || (mayRestore && responsiveness.silence(tick) <= settings.requestTimeout());
+    /**
+     * Whether to hold back log compaction for this follower. An unresponsive follower is given until the request
+     * timeout if it may be busy restoring a snapshot.
+     */
+    boolean shouldRetainEntries(long tick) {
+        boolean mayBeRestoring = pendingSnapshot > 0 && pendingSnapshot >= snapshots.compactedIndex();
+        return !activity.isUnresponsive(tick)
+                || (mayBeRestoring && activity.ticksSinceResponse(tick) <= settings.requestTimeout());
     }
 
-    /** Notes whether it needs the tail, and returns by how many bytes the log has grown since it has needed it. */
-    long updateGrowth() {
-        if (neededAfter() >= snapshots.newest().index() && snapshotIndex == 0) {
-            behindSince = -1;
+    /** Updates {@code lagStartBytes}, and returns the number of bytes committed since the follower started lagging. */
+    long updateLagBytes() {
+        if (retainAfter() >= snapshots.latest().index() && pendingSnapshot == 0) {
+            lagStartBytes = -1;
             return 0;
         }
-        if (behindSince < 0) {
-            behindSince = committedBytes();
+        if (lagStartBytes < 0) {
+            lagStartBytes = committedBytes();
         }
-        return committedBytes() - behindSince;
+        return committedBytes() - lagStartBytes;
     }
 
-    /** Until its first Save is durable, an opened server has not even told its snapshot as committed. */
+    /**
+     * The cumulative size of the committed log. The snapshot always counts as committed, although after a restart the
+     * commit index can be below it until the first write is durable.
+     */
     private long committedBytes() {
-        return core.sizes().upTo(Math.max(core.commitIndex(), snapshots.newest().index()));
+        return core.sizes()
+                .bytesUpTo(
+                        Math.max(core.durableCommitIndex(), snapshots.latest().index()));
     }
 
     // Sending ---------------------------------------------------------------------------------------------------------
 
-    void heartbeat() {
+    void scheduleHeartbeat() {
         isHeartbeatDue = true;
     }
 
-    /** Makes a heartbeat due if that would tell of more committed entries. */
-    void tellCommit() {
-        isHeartbeatDue |= state == State.REPLICATING && Math.min(core.commitIndex(), position) > commitSent;
+    /** Schedules a heartbeat if it would advance the follower's commit index. */
+    void scheduleCommitUpdate() {
+        isHeartbeatDue |= state == State.REPLICATING && Math.min(core.durableCommitIndex(), prevLogIndex) > sentCommit;
     }
 
     private boolean hasEntriesToSend() {
-        return state == State.REPLICATING && position < core.lastIndex() && window.room() > 0;
+        return state == State.REPLICATING && prevLogIndex < core.lastIndex() && window.available() > 0;
     }
 
     boolean hasOutput() {
@@ -258,28 +294,32 @@ final class FollowerProgress {
         if (!isHeartbeatDue && !hasEntriesToSend()) {
             return;
         }
-        if (position < snapshots.beforeTail()) {
-            // The entries that it was to get next are gone. It may have them all the same.
-            goBack(state == State.REPLICATING ? State.PROBING : state, snapshots.beforeTail());
+        if (prevLogIndex < snapshots.compactedIndex()) {
+            // The next entries have been compacted. Probe before sending a snapshot, as the follower may already have
+            // them.
+            rewind(state == State.REPLICATING ? State.PROBING : state, snapshots.compactedIndex());
         }
         do {
-            send(hasEntriesToSend() ? fillBatch() : position);
+            send(hasEntriesToSend() ? fillBatch() : prevLogIndex);
         } while (hasEntriesToSend());
         isHeartbeatDue = false;
     }
 
     private void send(long last) {
-        core.sendEntries(name, position, last, attempt, matchIndex);
-        position = last;
-        commitSent = Math.min(core.commitIndex(), last);
+        core.sendEntries(name, prevLogIndex, last, attempt, matchIndex);
+        prevLogIndex = last;
+        sentCommit = Math.min(core.durableCommitIndex(), last);
     }
 
-    /** Takes as many entries into the window as one packet may carry, but at least one. Returns the last index. */
+    /**
+     * Adds the next batch to the in-flight window and returns its last index. The batch is limited by the packet size
+     * and the window, but has at least one entry.
+     */
     private long fillBatch() {
-        long limit = Math.min(settings.maxPacketBytes(), window.room());
+        long limit = Math.min(settings.maxPacketBytes(), window.available());
         LogSizes sizes = core.sizes();
-        long last = Math.max(position + 1, sizes.lastWithin(position, limit));
-        window.sent(last, sizes.upTo(last) - sizes.upTo(position));
+        long last = Math.max(prevLogIndex + 1, sizes.lastWithin(prevLogIndex, limit));
+        window.onSent(last, sizes.bytesUpTo(last) - sizes.bytesUpTo(prevLogIndex));
         return last;
     }
 }

@@ -2,49 +2,49 @@ package dev.checkedraft.server;
 
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The time of leases, in nanoseconds since the server started, and the length of its promises. Without leases, 0. */
+/** The monotonic clock for leases, in nanoseconds since startup. It always reads 0 if leases are disabled. */
 final class LeaseClock {
     private final Settings.@Nullable Leases leases;
     private final long origin;
 
-    /** The longest promise that the server may have made before this start. */
-    private final long earlierPromise;
+    /** The longest lease that this server may have granted before it restarted, in nanoseconds. */
+    private final long promiseBeforeRestart;
 
-    private long last = 0;
+    private long lastRead = 0;
     private boolean isBroken = false;
 
-    LeaseClock(Settings.@Nullable Leases leases, long earlierPromise) {
+    LeaseClock(Settings.@Nullable Leases leases, long promiseBeforeRestart) {
         this.leases = leases;
         this.origin = leases == null ? 0 : leases.clock().getAsLong();
-        this.earlierPromise = earlierPromise;
+        this.promiseBeforeRestart = promiseBeforeRestart;
     }
 
     /**
-     * Reads the clock. Each input that needs the time does so before it changes anything. A clock that went back once
-     * is never trusted again, since a lease would then outlast its promises.
+     * Reads the clock. This can fail, so call it before changing any state. A clock that has gone backwards is never
+     * trusted again, because a lease could then outlast the followers' promises not to vote.
      */
     long now() {
         if (leases == null) {
             return 0;
         }
         long now = leases.clock().getAsLong() - origin;
-        isBroken |= now < last || now >= Decoder.LIMIT;
+        isBroken |= now < lastRead || now >= Decoder.LIMIT;
         if (isBroken) {
-            throw new IllegalStateException("the clock for leases has gone back or jumped, after " + last
+            throw new IllegalStateException("the clock for leases has gone back or jumped, after " + lastRead
                     + " ns: restart the server with a monotonic clock");
         }
-        last = now;
+        lastRead = now;
         return now;
     }
 
-    /** Reads the clock without remembering the time. Returns -1 if it is broken. */
+    /** Reads the clock without side effects. Returns -1 if it has gone backwards or is out of range. */
     long peek() {
         long now = leases == null ? 0 : leases.clock().getAsLong() - origin;
-        return isBroken || now < last || now >= Decoder.LIMIT ? -1 : now;
+        return isBroken || now < lastRead || now >= Decoder.LIMIT ? -1 : now;
     }
 
     long lastRead() {
-        return last;
+        return lastRead;
     }
 
     long duration() {
@@ -55,8 +55,8 @@ final class LeaseClock {
         return leases == null ? 0 : leases.drift();
     }
 
-    /** The longest promise that may be open now, or be made before the next restart. */
-    long longestPromise() {
-        return last < earlierPromise ? Math.max(earlierPromise, duration()) : duration();
+    /** The lease duration to persist: the longest that may be outstanding now or be granted before the next restart. */
+    long maxPromise() {
+        return lastRead < promiseBeforeRestart ? Math.max(promiseBeforeRestart, duration()) : duration();
     }
 }

@@ -5,23 +5,26 @@ import dev.checkedraft.core.LogChange;
 import java.util.Arrays;
 import java.util.List;
 
-/** The sizes of the entries in the core's log, added up, so that no limit on bytes needs a pass over the entries. */
+/** Prefix sums of the log entries' sizes, so that byte limits can be checked without scanning the log. */
 final class LogSizes {
-    /** The index of the core's snapshot. */
-    private long before;
+    /** The index just before the first entry in memory. */
+    private long baseIndex;
 
-    /** For each index from {@code before} on, the size of the log up to there. Only differences mean anything. */
+    /**
+     * {@code sums[k]} is the cumulative size of the log up to index {@code baseIndex + k}. The sums are strictly
+     * increasing, and only their differences are meaningful.
+     */
     private long[] sums = new long[16];
 
     private int count = 1;
 
-    LogSizes(long before) {
-        this.before = before;
+    LogSizes(long baseIndex) {
+        this.baseIndex = baseIndex;
     }
 
-    void logChanged(LogChange change) {
+    void onLogChange(LogChange change) {
         List<Entry> entries = change.entries();
-        count = (int) (change.from() - before);
+        count = (int) (change.from() - baseIndex);
         if (count + entries.size() > sums.length) {
             sums = Arrays.copyOf(sums, Math.max(count + entries.size(), 2 * sums.length));
         }
@@ -30,34 +33,34 @@ final class LogSizes {
         }
     }
 
-    void compacted(long index) {
-        sums = Arrays.copyOfRange(sums, (int) (index - before), count);
+    void compactTo(long index) {
+        sums = Arrays.copyOfRange(sums, (int) (index - baseIndex), count);
         count = sums.length;
-        before = index;
+        baseIndex = index;
     }
 
-    long upTo(long index) {
-        return sums[(int) (index - before)];
+    long bytesUpTo(long index) {
+        return sums[(int) (index - baseIndex)];
     }
 
-    /** The size of the entries up to an index that the core has not compacted. */
-    long uncompactedUpTo(long index) {
-        return upTo(index) - sums[0];
+    /** The total size of the in-memory entries up to and including {@code index}. */
+    long uncompactedBytesUpTo(long index) {
+        return bytesUpTo(index) - sums[0];
     }
 
-    /** The highest index such that the entries after another and up to it have at most these bytes. */
+    /** Returns the highest index {@code i} such that the entries in {@code (after, i]} fit in {@code bytes}. */
     long lastWithin(long after, long bytes) {
-        long sum = upTo(after) + bytes;
+        long sum = bytesUpTo(after) + bytes;
         if (sums[count - 1] <= sum) {
-            return before + count - 1;
+            return baseIndex + count - 1;
         }
         int found = Arrays.binarySearch(sums, 0, count, sum);
-        return before + (found >= 0 ? found : -found - 2);
+        return baseIndex + (found >= 0 ? found : -found - 2);
     }
 
-    /** The lowest index such that the entries after it and up to another have at most these bytes. */
+    /** Returns the lowest index {@code i} such that the entries in {@code (i, last]} fit in {@code bytes}. */
     long firstWithin(long last, long bytes) {
-        int found = Arrays.binarySearch(sums, 0, count, upTo(last) - bytes);
-        return before + (found >= 0 ? found : -found - 1);
+        int found = Arrays.binarySearch(sums, 0, count, bytesUpTo(last) - bytes);
+        return baseIndex + (found >= 0 ? found : -found - 1);
     }
 }

@@ -5,11 +5,11 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Checks the names of servers and snapshots that a caller gives. */
+/** Validates the server, cluster and snapshot names that the application supplies. */
 final class Names {
     private Names() {}
 
-    /** Returns the name, if it is the same after it has been saved or sent. */
+    /** Returns the name after checking that it is non-empty and survives a round trip through UTF-8. */
     static String checked(String name) {
         if (name.isEmpty() || hasUnpairedSurrogate(name)) {
             throw new IllegalArgumentException(
@@ -30,7 +30,7 @@ final class Names {
         return false;
     }
 
-    /** An unmodifiable copy in the order of the names, so that no output depends on the caller's order. */
+    /** Returns a sorted, unmodifiable copy, so that outputs do not depend on the collection's iteration order. */
     static Set<String> sorted(Collection<String> names) {
         names.forEach(Names::checked);
         return Collections.unmodifiableSet(new TreeSet<>(names));

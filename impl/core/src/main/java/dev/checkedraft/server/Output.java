@@ -36,7 +36,7 @@ public final class Output {
     private final @Nullable Status status;
 
     Output(
-            boolean asyncWrites,
+            Settings settings,
             @Nullable Save save,
             List<Packet> packets,
             @Nullable String restore,
@@ -47,7 +47,7 @@ public final class Output {
             List<String> unusedSnapshots,
             boolean wantsSnapshot,
             @Nullable Status status) {
-        this.asyncWrites = asyncWrites;
+        this.asyncWrites = settings.asyncWrites();
         this.save = save;
         this.packets = packets;
         this.restore = restore;

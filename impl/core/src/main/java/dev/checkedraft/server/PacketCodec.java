@@ -7,9 +7,12 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 
-/** The bytes of a {@link Packet}: its cluster, term, sender and recipient, then its kind and that kind's fields. */
+/**
+ * Encodes and decodes a {@link Packet}: the cluster checksum, term, sender, recipient and message type, followed by the
+ * fields of that type.
+ */
 final class PacketCodec {
-    /** Version 1 of packets. A change needs a new number here, and a reader for this one. */
+    /** The wire format version. An incompatible change needs a new version, and this one must remain decodable. */
     private static final int FORMAT = 1;
 
     private static final int VOTE = 0;
@@ -23,7 +26,7 @@ final class PacketCodec {
     private static final int CONFIRM = 8;
     private static final int CONFIRM_RESPONSE = 9;
 
-    // The first release does not know these kinds, and treats such a packet as lost.
+    // Servers that predate the following message types cannot decode them, and treat them as packet loss.
     private static final int NAMED_VOTE = 10;
     private static final int NAMED_VOTE_RESPONSE = 11;
     private static final int REJOIN = 12;

@@ -13,22 +13,25 @@ import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.NonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The servers to which a leader replicates. */
+/**
+ * Tracks the replication progress of a leader's followers, in insertion order. Each appears once, and the leader itself
+ * is not included.
+ */
 final class ProgressTracker {
     private final Settings settings;
     private final GuardedNode core;
     private final Snapshots snapshots;
-    private final SnapshotSender sender;
+    private final SnapshotSender snapshotSender;
     private final List<FollowerProgress> all = new ArrayList<>();
 
-    /** For each follower that is no longer wanted, the tick from which it gets nothing. */
-    private final Map<String, Long> leaving = new HashMap<>();
+    /** For each removed follower that is still tracked, the tick at which replication to it stops. */
+    private final Map<String, Long> removalDeadlines = new HashMap<>();
 
-    ProgressTracker(Settings settings, GuardedNode core, Snapshots snapshots, SnapshotSender sender) {
+    ProgressTracker(Settings settings, GuardedNode core, Snapshots snapshots, SnapshotSender snapshotSender) {
         this.settings = settings;
         this.core = core;
         this.snapshots = snapshots;
-        this.sender = sender;
+        this.snapshotSender = snapshotSender;
     }
 
     List<FollowerProgress> all() {
@@ -36,7 +39,7 @@ final class ProgressTracker {
     }
 
     @Nullable
-    FollowerProgress named(String name) {
+    FollowerProgress get(String name) {
         for (int k = 0; k < all.size(); k++) {
             if (all.get(k).name().equals(name)) {
                 return all.get(k);
@@ -46,58 +49,64 @@ final class ProgressTracker {
     }
 
     /**
-     * Replicates to these servers. One that is no longer among them gets entries a while longer, to learn of that. If it
-     * is getting a snapshot, that while begins after the copy: a request that has waited for it may be repeated.
+     * Sets the servers to replicate to. A removed server keeps receiving entries for one maximum election timeout, so
+     * that it learns of its removal. This grace period starts only after any snapshot transfer to it has ended, because
+     * a membership change that timed out during the transfer may be retried.
      */
-    void keep(Set<String> wanted, long tick) {
-        for (String name : wanted) {
-            leaving.remove(name);
-            if (!name.equals(core.id()) && named(name) == null) {
+    void setTargets(Set<String> targets, long tick) {
+        for (String name : targets) {
+            removalDeadlines.remove(name);
+            if (!name.equals(core.id()) && get(name) == null) {
                 all.add(new FollowerProgress(name, settings, core, snapshots, tick));
             }
         }
         for (FollowerProgress follower : List.copyOf(all)) {
             String name = follower.name();
-            if (wanted.contains(name)) {
+            if (targets.contains(name)) {
                 continue;
             }
-            Long leavesAt = leaving.get(name);
-            if (leavesAt == null || sender.isCopying(name, tick)) {
-                leaving.put(name, tick + settings.maxElectionTimeout());
-            } else if (tick >= leavesAt) {
+            Long removeAt = removalDeadlines.get(name);
+            if (removeAt == null || snapshotSender.isTransferring(name, tick)) {
+                removalDeadlines.put(name, tick + settings.maxElectionTimeout());
+            } else if (tick >= removeAt) {
                 all.remove(follower);
-                leaving.remove(name);
+                removalDeadlines.remove(name);
             }
         }
     }
 
-    boolean isWanted(FollowerProgress follower) {
-        return !leaving.containsKey(follower.name());
+    boolean isTarget(FollowerProgress follower) {
+        return !removalDeadlines.containsKey(follower.name());
     }
 
-    /** Shortens the tail as far as the followers allow. */
-    void trimTail(long tick) {
-        long needed = Long.MAX_VALUE;
-        long granted = Long.MAX_VALUE;
+    /**
+     * Discards log entries that the latest snapshot covers, but keeps the last {@code tailBytes} of them and whatever
+     * responsive followers still need. Once the log has grown by {@code maxKeptBytes} while a follower lags, at most
+     * that much is kept for it.
+     */
+    void trimLog(long tick) {
+        long neededByAll = Long.MAX_VALUE;
+        long neededWithinLimit = Long.MAX_VALUE;
         for (FollowerProgress follower : all) {
-            boolean isWithinLimit = follower.updateGrowth() < settings.maxKeptBytes();
-            if (follower.isAwaited(tick)) {
-                needed = Math.min(needed, follower.neededAfter());
-                granted = isWithinLimit ? Math.min(granted, follower.neededAfter()) : granted;
+            boolean isWithinLimit = follower.updateLagBytes() < settings.maxKeptBytes();
+            if (follower.shouldRetainEntries(tick)) {
+                neededByAll = Math.min(neededByAll, follower.retainAfter());
+                neededWithinLimit =
+                        isWithinLimit ? Math.min(neededWithinLimit, follower.retainAfter()) : neededWithinLimit;
             }
         }
-        snapshots.trimTail(granted, settings.maxKeptBytes());
-        snapshots.trimTail(needed, settings.tailBytes());
+        snapshots.trimLog(neededWithinLimit, settings.maxKeptBytes());
+        snapshots.trimLog(neededByAll, settings.tailBytes());
     }
 
-    /** The names of this leader and of the followers of which something holds. */
-    Set<String> withLeader(Predicate<FollowerProgress> holds) {
+    /** Returns the names of the leader and of all followers that satisfy the condition, for quorum checks. */
+    Set<String> leaderAndMatching(Predicate<FollowerProgress> condition) {
         Set<String> names = new TreeSet<>(Set.of(core.id()));
-        all.stream().filter(holds).forEach(follower -> names.add(follower.name()));
+        all.stream().filter(condition).forEach(follower -> names.add(follower.name()));
         return names;
     }
 
-    /** An unmodifiable map from each follower's name to a value, sorted by name. */
+    /** Returns an unmodifiable map from each follower's name to the given property, sorted by name. */
     <T extends @NonNull Object> Map<String, T> byName(Function<FollowerProgress, T> value) {
         Map<String, T> values = new TreeMap<>();
         all.forEach(follower -> values.put(follower.name(), value.apply(follower)));

@@ -1,34 +1,36 @@
 package dev.checkedraft.server;
 
 /**
- * A server that has nothing saved, and may have lost a disk. It counts as down, and its core gets no input, until a
- * leader has granted its {@link Admission} and it has a snapshot that includes the barrier.
+ * The state of a server that is rejoining after disk loss. It neither votes nor acknowledges entries until a leader has
+ * readmitted it and sent it a sufficiently recent snapshot. See {@link Admission}.
  */
 final class Rejoining {
-    private final String start;
+    private final String rejoinId;
     private final Outbox outbox;
 
-    /** That of the first Admit; 0 before. */
+    /**
+     * The minimum snapshot index that this server may install. It is 0 until the first Admit, and then never changes.
+     */
     private long barrier = 0;
 
-    Rejoining(String start, Outbox outbox) {
-        this.start = start;
+    Rejoining(String rejoinId, Outbox outbox) {
+        this.rejoinId = rejoinId;
         this.outbox = outbox;
     }
 
     void handle(Body body) {
         boolean isAdmitted = false;
-        if (body instanceof Body.Admit admit && admit.start().equals(start) && barrier == 0) {
+        if (body instanceof Body.Admit admit && admit.start().equals(rejoinId) && barrier == 0) {
             barrier = admit.barrier();
             isAdmitted = true;
         }
         if (isAdmitted || body instanceof Body.Append) {
-            outbox.send(new Body.Rejoin(body.term(), body.to(), body.from(), start, barrier));
+            outbox.send(new Body.Rejoin(body.term(), body.to(), body.from(), rejoinId, barrier));
         }
     }
 
-    /** Whether a snapshot of this index lets the server take part again. */
-    boolean endsWith(long snapshotIndex) {
+    /** Whether the server has been readmitted, and a snapshot at this index is recent enough to make it a follower. */
+    boolean acceptsSnapshot(long snapshotIndex) {
         return barrier > 0 && snapshotIndex >= barrier;
     }
 }

@@ -8,86 +8,91 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The Appends that have come before earlier ones of the same attempt. They are kept until the log reaches them, as if the
- * network were slower.
+ * Buffers AppendEntries that arrive out of order, until the gap before them is filled. To the core, this is
+ * indistinguishable from network delay.
  *
- * <p>On a link that keeps the order, the earlier ones are lost, and a refusal must tell the leader so at once. On one that
- * does not, each refusal makes the leader send again what is only late, and halve its window. So once a packet has been
- * overtaken in a term, a refusal waits a moment. {@code ReplicationTest} shows both cases.
+ * <p>On a FIFO link, a gap means packet loss, so the follower should reject immediately. On a link that reorders, each
+ * rejection makes the leader retransmit needlessly and halve its window. Rejections are therefore delayed by a few
+ * ticks once reordering has been seen in the current term. {@code ReplicationTest} covers both cases.
  */
 final class ReorderBuffer {
     private final Settings settings;
     private final GuardedNode core;
 
-    /** By their {@code prevLogIndex}. All are of this attempt, in the last term in which one was accepted. */
-    private final NavigableMap<Long, Body.Append> waiting = new TreeMap<>();
+    /**
+     * The buffered requests, keyed by prevLogIndex. Invariant: all have the same {@code term} and {@code attempt}, and
+     * their entries add up to {@code bytes}.
+     */
+    private final NavigableMap<Long, Body.Append> buffered = new TreeMap<>();
 
     private long term = 0;
     private long attempt = 0;
     private long bytes = 0;
 
-    /** For how many ticks the log has lacked what the first one needs. */
-    private long ticks = 0;
+    /** The number of ticks spent waiting for the current gap to be filled. */
+    private long gapTicks = 0;
 
-    private boolean linkReorders = false;
+    private boolean hasSeenReordering = false;
 
     ReorderBuffer(Settings settings, GuardedNode core) {
         this.settings = settings;
         this.core = core;
     }
 
-    /** Keeps an Append if it is early, and there is room. Returns whether its refusal is to wait. */
+    /** Buffers an out-of-order AppendEntries if there is space. Returns whether to delay its rejection. */
     boolean hold(Body.Append append) {
         AppendEntries m = append.message();
-        boolean isEarly = m.prevLogIndex() > core.lastIndex() && m.term() == term && term == core.term();
-        if (!isEarly || append.attempt() < attempt || settings.reorderTicks() == 0) {
+        boolean isOutOfOrder = m.prevLogIndex() > core.lastIndex() && m.term() == term && term == core.term();
+        if (!isOutOfOrder || append.attempt() < attempt || settings.reorderTicks() == 0) {
             return false;
         }
         beginAttempt(append.attempt());
         if (bytes >= settings.maxBytesInFlight()) {
             return false;
         }
-        Body.Append same = waiting.get(m.prevLogIndex());
-        if (same == null || same.message().entries().isEmpty()) {
-            waiting.put(m.prevLogIndex(), append);
+        Body.Append existing = buffered.get(m.prevLogIndex());
+        if (existing == null || existing.message().entries().isEmpty()) {
+            buffered.put(m.prevLogIndex(), append);
             bytes += sizeOf(m);
         }
-        return linkReorders;
+        return hasSeenReordering;
     }
 
-    /** Called when the core has accepted an Append. Returns a kept one that fits now; null if there is none. */
-    Body.@Nullable Append accepted(Body.Append append) {
+    /**
+     * Records that an AppendEntries was accepted. Returns the next buffered one if it is now contiguous with the log.
+     */
+    Body.@Nullable Append onAccepted(Body.Append append) {
         if (append.term() != term) {
             term = append.term();
-            linkReorders = false;
+            hasSeenReordering = false;
             attempt = -1;
         }
         beginAttempt(append.attempt());
-        if (waiting.isEmpty() || waiting.firstKey() > core.lastIndex()) {
+        if (buffered.isEmpty() || buffered.firstKey() > core.lastIndex()) {
             return null;
         }
-        linkReorders = true;
-        ticks = 0;
+        hasSeenReordering = true;
+        gapTicks = 0;
         return takeFirst();
     }
 
-    /** The leader sends everything again in a later attempt. */
+    /** Clears the buffer when the leader has rewound nextIndex, because it will retransmit those entries. */
     private void beginAttempt(long number) {
         if (number > attempt) {
             attempt = number;
-            waiting.clear();
+            buffered.clear();
             bytes = 0;
         }
     }
 
-    /** Returns one that has waited in vain, so that it is refused; null if there is none. */
+    /** Advances the timer. On timeout, returns the first buffered request so that it can be rejected. */
     Body.@Nullable Append tick() {
-        ticks = waiting.isEmpty() ? 0 : ticks + 1;
-        return linkReorders && term == core.term() && ticks >= settings.reorderTicks() ? takeFirst() : null;
+        gapTicks = buffered.isEmpty() ? 0 : gapTicks + 1;
+        return hasSeenReordering && term == core.term() && gapTicks >= settings.reorderTicks() ? takeFirst() : null;
     }
 
     private Body.@Nullable Append takeFirst() {
-        Map.Entry<Long, Body.Append> first = waiting.pollFirstEntry();
+        Map.Entry<Long, Body.Append> first = buffered.pollFirstEntry();
         if (first == null) {
             return null;
         }

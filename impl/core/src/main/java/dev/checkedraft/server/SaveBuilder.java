@@ -6,108 +6,117 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Makes a server's {@link Save}s, and tells the {@link DurabilityGate} which have a fence. The core's {@link Journal} decides their
- * term, vote, prefix and entries. This adds what the core does not know: a number, the promise and the snapshot's name.
+ * Batches state changes into {@link Save}s, and tells the {@link DurabilityGate} which must be durable before sending.
+ * The core's {@link Journal} supplies the term, vote and log changes. This class adds the sequence number, lease
+ * duration and snapshot metadata.
+ *
+ * <p>Invariant: the write that the gate is waiting for is either in flight or the next to be issued.
  */
 final class SaveBuilder {
     private final DurabilityGate gate;
     private final boolean asyncWrites;
 
-    // Of the last Save, or of the state from which the server has begun.
-    private long number;
+    // The header fields of the last Save issued, initialized from the recovered state.
+    private long issuedNumber;
     private Save.Base base;
 
-    // Of the next.
+    // The header fields for the next Save.
     private long promise;
     private long prefixIndex;
     private StoredSnapshot snapshot;
 
-    private boolean isDue = false;
+    private boolean isDirty = false;
 
-    /** Whether the next Save has all entries after the prefix, even if the core could do with fewer. */
-    private boolean wantsWhole;
+    /** Whether the next {@link Save} must contain the whole retained log, not just the changes. */
+    private boolean needsFullState;
 
     SaveBuilder(Settings settings, Save state, DurabilityGate gate) {
         this.gate = gate;
         asyncWrites = settings.asyncWrites();
-        number = state.number;
+        issuedNumber = state.number;
         base = state.base();
         promise = state.promise;
         prefixIndex = base.prefix().index();
         snapshot = base.snapshot();
-        // A caller that moves from records to a table gets the whole log once.
-        wantsWhole = number == 0 || (asyncWrites && state.isOfStart);
+        // Write the whole log once when migrating from synchronous mode, as the application may be switching storage.
+        needsFullState = issuedNumber == 0 || (asyncWrites && state.isSynchronous);
     }
 
-    /** Each start saves something. The caller then also syncs what a killed process has left in the page cache. */
-    void started() {
-        changed(true);
+    /** Forces a write at startup. Its fsync also flushes anything that a killed process left in the page cache. */
+    void onStartup() {
+        markDirty(true);
     }
 
-    /** Asks for a Save. */
-    void changed(boolean isFence) {
-        isDue = true;
+    /** Schedules a write. If {@code isFence} is set, no packets are sent until it is durable. */
+    void markDirty(boolean isFence) {
+        isDirty = true;
         if (isFence) {
             fence();
         }
     }
 
-    /** Holds the server's packets back until all changes so far are durable. */
+    /** Holds back outgoing packets until all changes so far are durable. */
     void fence() {
-        gate.fenceAt(lastNumber());
+        gate.fenceAt(requiredNumber());
     }
 
-    /** @param longest the longest promise that may be open now, or be made before the next restart */
-    void promised(long longest) {
-        if (longest != promise) {
-            promise = longest;
-            changed(true);
+    /**
+     * Updates the lease duration that the server must wait out after a restart, and schedules a write if it changed.
+     */
+    void setMaxPromise(long maxPromise) {
+        if (maxPromise != promise) {
+            promise = maxPromise;
+            markDirty(true);
         }
     }
 
-    /** @param index up to which no entry need be saved any more. For a started server, that is the snapshot's */
-    void compacted(long index, StoredSnapshot newest) {
-        prefixIndex = index;
-        snapshot = newest;
-        // Only a whole record of a started server names a snapshot.
-        wantsWhole |= !asyncWrites;
-        changed(false);
+    /**
+     * Schedules a write that records a new snapshot.
+     *
+     * @param index the last compacted index. Synchronous mode ignores it, and persists only entries after the snapshot
+     */
+    void onSnapshot(long index, StoredSnapshot latest) {
+        prefixIndex = asyncWrites ? index : latest.index();
+        snapshot = latest;
+        // In synchronous mode, only a record with the complete state can reference a snapshot.
+        needsFullState |= !asyncWrites;
+        markDirty(false);
     }
 
-    /** More of the log need not be saved. That alone is not worth a Save. */
-    void trimmed(long index) {
+    /** Records that the entries up to {@code index} can be deleted. This is piggybacked on the next write. */
+    void onLogTrimmed(long index) {
         if (asyncWrites) {
             prefixIndex = index;
         }
     }
 
-    /** The number of the Save that has, or will have, all changes so far. */
-    long lastNumber() {
-        return isDue ? number + 1 : number;
+    /** The sequence number of the {@link Save}, issued or upcoming, that covers all changes so far. */
+    long requiredNumber() {
+        return isDirty ? issuedNumber + 1 : issuedNumber;
     }
 
-    /** Whether there is a Save to take. */
+    /** Whether there are changes to persist and no write is in flight. */
     boolean hasOutput() {
-        return isDue && !gate.isSaving();
+        return isDirty && !gate.hasSaveInFlight();
     }
 
-    /** Returns all that has changed since the last Save; null if nothing has, or if that one is not durable yet. */
+    /** Returns all changes since the last {@link Save}, unless there are none or that write is still in flight. */
     @Nullable
     Save take(GuardedNode core) {
         if (!hasOutput()) {
             return null;
         }
-        Journal.Change change = core.takeChange(prefixIndex, wantsWhole);
+        Journal.Change change = core.takeChange(prefixIndex, needsFullState);
         Snapshot prefix = change.prefix();
         if (prefix != null && !(prefix.equals(base.prefix().snapshot()) && snapshot.equals(base.snapshot()))) {
             Set<String> target = core.prefixAt(prefixIndex).target();
             base = new Save.Base(base.owner(), base.hasRejoined(), new CompactedPrefix(prefix, target), snapshot);
         }
         Save save = new Save(
-                ++number, prefix == null ? null : base, change.hardState(), promise, change.log(), !asyncWrites);
-        isDue = false;
-        wantsWhole = false;
-        gate.saving(save);
+                ++issuedNumber, prefix == null ? null : base, change.hardState(), promise, change.log(), !asyncWrites);
+        isDirty = false;
+        needsFullState = false;
+        gate.onSaveIssued(save);
         return save;
     }
 }

@@ -5,12 +5,15 @@ import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
 import java.util.List;
 
-/** The bytes of a {@link Save}. A change needs a new format, and a reader for the old one. */
+/** Encodes and decodes a {@link Save}. Any change needs a new format number, and old formats must remain readable. */
 final class SaveCodec {
-    /** A record of a started server. If it has a base, its log begins right after the snapshot. */
-    private static final int OF_START = 65;
+    /**
+     * The record format of synchronous mode. If a record has snapshot metadata, its entries start right after the
+     * snapshot.
+     */
+    private static final int SYNC_RECORD = 65;
 
-    /** A record of an opened server: the values of its header, then its entries. */
+    /** The record format for asynchronous log writes: the header fields, followed by the entries. */
     private static final int RECORD = 66;
 
     private static final int HEADER = 67;
@@ -18,14 +21,14 @@ final class SaveCodec {
     private SaveCodec() {}
 
     static byte[] encode(Save save) {
-        return save.isOfStart
-                ? encodeOfStart(save)
+        return save.isSynchronous
+                ? encodeSyncRecord(save)
                 : header(RECORD, save).entries(save.log.entries()).finish();
     }
 
     static Save decode(byte[] bytes) {
-        if (bytes.length > 0 && bytes[0] == OF_START) {
-            return decodeOfStart(bytes);
+        if (bytes.length > 0 && bytes[0] == SYNC_RECORD) {
+            return decodeSyncRecord(bytes);
         }
         Decoder in = new Decoder(bytes, RECORD);
         Save header = header(in);
@@ -42,7 +45,7 @@ final class SaveCodec {
         return header(HEADER, save).finish();
     }
 
-    /** Returns a Save without entries, at the end of the log. */
+    /** Decodes a stored header. The returned {@link Save} has the last log index, but no entries. */
     static Save decodeHeader(byte[] bytes) {
         try {
             Decoder in = new Decoder(bytes, HEADER);
@@ -79,9 +82,9 @@ final class SaveCodec {
         return save;
     }
 
-    private static byte[] encodeOfStart(Save save) {
+    private static byte[] encodeSyncRecord(Save save) {
         Save.Base base = save.base;
-        Encoder out = new Encoder(OF_START).number(save.number).flag(base != null);
+        Encoder out = new Encoder(SYNC_RECORD).number(save.number).flag(base != null);
         if (base != null) {
             owner(out, base.owner()).prefix(base.prefix());
             String name = base.snapshot().name();
@@ -95,11 +98,11 @@ final class SaveCodec {
                 .finish();
     }
 
-    private static Save decodeOfStart(byte[] bytes) {
-        Decoder in = new Decoder(bytes, OF_START);
+    private static Save decodeSyncRecord(byte[] bytes) {
+        Decoder in = new Decoder(bytes, SYNC_RECORD);
         Save save = new Save(
                 in.number(),
-                in.flag() ? baseOfStart(in) : null,
+                in.flag() ? syncBase(in) : null,
                 hardState(in),
                 in.number(),
                 new LogChange(in.number(), in.entries()),
@@ -108,7 +111,7 @@ final class SaveCodec {
         return save;
     }
 
-    private static Save.Base baseOfStart(Decoder in) {
+    private static Save.Base syncBase(Decoder in) {
         ServerIdentity owner = owner(in);
         CompactedPrefix prefix = in.prefix();
         return new Save.Base(

@@ -4,10 +4,11 @@ import java.util.function.LongSupplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What a {@link ServerBuilder} was told. Timeouts are in ticks.
+ * The validated settings from a {@link ServerBuilder}. Timeouts are in ticks.
  *
- * @param asyncWrites whether the server keeps the rule "save first" itself; false for one from {@link ServerBuilder#start}
- * @param reorderTicks for how long a follower waits for an Append that a later one has overtaken; 0 if it keeps none
+ * @param asyncWrites whether log writes are asynchronous; false in synchronous mode ({@link ServerBuilder#start})
+ * @param reorderTicks how long a follower waits for a missing AppendEntries before rejecting a later one; 0 disables
+ *     the {@link ReorderBuffer}
  */
 record Settings(
         ServerIdentity owner,
@@ -25,6 +26,6 @@ record Settings(
         long tailBytes,
         @Nullable Leases leases,
         StepObserver observer) {
-    /** A clock, the length of a promise, and the drift allowed during one, all in nanoseconds. */
+    /** The lease clock, the lease duration and the maximum clock drift per lease, all in nanoseconds. */
     record Leases(LongSupplier clock, long duration, long drift) {}
 }

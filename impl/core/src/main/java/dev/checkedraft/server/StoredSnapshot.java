@@ -3,15 +3,16 @@ package dev.checkedraft.server;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A snapshot of the state machine, which the caller has made or received.
+ * Metadata for a state machine snapshot that the application has taken or received.
  *
- * @param lastCommand no entry after this index and up to {@code index} is a command. So a state machine that has reached
- *     it equals the snapshot
- * @param name the caller's name for it; null if the state machine itself stands for it, or the index is 0
+ * @param lastCommand an upper bound on the index of the snapshot's last client command, at most {@code index}. A state
+ *     machine that has applied this index need not restore the snapshot
+ * @param name the application's name for the snapshot; null if a persistent state machine takes its place, or the index
+ *     is 0
  */
 record StoredSnapshot(
         long index, long lastCommand, @Nullable String name) {
-    /** One whose entries are not known, so that the last may be a command. */
+    /** Describes a snapshot whose entries are unknown, and conservatively assumes that the last one is a command. */
     StoredSnapshot(long index, @Nullable String name) {
         this(index, index, name);
     }

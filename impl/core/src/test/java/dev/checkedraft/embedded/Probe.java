@@ -2,6 +2,7 @@ package dev.checkedraft.embedded;
 
 import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
+import dev.checkedraft.server.RaftServer;
 import dev.checkedraft.server.ServerBuilder;
 import java.time.Duration;
 import java.util.Set;
@@ -19,6 +20,9 @@ public interface Probe {
 
     /** The server is about to handle a packet. */
     default void receives(Packet packet) {}
+
+    /** The server is not inside a call, so its invariants hold. Called before each packet and each output. */
+    default void betweenInputs(RaftServer server) {}
 
     default void taken(Output output) {}
 

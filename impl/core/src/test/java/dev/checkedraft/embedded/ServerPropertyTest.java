@@ -3,6 +3,7 @@ package dev.checkedraft.embedded;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.server.ServerInvariants;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -23,9 +24,23 @@ public class ServerPropertyTest {
     private static final int RUN_WITH_EARLIER_TERM = 125;
     private static final int RUN_WITH_STALE_READ = 343;
 
+    private static final RandomCluster.Tracing INVARIANTS = new RandomCluster.Tracing() {
+        @Override
+        public Probe probe(String id) {
+            return new ServerInvariants();
+        }
+
+        @Override
+        public boolean allowsOpen() {
+            return true;
+        }
+    };
+
     @Property(tries = RUNS)
     void answersAreLinearizableAndBareQuorumCommits(@ForAll long seed, @ForAll @Size(max = 40) List<Fault> faults) {
-        RandomCluster cluster = new RandomCluster(seed, CLOCK_ERROR, RandomCluster.Tracing.NONE);
+        // Checking the invariants makes a run about 60% slower.
+        RandomCluster.Tracing tracing = seed % 7 == 0 ? INVARIANTS : RandomCluster.Tracing.NONE;
+        RandomCluster cluster = new RandomCluster(seed, CLOCK_ERROR, tracing);
         cluster.run(faults);
         Statistics.label("a change of the voters is done")
                 .collect(cluster.changesDone() > 0)

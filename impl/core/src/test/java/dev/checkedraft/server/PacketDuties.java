@@ -69,7 +69,7 @@ final class PacketDuties {
             checkConfirms(m.message());
         } else if (body instanceof Body.Append m) {
             checkAppend(m.message());
-        } else if (body instanceof Body.OfSnapshot m) {
+        } else if (body instanceof Body.SnapshotMessage m) {
             checkSnapshot(m);
         } else if (body instanceof Body.Admit m) {
             checkCommitIndex(m.term(), m.barrier());
@@ -176,7 +176,7 @@ final class PacketDuties {
         }
     }
 
-    private void checkSnapshot(Body.OfSnapshot m) {
+    private void checkSnapshot(Body.SnapshotMessage m) {
         long index = m.message().snapshot().index();
         checkCommitIndex(m.term(), Math.max(index, m.message().leaderCommit()));
         CompactedPrefix prefix = history.committed.prefixAt(index);

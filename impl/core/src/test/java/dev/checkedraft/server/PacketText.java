@@ -20,7 +20,7 @@ public final class PacketText {
             return (m.success() ? " match=" : " rejected prev=") + m.matchIndex();
         } else if (body instanceof Body.VoteResponse response) {
             return " granted=" + response.message().voteGranted();
-        } else if (body instanceof Body.OfSnapshot install) {
+        } else if (body instanceof Body.SnapshotMessage install) {
             return " index=" + install.message().snapshot().index();
         } else if (body instanceof Body.Rejoin rejoin) {
             return " barrier=" + rejoin.barrier();

@@ -62,7 +62,7 @@ public final class RecordedTests {
         String source = CONSTRUCTOR
                 .matcher(Files.readString(EditedServer.SOURCES.resolve("server/RaftServer.java")))
                 .replaceFirst("private final CallRecorder calls;"
-                        + "$0 calls = new CallRecorder(settings, state, appliedIndex, rejoinStart);");
+                        + "$0 calls = new CallRecorder(settings, state, appliedIndex, rejoinId);");
         return CALL.matcher(source)
                 .replaceAll(
                         call -> "$0 calls.record(\"$1\"" + call.group(2).replaceAll("\\S+ (\\w+),?", ", $1") + ");");

@@ -59,12 +59,12 @@ final class PacketRecorder {
         if (body instanceof Body.AppendResponse m) {
             events.accept(spec -> spec.step(
                     "Respond", SpecValues.held(m.message()), m.message().matchIndex()));
-        } else if (body instanceof Body.OfCore m) {
+        } else if (body instanceof Body.CoreMessage m) {
             events.accept(spec -> spec.expectIn("messages", message(m.message())));
         } else if (body instanceof Body.Install m) {
             addSnapshotData(m.name(), m.message().snapshot().index());
         }
-        if (body instanceof Body.OfSnapshot m) {
+        if (body instanceof Body.SnapshotMessage m) {
             events.accept(spec -> spec.expectIn("messages", SpecValues.snapshot(m.message())));
             events.accept(spec -> spec.expectSnapshot(m.message().snapshot()));
         } else if (body instanceof Body.Vote m && m.released()) {

@@ -1,0 +1,173 @@
+package dev.checkedraft.server;
+
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.server.Answer.Outcome;
+import dev.checkedraft.server.Answer.Reason;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Drives a leader's membership changes, one at a time (chapter 4 of the Raft thesis). A change starts only once the new
+ * voters have caught up, because a configuration takes effect when it is appended and cannot be undone without a
+ * quorum. A joint configuration is always completed, even if a previous leader appended it.
+ */
+final class MembershipChanges {
+    private record Request(long id, Set<String> target, long receivedAt) {}
+
+    private final Settings settings;
+    private final GuardedNode core;
+    private final Outbox outbox;
+    private final ProgressTracker followers;
+    private final PendingReads reads;
+    private @Nullable Request request = null;
+
+    /** Whether this leader has appended a configuration entry for the pending request. False if there is no request. */
+    private boolean hasAppended = false;
+
+    MembershipChanges(
+            Settings settings, GuardedNode core, Outbox outbox, ProgressTracker followers, PendingReads reads) {
+        this.settings = settings;
+        this.core = core;
+        this.outbox = outbox;
+        this.followers = followers;
+        this.reads = reads;
+    }
+
+    /** The target voters of the pending membership change, if there is one. */
+    @Nullable
+    Set<String> target() {
+        return request == null ? null : request.target();
+    }
+
+    /**
+     * Submits a membership change, superseding any that has not started yet. Returns whether it was accepted.
+     *
+     * @param expected the voters that the change must start from; null for an unconditional change
+     */
+    boolean add(long id, @Nullable Set<String> expected, Set<String> target, long tick) {
+        Set<String> current = core.configurations().target();
+        if (request != null && hasAppended) {
+            outbox.fail(id, Outcome.REFUSED, Reason.BUSY, core.id());
+            return false;
+        } else if (expected != null && !current.equals(expected) && !current.equals(target)) {
+            outbox.fail(id, Outcome.REFUSED, Reason.OTHER_VOTERS, core.id());
+            return false;
+        }
+        fail(Reason.REPLACED, core.id());
+        request = new Request(id, target, tick);
+        return true;
+    }
+
+    /** Completes the request if its target configuration is committed. Must be called in the leader's own term. */
+    void completeIfCommitted(long tick) {
+        Request pending = request;
+        if (pending == null || !isReached(pending.target())) {
+            return;
+        }
+        if (hasAppended) {
+            outbox.complete(pending.id(), core.durableCommitIndex(), core.isLeader() ? core.id() : null);
+            clear();
+        } else if (core.isLeader()) {
+            // The request appended nothing, so confirm leadership as for a read. A newer leader may already have
+            // changed the membership.
+            clear();
+            reads.add(pending.id(), tick);
+        }
+    }
+
+    private boolean isReached(Set<String> target) {
+        return isConfigurationCommitted()
+                && !core.configurations().isJoint()
+                && core.configurations().target().equals(target);
+    }
+
+    private boolean isConfigurationCommitted() {
+        return core.votersIndex() <= core.durableCommitIndex();
+    }
+
+    private boolean mayAppendConfiguration() {
+        return isConfigurationCommitted() && core.hasCommittedInTerm();
+    }
+
+    /** Appends the next configuration entry of a membership change, if it is ready. Returns whether it did. */
+    boolean advance(long tick) {
+        Request pending = request;
+        boolean isJoint = core.configurations().isJoint();
+        if ((pending == null && !isJoint) || !mayAppendConfiguration()) {
+            return false;
+        }
+        Set<String> target = isJoint || pending == null ? core.configurations().target() : pending.target();
+        if (!isJoint && !notReady(target, tick).isEmpty()) {
+            return false;
+        }
+        hasAppended |= pending != null && pending.target().equals(target);
+        core.changeVoters(core.voters().next(target));
+        return true;
+    }
+
+    /**
+     * Appends the current configuration again, if allowed, because readmitting a server after disk loss requires a new
+     * entry. Every server version can decode this entry, and the state machine never sees it.
+     */
+    void reappendConfiguration() {
+        if (mayAppendConfiguration() && !core.configurations().isJoint() && core.isVoter()) {
+            core.changeVoters(core.voters());
+        }
+    }
+
+    /**
+     * Returns the servers that keep a membership change from starting. Every added voter, and a quorum of the next
+     * configuration, must be responsive and caught up.
+     */
+    private Set<String> notReady(Set<String> target, long tick) {
+        Set<String> ready = followers.leaderAndMatching(
+                follower -> follower.activity().isRecentlyActive(tick) && follower.isKeepingUp(tick));
+        Voters next = core.voters().next(target);
+        boolean hasQuorum = next.isQuorum(ready);
+        return votersOf(
+                next,
+                voter -> !ready.contains(voter) && (!hasQuorum || !core.voters().include(voter)));
+    }
+
+    /** Returns the servers that a membership change is waiting for, either to start or to commit. */
+    Set<String> awaited(long tick) {
+        if (!isConfigurationCommitted()) {
+            Set<String> replicated =
+                    followers.leaderAndMatching(follower -> follower.matchIndex() >= core.votersIndex());
+            return votersOf(core.voters(), voter -> !replicated.contains(voter));
+        }
+        Request pending = request;
+        return pending == null ? Set.of() : notReady(pending.target(), tick);
+    }
+
+    private static Set<String> votersOf(Voters voters, Predicate<String> condition) {
+        return Names.sorted(
+                voters.sets().stream().flatMap(List::stream).filter(condition).toList());
+    }
+
+    void tick(long tick) {
+        if (request != null && tick - request.receivedAt() >= settings.requestTimeout()) {
+            fail(hasAppended ? Reason.TIMEOUT : Reason.UNAVAILABLE, core.id());
+        }
+    }
+
+    /** Fails the pending request, if any. Configuration entries that were already appended are not rolled back. */
+    void fail(Reason reason, @Nullable String leader) {
+        Request pending = request;
+        if (pending != null) {
+            // An earlier request may have appended the same target. REFUSED would wrongly imply that it cannot take
+            // effect.
+            boolean mayTakeEffect =
+                    hasAppended || core.configurations().target().equals(pending.target());
+            outbox.fail(pending.id(), mayTakeEffect ? Outcome.UNKNOWN : Outcome.REFUSED, reason, leader);
+            clear();
+        }
+    }
+
+    private void clear() {
+        request = null;
+        hasAppended = false;
+    }
+}

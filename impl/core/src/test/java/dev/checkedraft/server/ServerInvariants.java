@@ -1,0 +1,223 @@
+package dev.checkedraft.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Guard;
+import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.Journal;
+import dev.checkedraft.core.Message.AppendEntriesResponse;
+import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.core.ServerCalls;
+import dev.checkedraft.embedded.Probe;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Asserts the field invariants that the server's classes document. It reads private fields by reflection, so that the
+ * server has no test code to port, and it calls only methods without side effects.
+ */
+public final class ServerInvariants implements Probe {
+    private static final ClassValue<Map<String, Field>> FIELDS = new ClassValue<>() {
+        @Override
+        protected Map<String, Field> computeValue(Class<?> type) {
+            Map<String, Field> fields = new HashMap<>();
+            for (Field field : type.getDeclaredFields()) {
+                field.setAccessible(true);
+                fields.put(field.getName(), field);
+            }
+            return fields;
+        }
+    };
+
+    private RaftServer server;
+    private Settings settings;
+    private DurabilityGate gate;
+    private GuardedNode core;
+    private RaftNode node;
+    private Outbox outbox;
+    private long previousCommit;
+
+    /** The last write that has reached the disk since startup, or null. */
+    private Save lastWrite;
+
+    @Override
+    public void starts(ServerBuilder builder, long appliedIndex) {
+        lastWrite = null;
+    }
+
+    @Override
+    public void persisted(Output output) {
+        lastWrite = (Save) field(output, "save");
+    }
+
+    @Override
+    public void betweenInputs(RaftServer current) {
+        if (server != current) {
+            attach(current);
+        }
+        checkIndexes();
+        checkQueuedOutput();
+        if (settings.asyncWrites()) {
+            checkGate();
+        }
+        Leadership leadership = ((LeaderSide) field(server, "leaderSide")).leadership();
+        assertEquals(node.isLeader(), leadership != null, "exactly the leader has a Leadership");
+        if (leadership != null) {
+            assertEquals(core.term(), number(leadership, "term"), "the term of the Leadership");
+            checkWrites(leadership.writes());
+            checkReads(leadership.reads());
+            leadership.followers().all().forEach(this::checkProgress);
+        }
+    }
+
+    private void attach(RaftServer restarted) {
+        server = restarted;
+        settings = (Settings) field(server, "settings");
+        gate = (DurabilityGate) field(server, "gate");
+        core = (GuardedNode) field(server, "core");
+        node = (RaftNode) field(core, "node");
+        outbox = (Outbox) field(server, "outbox");
+        previousCommit = 0;
+    }
+
+    private void checkIndexes() {
+        long commit = core.durableCommitIndex();
+        long handedOut = ServerCalls.handedOut(node);
+        long limit = Math.min(handedOut, gate.durableIndex());
+        assertBetween(node.commitIndex(), handedOut, node.lastIndex(), "handedOut");
+        assertBetween(Math.max(previousCommit, outbox.appliedIndex()), commit, limit, "durableCommitIndex");
+        previousCommit = commit;
+        if (gate.isOpen()) {
+            assertEquals(limit, commit, "durableCommitIndex while the gate is open");
+            if (node.isLeader() && node.termAt(node.commitIndex()) == core.term()) {
+                assertTrue(core.hasCommittedInTerm(), "a leader that may serve reads has a durable commit in its term");
+            }
+        }
+        Snapshots snapshots = (Snapshots) field(server, "snapshots");
+        long snapshotIndex = snapshots.latest().index();
+        assertBetween(node.snapshot().index(), snapshots.compactedIndex(), snapshotIndex, "compactedIndex");
+    }
+
+    private void checkGate() {
+        SaveBuilder saves = (SaveBuilder) field(server, "saves");
+        long issued = number(saves, "issuedNumber");
+        long fence = number(gate, "fenceNumber");
+        assertEquals(gate.hasSaveInFlight() ? 1 : 0, issued - number(gate, "durableNumber"), "Saves in flight");
+        assertBetween(Journal.hasFence(node) ? issued + 1 : 0, fence, saves.requiredNumber(), "fenceNumber");
+        if (gate.isDurable(fence) && lastWrite != null) {
+            assertEquals(number(saves, "promise"), lastWrite.promise, "the lease duration on disk");
+            checkDiskIsPrefixOfMemory();
+        }
+    }
+
+    private void checkDiskIsPrefixOfMemory() {
+        long durable = gate.durableIndex();
+        assertEquals(new HardState(core.term(), node.votedFor()), lastWrite.hardState, "the term and vote on disk");
+        assertEquals(lastWrite.lastIndex(), durable, "durableIndex");
+        assertBetween(0, durable, node.lastIndex(), "durableIndex");
+        if (lastWrite.lastTerm() > 0) {
+            // By the Log Matching Property, all earlier entries then match too.
+            assertEquals(node.termAt(durable), lastWrite.lastTerm(), "the term of the last entry on disk");
+        }
+        for (long index = durable + 1; node.isLeader() && index <= node.lastIndex(); index++) {
+            assertTrue(
+                    core.isVoter() && core.isCommandAt(index) && node.termAt(index) == core.term(),
+                    "a leader sends only its own commands before persisting them, and only as a voter");
+        }
+    }
+
+    private void checkQueuedOutput() {
+        long previous = outbox.appliedIndex();
+        for (Object command : items(outbox, "commands")) {
+            long index = ((Command) command).index();
+            assertBetween(previous + 1, index, ServerCalls.handedOut(node), "the index of a queued command");
+            previous = index;
+            if (index > node.snapshot().index()) {
+                Entry entry = node.log().get((int) (index - node.snapshot().index() - 1));
+                assertEquals(entry.value(), field(command, "value"), "a queued command");
+            }
+        }
+        for (Object packet : items(outbox, "packets")) {
+            if (((Packet) packet).body instanceof Body.AppendResponse response) {
+                assertFalse(response.message().success(), "an acknowledgement has bypassed the ResponseBuffer");
+            }
+        }
+        Object responses = field(server, "responses");
+        if (field(responses, "pendingAck") instanceof AppendEntriesResponse ack) {
+            assertEquals(number(responses, "term"), ack.term(), "the term of pendingAck");
+            assertTrue(ack.term() < core.term() || ack.matchIndex() <= node.lastIndex(), "pendingAck is in the log");
+        }
+    }
+
+    private void checkWrites(PendingWrites writes) {
+        long bytes = checkedBytes(items(writes, "pending")) + checkedBytes(items(writes, "timedOut"));
+        assertEquals(bytes, number(writes, "bytes"), "PendingWrites.bytes");
+        assertBetween(0, bytes, settings.maxWaitingBytes(), "PendingWrites.bytes");
+    }
+
+    private long checkedBytes(Collection<?> writes) {
+        long bytes = 0;
+        for (Object write : writes) {
+            long index = number(write, "index");
+            assertBetween(core.durableCommitIndex() + 1, index, node.lastIndex(), "the index of a pending write");
+            assertEquals(node.termAt(index), number(write, "term"), "the term of a pending write");
+            bytes += number(write, "bytes");
+        }
+        return bytes;
+    }
+
+    private void checkReads(PendingReads reads) {
+        long count = items(reads, "queued").size();
+        for (Object batch : items(reads, "rounds")) {
+            assertEquals(core.term(), ((Guard.Round) field(batch, "round")).term(), "the term of a ReadIndex round");
+            count += items(batch, "requests").size();
+        }
+        assertEquals(count, number(reads, "count"), "PendingReads.count");
+    }
+
+    private void checkProgress(FollowerProgress follower) {
+        assertBetween(0, follower.matchIndex(), node.lastIndex(), "matchIndex");
+        assertBetween(0, number(follower, "prevLogIndex"), node.lastIndex(), "prevLogIndex");
+        InflightWindow window = follower.window();
+        long bytes = 0;
+        for (Object batch : items(window, "inFlight")) {
+            bytes += number(batch, "bytes");
+        }
+        assertEquals(bytes, number(window, "bytesInFlight"), "bytesInFlight");
+        assertBetween(1, number(window, "limit"), settings.maxBytesInFlight(), "the congestion window");
+        if (bytes > 0) {
+            assertEquals("REPLICATING", field(follower, "state").toString(), "the state with entries in flight");
+        }
+    }
+
+    private static void assertBetween(long min, long value, long max, String name) {
+        if (value < min || value > max) {
+            throw new AssertionError("expected " + name + " from " + min + " to " + max + ", found " + value);
+        }
+    }
+
+    private static long number(Object owner, String name) {
+        return (Long) field(owner, name);
+    }
+
+    private static Collection<?> items(Object owner, String name) {
+        return (Collection<?>) field(owner, name);
+    }
+
+    private static Object field(Object owner, String name) {
+        Field field = FIELDS.get(owner.getClass()).get(name);
+        if (field == null) {
+            throw new LinkageError(owner.getClass() + " has no field " + name);
+        }
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError(e.getMessage(), e);
+        }
+    }
+}
