@@ -1,5 +1,7 @@
 package dev.checkedraft.cli;
 
+import java.nio.file.FileSystems;
+import java.nio.file.FileSystem;
 import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -101,6 +103,20 @@ class SpecFolderTest {
         copyFromCheckout(spec, "", "models", "proof");
         Path plan = Files.writeString(spec.resolve("proof/RaftInduction.json"), "{");
         assertExit(2, plan + ":1:", proveSome(spec));
+    }
+
+    @Test
+    void releasedModulesAreProvedWithTheirOwnTheorem(@TempDir Path spec) throws IOException {
+        Path sample = Path.of("cli/src/test/resources/earlier-versions/14031c0f/modules.zip");
+        try (FileSystem zip = FileSystems.newFileSystem(sample);
+                Stream<Path> modules = Files.list(zip.getPath("/"))) {
+            for (Path module : modules.toList()) {
+                Files.copy(module, spec.resolve(module.getFileName().toString()));
+            }
+        }
+        assertExit(0, "obligations proved", proveSome(spec));
+        CommandRun cluster = raft("prove", "--spec=" + spec, "--module=Cluster", "--conjunct=ReadsRespectRealTime");
+        assertExit(0, "linearizability was not checked", cluster);
     }
 
     private static void copyFromCheckout(Path spec, String... folders) throws IOException {
