@@ -1,7 +1,5 @@
 package dev.checkedraft.cli;
 
-import java.nio.file.FileSystems;
-import java.nio.file.FileSystem;
 import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,6 +9,8 @@ import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -117,6 +117,16 @@ class SpecFolderTest {
         assertExit(0, "obligations proved", proveSome(spec));
         CommandRun cluster = raft("prove", "--spec=" + spec, "--module=Cluster", "--conjunct=ReadsRespectRealTime");
         assertExit(0, "linearizability was not checked", cluster);
+    }
+
+    @Test
+    void aConfigurationMayBeInAnotherFolder(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Path own = Files.writeString(Files.createDirectory(spec.resolve("own")).resolve("My.cfg"), "INIT Init");
+        SpecFiles copy = SpecFolder.of(spec);
+        assertEquals("INIT Init", Files.readString(copy.find("own/My.cfg")));
+        Cleanup.delete(copy.root());
+        assertTrue(Files.exists(own));
     }
 
     private static void copyFromCheckout(Path spec, String... folders) throws IOException {

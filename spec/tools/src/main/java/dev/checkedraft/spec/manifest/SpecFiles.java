@@ -49,13 +49,13 @@ public final class SpecFiles {
     }
 
     /**
-     * Extracts the packaged files to a directory, replacing existing files.
+     * Extracts the packaged files to a new or empty directory.
      *
      * @throws IOException if the files are missing or cannot be copied
      */
     public static void extractTo(Path directory) throws IOException {
         extract(RESOURCES, directory);
-        in(directory).flatten();
+        in(directory).flatten("spec");
     }
 
     /** Extracts the packaged proof modules to a temporary directory, and returns their files. */
@@ -95,12 +95,18 @@ public final class SpecFiles {
             }
         }
         SpecFiles copy = in(directory);
-        copy.flatten();
+        copy.flatten(root.toString());
         return copy;
     }
 
-    private void flatten() throws IOException {
+    /** @param origin where the files came from, for the error message */
+    private void flatten(String origin) throws IOException {
         for (Path module : proofModules()) {
+            // Choosing either could silently ignore an edit.
+            if (Files.exists(atTop(module)) && Files.mismatch(module, atTop(module)) >= 0) {
+                throw new IOException(origin + ": " + module.getFileName() + " and proof/" + module.getFileName()
+                        + " differ: delete the one that should not be checked");
+            }
             Files.move(module, atTop(module), StandardCopyOption.REPLACE_EXISTING);
         }
     }
