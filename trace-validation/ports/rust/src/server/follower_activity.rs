@@ -77,8 +77,8 @@ impl FollowerActivity {
         self.was_last_round_fast && tick - self.round_started_at <= node.settings.min_election_timeout
     }
 
-    /// Whether the follower appears to honor an earlier lease that this leader cannot release. It would then neither
-    /// campaign nor vote.
+    /// Whether the follower may still be blocked by a lease granted in an earlier term or before its restart. It would
+    /// then neither campaign nor vote.
     pub fn is_vote_blocked(&self, node: &Node) -> bool {
         !node.clock.has_passed(self.vote_blocked_until)
     }

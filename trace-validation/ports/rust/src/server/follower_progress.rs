@@ -15,7 +15,7 @@ enum State {
     Probing,
     /// The follower needs entries that have been compacted. Heartbeats keep probing the start of the retained log.
     NeedsSnapshot,
-    /// The follower has lost its disk. It receives heartbeats, and a snapshot once it has been readmitted.
+    /// The follower has lost its disk. It receives heartbeats, and a snapshot once it can safely rejoin.
     Rejoining,
 }
 
@@ -43,7 +43,7 @@ pub struct FollowerProgress {
     /// last assigned a snapshot.
     lag_start_bytes: Option<u64>,
     admission: Option<Admission>,
-    /// In `Rejoining`, the minimum snapshot index that the follower accepts; 0 until a leader has readmitted it.
+    /// In `Rejoining`, the minimum snapshot index that the follower accepts; 0 until a leader has allowed it to rejoin.
     barrier: u64,
 }
 
@@ -165,7 +165,8 @@ impl FollowerProgress {
         }
     }
 
-    /// Whether the leader must append a new entry before it can readmit this follower. See `Admission`.
+    /// Whether the leader must append a new entry before this follower can safely rejoin after disk loss. See
+    /// `Admission`.
     pub fn needs_barrier(&self, node: &Node) -> bool {
         self.admission.as_ref().is_some_and(|admission| admission.barrier > node.last_index())
     }

@@ -90,7 +90,7 @@ impl LeaderSide {
         }
     }
 
-    /// Reacts to winning or losing leadership, and completes any requests that the last input has decided.
+    /// Reacts to winning or losing leadership, and completes any requests whose outcome is now known.
     pub fn after_input(&mut self, node: &mut Node, elections: &mut Elections) -> Result<()> {
         if let Some(mut leadership) = self.leadership.take() {
             if leadership.after_input(node, self.now, self.may_append())? {

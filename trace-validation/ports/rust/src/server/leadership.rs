@@ -77,8 +77,8 @@ impl Leadership {
         }
     }
 
-    /// Halves the in-flight windows of up-to-date followers while a membership change waits for a server to catch up.
-    /// Under full load, that server would otherwise replicate no faster than the log grows.
+    /// Caps the in-flight windows of up-to-date followers at half of their maximum while a membership change waits for
+    /// a server to catch up. Under full load, that server would otherwise replicate no faster than the log grows.
     fn throttle_for_catch_up(&mut self, node: &Node, tick: u64) {
         let awaited = self.membership.awaited(node, &self.followers, tick);
         let is_any_catching_up = self.followers.all.iter().any(|follower| {

@@ -63,7 +63,8 @@ impl Server {
     fn new(settings: Builder, state: &Save, applied_index: u64, rejoin_id: Option<Name>) -> Server {
         let mut node = Node::new(settings, state, applied_index);
         if rejoin_id.is_none() {
-            // Forces a write at startup. Its fsync also flushes anything that a killed process left in the page cache.
+            // Forces a write at startup. Its fsync also flushes unsynced data that a killed process left in the same
+            // file.
             node.save_with_fence();
         }
         Server {
@@ -282,7 +283,7 @@ impl Server {
         }
     }
 
-    /// Reacts to role changes, and completes any requests that the last input has decided.
+    /// Reacts to role changes, and completes any requests whose outcome is now known.
     fn after_input(&mut self) -> Result<()> {
         self.leader_side.after_input(&mut self.node, &mut self.elections)?;
         self.follower_side.release_obsolete_orphan(&mut self.node);

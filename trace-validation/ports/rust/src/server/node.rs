@@ -93,7 +93,8 @@ impl Node {
         }
     }
 
-    /// Advances `durable_commit_index` to the last entry that is both committed and on the local disk.
+    /// Advances `durable_commit_index` to the last entry that is committed and, with asynchronous writes, on the local
+    /// disk.
     pub fn advance_durable_commit(&mut self) {
         if self.gate.is_open() {
             self.outbox.commit_to(self.handed_out.min(self.gate.durable_index));
@@ -173,8 +174,9 @@ impl Node {
         self.raft.log().last_index()
     }
 
-    /// The highest index that is both committed and on the local disk. It never decreases. The server uses it instead
-    /// of the core's commit index, which counts a leader's unpersisted entries and resets to 0 when CheckQuorum fails.
+    /// The highest index that is committed and, with asynchronous writes, on the local disk. It never decreases. The
+    /// server uses it instead of the core's commit index, which counts a leader's unpersisted entries and resets to 0
+    /// when CheckQuorum fails.
     pub fn durable_commit_index(&self) -> u64 {
         self.outbox.durable_commit_index
     }
@@ -183,7 +185,7 @@ impl Node {
         self.raft.log().term_at(self.durable_commit_index()) == self.term()
     }
 
-    /// Whether the entry with this term and index is committed and on the local disk.
+    /// Whether the entry with this term and index is committed and, with asynchronous writes, on the local disk.
     pub fn is_committed(&self, term: u64, index: u64) -> bool {
         let log = self.raft.log();
         let committed = log.snapshot().index + 1..=self.durable_commit_index().min(self.raft.commit_index());

@@ -4,10 +4,11 @@ use super::{Body, Node, Packet};
 use crate::Name;
 
 /// The state of a server that is rejoining after disk loss. It neither votes nor acknowledges entries until a leader
-/// has readmitted it and sent it a sufficiently recent snapshot. See `Admission`.
+/// has allowed it to rejoin and sent it a sufficiently recent snapshot. See `Admission`.
 pub struct Rejoining {
     start: Name,
-    /// The minimum snapshot index that this server may install. It is 0 until the first Admit, and then never changes.
+    /// The minimum snapshot index that this server may install. It is 0 until a leader first allows it to rejoin, and
+    /// then never changes.
     barrier: u64,
 }
 
@@ -30,7 +31,7 @@ impl Rejoining {
     }
 }
 
-/// The conditions under which a leader readmits a server after disk loss. See `spec/Cluster.tla`.
+/// The conditions under which a leader allows a server to rejoin after disk loss. See `spec/Cluster.tla`.
 pub struct Admission {
     pub start: Name,
     /// The leader's next log index when it first saw this rejoining process.

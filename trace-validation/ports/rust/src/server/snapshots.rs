@@ -40,7 +40,8 @@ impl Snapshots {
 }
 
 impl Node {
-    /// Records a durable snapshot taken by the application, unless a newer one exists.
+    /// Records a durable snapshot taken by the application. It is ignored unless it is newer than the latest, or has
+    /// the same nonzero index and gains or loses a name.
     pub fn on_snapshot_taken(&mut self, index: u64, name: Option<Name>) {
         let latest = &self.snapshots.latest;
         let gains_or_loses_name = name.is_some() != latest.name.is_some();

@@ -146,7 +146,7 @@ public final class Guard {
                 : null;
     }
 
-    /** Records a confirmation, unless it is stale or this server is no longer the leader. */
+    /** Records a confirmation, if this server is the leader of its term and has started its round. */
     public static void confirmed(RaftNode node, ConfirmResponse m) {
         if (node.isLeader() && m.term() == node.currentTerm() && m.round() <= node.guard.round) {
             Heard before = heardFrom(node, m.from());

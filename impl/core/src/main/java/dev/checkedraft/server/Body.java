@@ -123,15 +123,16 @@ sealed interface Body {
     record UseSnapshot(InstallSnapshot message) implements SnapshotMessage {}
 
     /**
-     * A request for readmission after disk loss. It is sent in response to an AppendEntries or {@link Admit}, and
+     * A request to rejoin the cluster after disk loss. It is sent in response to an AppendEntries or {@link Admit}, and
      * carries that message's term.
      *
      * @param start the UUID of the rejoining process
-     * @param barrier the minimum snapshot index from the sender's {@link Admit}; 0 if it has not been admitted yet
+     * @param barrier the minimum snapshot index from the {@link Admit} that the sender received; 0 if it has not been
+     *     admitted yet
      */
     record Rejoin(long term, String from, String to, String start, long barrier) implements Body {}
 
-    /** Readmits a server after disk loss. It may install any snapshot at or above index {@code barrier}. */
+    /** Allows a server to rejoin after disk loss. It may install any snapshot at or above index {@code barrier}. */
     record Admit(long term, String from, String to, String start, long barrier) implements Body {}
 
     /** A PreVote request. {@code term} is the term in which the sender would campaign, and the response echoes it. */

@@ -7,7 +7,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>A <i>fence</i> is an event that must be durable, along with everything before it, before the server acts on it.
  * The fences are startup, a change of term, vote or lease duration, log truncation, snapshot installation, a leader's
- * own no-op or configuration entry, a RequestVote response, and stepping down. While a fence is pending, the gate is
+ * own no-op or configuration entry, a RequestVote response, and stepping down when CheckQuorum fails. While a fence is
+ * pending, the gate is
  * <i>closed</i>: the server sends no packets, confirms no reads and commits no further entries.
  *
  * <p>Invariant: while the gate is open, the term and vote on disk are current, and the log on disk is the prefix of the
@@ -23,7 +24,7 @@ final class DurabilityGate {
     private final boolean asyncWrites;
     private final long stallTimeout;
 
-    /** The sequence number of the last durable {@link Save}. */
+    /** The sequence number of the last durable {@link Save}, or {@code Long.MAX_VALUE} in synchronous mode. */
     private long durableNumber;
 
     /** The sequence number of the {@link Save} that must be durable before the server may send again. */

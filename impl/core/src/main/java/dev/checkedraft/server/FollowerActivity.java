@@ -106,14 +106,17 @@ final class FollowerActivity {
     }
 
     /**
-     * Whether the follower appears to honor an earlier lease that this leader cannot release. It would then neither
-     * campaign nor vote.
+     * Whether the follower may still be blocked by a lease granted in an earlier term or before its restart. It would
+     * then neither campaign nor vote.
      */
     boolean isVoteBlocked() {
         return !core.hasPassed(voteBlockedUntil);
     }
 
-    /** Whether {@link #isVoteBlocked} is based on a fresh response. Always true if leases are disabled. */
+    /**
+     * Whether the follower has answered a lease renewal since {@link #clearResponses}. Always true if leases are
+     * disabled.
+     */
     boolean isLeaseStateKnown() {
         return hasConfirmed || !core.hasLeases();
     }

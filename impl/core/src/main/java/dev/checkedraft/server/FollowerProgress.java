@@ -25,7 +25,7 @@ final class FollowerProgress {
          * The follower needs entries that have been compacted. Heartbeats keep probing the start of the retained log.
          */
         NEEDS_SNAPSHOT,
-        /** The follower has lost its disk. It receives heartbeats, and a snapshot once it has been readmitted. */
+        /** The follower has lost its disk. It receives heartbeats, and a snapshot once it can safely rejoin. */
         REJOINING
     }
 
@@ -71,7 +71,8 @@ final class FollowerProgress {
     private @Nullable Admission admission = null;
 
     /**
-     * In {@code REJOINING}, the minimum snapshot index that the follower accepts; 0 until a leader has readmitted it.
+     * In {@code REJOINING}, the minimum snapshot index that the follower accepts; 0 until a leader has allowed it to
+     * rejoin.
      */
     private long barrier = 0;
 
@@ -179,7 +180,8 @@ final class FollowerProgress {
     }
 
     /**
-     * Handles a request to rejoin after disk loss. Returns the admission if an Admit should be sent now, or else null.
+     * Handles a request to rejoin after disk loss. Returns the conditions for rejoining if the leader should grant the
+     * request now, or else null.
      */
     @Nullable
     Admission onRejoin(Body.Rejoin m, long tick) {
@@ -203,7 +205,10 @@ final class FollowerProgress {
         return current.isGranted(core) ? current : null;
     }
 
-    /** Whether the leader must append a new entry before it can readmit this follower. See {@link Admission}. */
+    /**
+     * Whether the leader must append a new entry before this follower can safely rejoin after disk loss. See
+     * {@link Admission}.
+     */
     boolean needsBarrier() {
         return admission != null && admission.barrier() > core.lastIndex();
     }

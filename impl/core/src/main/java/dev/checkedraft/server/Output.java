@@ -146,8 +146,8 @@ public final class Output {
 
     /**
      * The server's status if its role, term, leader or voters changed since an output last reported it, or if a tick
-     * found that a follower's state changed; otherwise null. A status is only a hint, and may show a step that a crash
-     * later undoes: confirm leadership with a read before acting on it.
+     * found that a follower's state changed; otherwise null. A status is only a hint, and may show a state change that
+     * a crash later undoes: confirm leadership with a read before acting on it.
      */
     public @Nullable Status status() {
         return status;

@@ -81,8 +81,8 @@ final class ProgressTracker {
 
     /**
      * Discards log entries that the latest snapshot covers, but keeps the last {@code tailBytes} of them and whatever
-     * responsive followers still need. Once the log has grown by {@code maxKeptBytes} while a follower lags, at most
-     * that much is kept for it.
+     * responsive followers still need. Once {@code maxKeptBytes} have been committed since a follower fell behind, at
+     * most {@code maxKeptBytes} of trailing entries are retained for it.
      */
     void trimLog(long tick) {
         long neededByAll = Long.MAX_VALUE;

@@ -11,7 +11,7 @@ final class RecordReplay {
     /** The state accumulated from the records since the last gap. */
     private Journal.@Nullable Sum sum = null;
 
-    /** The sequence number of the first record in {@code sum}. */
+    /** The sequence number of the first record that contributes to the recovered state. */
     private long firstNumber = 0;
 
     private Save.@Nullable Base base = null;

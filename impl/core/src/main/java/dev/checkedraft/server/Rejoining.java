@@ -2,14 +2,15 @@ package dev.checkedraft.server;
 
 /**
  * The state of a server that is rejoining after disk loss. It neither votes nor acknowledges entries until a leader has
- * readmitted it and sent it a sufficiently recent snapshot. See {@link Admission}.
+ * allowed it to rejoin and sent it a sufficiently recent snapshot. See {@link Admission}.
  */
 final class Rejoining {
     private final String rejoinId;
     private final Outbox outbox;
 
     /**
-     * The minimum snapshot index that this server may install. It is 0 until the first Admit, and then never changes.
+     * The minimum snapshot index that this server may install. It is 0 until a leader first allows it to rejoin, and
+     * then never changes.
      */
     private long barrier = 0;
 
@@ -29,7 +30,10 @@ final class Rejoining {
         }
     }
 
-    /** Whether the server has been readmitted, and a snapshot at this index is recent enough to make it a follower. */
+    /**
+     * Whether the server has been allowed to rejoin, and a snapshot at this index is recent enough to make it a
+     * follower.
+     */
     boolean acceptsSnapshot(long snapshotIndex) {
         return barrier > 0 && snapshotIndex >= barrier;
     }

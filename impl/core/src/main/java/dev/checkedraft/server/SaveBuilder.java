@@ -6,9 +6,9 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Batches state changes into {@link Save}s, and tells the {@link DurabilityGate} which must be durable before sending.
- * The core's {@link Journal} supplies the term, vote and log changes. This class adds the sequence number, lease
- * duration and snapshot metadata.
+ * Batches state changes into {@link Save}s, and tells the {@link DurabilityGate} which of them must be durable before
+ * packets are sent. The core's {@link Journal} supplies the term, vote and log changes. This class adds the sequence
+ * number, lease duration and snapshot metadata.
  *
  * <p>Invariant: the write that the gate is waiting for is either in flight or the next to be issued.
  */
@@ -42,7 +42,7 @@ final class SaveBuilder {
         needsFullState = issuedNumber == 0 || (asyncWrites && state.isSynchronous);
     }
 
-    /** Forces a write at startup. Its fsync also flushes anything that a killed process left in the page cache. */
+    /** Forces a write at startup. Its fsync also flushes unsynced data that a killed process left in the same file. */
     void onStartup() {
         markDirty(true);
     }
