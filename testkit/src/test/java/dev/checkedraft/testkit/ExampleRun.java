@@ -111,7 +111,11 @@ final class ExampleRun implements TestExecutionListener {
     }
 
     String message() {
-        return String.valueOf(failure.getMessage());
+        // Our own build wraps a property's error to add its seed. Users see the error itself.
+        String message = String.valueOf(failure.getMessage());
+        return message.startsWith("with RAFT_SEED=")
+                ? String.valueOf(failure.getCause().getMessage())
+                : message;
     }
 
     /** The number of the try that failed. */
