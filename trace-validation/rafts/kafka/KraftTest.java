@@ -38,7 +38,7 @@ class KraftTest {
             "Unexpected acknowledgement from non-voter",
             "Expected to be Follower",
             "Unknown leader endpoints",
-            "(?s)no server leads.* voters \\{n\\d}");
+            "(?s)there is no leader.* voters \\{n\\d}");
 
     @Test
     @Tag("rafts") // random runs

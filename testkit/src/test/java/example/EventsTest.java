@@ -64,7 +64,7 @@ class EventsTest {
         SafetyViolation violation =
                 assertThrows(SafetyViolation.class, () -> checker.check(4, Observation.of(3, 1, "n3", true, 0, null)));
         assertEquals(Property.ELECTION_SAFETY, violation.property());
-        assertEquals("n3 leads term 1, which n1 led", violation.what());
+        assertEquals("n3 is leader of term 1, but n1 was already its leader", violation.what());
     }
 
     @Test

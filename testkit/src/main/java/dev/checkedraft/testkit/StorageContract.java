@@ -93,7 +93,8 @@ public final class StorageContract {
     private static String noteOnName(@Nullable String snapshot, Throwable thrown) {
         return snapshot == null || !thrown.toString().contains(snapshot)
                 ? ""
-                : "\nIf it used the snapshot's name as a file name, this is no bug: test it without snapshot files.";
+                : "\nIf it used the snapshot's name as a file name, this is not a bug: test it without"
+                        + " snapshot files.";
     }
 
     private static @Nullable String difference(Save expected, @Nullable Save loaded) {

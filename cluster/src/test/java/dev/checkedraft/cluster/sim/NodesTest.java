@@ -150,13 +150,31 @@ class NodesTest {
                 RunChecksum.comment(Schedule.parse("nodes 2\nwith node\ntimeout n2\n")));
     }
 
+    /** Released versions saved this checksum, which covers the transcript in their wording. */
+    @Test
+    void checksumSurvivesRewordedTranscript() {
+        Schedule schedule = Schedule.parse("""
+                nodes 2
+                voters 1
+                with node
+                timeout n1
+                duplicate n1 n2
+                drop n1 n2
+                deliver n1 n2
+                deliver n1 n2
+                propose n1 x
+                change-voters n1 n1 n2
+                """);
+        assertEquals("checksum of the run: 736cb329", RunChecksum.comment(schedule));
+    }
+
     /** The transcript of a failing schedule shows what the nodes did. */
     @Test
     void printsTranscriptOfNodes() {
         String told = Transcript.of(Schedule.parse("nodes 2\nvoters 1\nwith node\ntimeout n1\n"));
         assertTrue(told.contains("""
                1  n1 times out
-                    -> term 1; Leader; votes n1; appends [1:no-op 1:@cluster 3395948882924712079] at 1; commits up to 2; sends RequestVote to n2; sends AppendEntries to n2
+                    -> term 1; Leader; votes for n1; appends [no-op@1, "@cluster 3395948882924712079"@1] at 1; commits up to 2; sends RequestVote to n2; sends AppendEntries to n2
             """), told);
     }
 }

@@ -284,7 +284,7 @@ public final class Emitter {
      */
     public void read(TraceAction action, String name) {
         if (!action.isRead()) {
-            throw new IllegalArgumentException(action.label() + " is not an event of a read");
+            throw new IllegalArgumentException(action.label() + " is not a read event");
         }
         write(List.of(new TraceEvent(action, node, null, null, name, Map.of())));
     }

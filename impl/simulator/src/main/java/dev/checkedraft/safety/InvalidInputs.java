@@ -49,7 +49,7 @@ public final class InvalidInputs {
             inputs.put("a proposal while it is not leader", () -> node.propose(VALUE));
             inputs.put("an append while it is not leader", () -> node.append(VALUE));
             inputs.put(
-                    "a change of voters while it is not leader",
+                    "a membership change while it is not leader",
                     () -> Reconfiguration.changeVoters(node, node.voters()));
         }
         for (String peer : node.config().peers()) {

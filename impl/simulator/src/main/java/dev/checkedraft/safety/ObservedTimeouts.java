@@ -61,7 +61,7 @@ final class ObservedTimeouts {
         }
         own.terms.merge(ticks, 1, Integer::sum);
         if (own.byTerm.size() >= MIN_SAMPLES && own.terms.size() < MIN_DISTINCT) {
-            return "for only these numbers of ticks in " + own.byTerm.size() + " terms: " + own.terms.keySet();
+            return "only a few distinct election timeouts in " + own.byTerm.size() + " terms: " + own.terms.keySet();
         }
         for (int other = 1; other < waits.size(); other++) {
             Integer theirs = other == node ? null : waits.get(other).byTerm.get(term);

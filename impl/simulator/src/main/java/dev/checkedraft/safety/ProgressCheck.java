@@ -96,9 +96,8 @@ public final class ProgressCheck {
             return null;
         }
         Envelope<?> packet = cluster.links().inFlight().get(0);
-        return "the nodes exchange messages without end, though no clock ticks and nothing is proposed: "
-                + NodeIds.name(packet.from()) + " still sends " + packet.kind().label() + " to "
-                + NodeIds.name(packet.to());
+        return "livelock: messages keep flowing without ticks or proposals: " + NodeIds.name(packet.from())
+                + " still sends " + packet.kind().label() + " to " + NodeIds.name(packet.to());
     }
 
     /**
@@ -120,9 +119,8 @@ public final class ProgressCheck {
             return null;
         }
         Envelope<?> packet = cluster.links().inFlight().get(more / 2);
-        return "messages multiply after the last fault: more than " + MAX_IN_FLIGHT
-                + " are in flight, such as " + packet.kind().label() + " from " + NodeIds.name(packet.from()) + " to "
-                + NodeIds.name(packet.to());
+        return "message storm after the last fault: more than " + MAX_IN_FLIGHT + " are in flight, such as "
+                + packet.kind().label() + " from " + NodeIds.name(packet.from()) + " to " + NodeIds.name(packet.to());
     }
 
     /** Ticks every node, then delivers every message in flight. */
@@ -186,7 +184,7 @@ public final class ProgressCheck {
         int leader = leader();
         if (leader == 0) {
             String leaders = cluster.leaders().stream().map(NodeIds::name).collect(joining(" and "));
-            return leaders.isEmpty() ? "no node leads" : leaders + " lead";
+            return leaders.isEmpty() ? "there is no leader" : leaders + " lead";
         }
         int lagging = lagging(leader);
         if (lagging == 0) {
@@ -195,7 +193,7 @@ public final class ProgressCheck {
         String its = lagging == leader
                 ? "its commit index is "
                 : NodeIds.name(lagging) + " has a log of " + cluster.lastIndex(lagging) + " and commit index ";
-        return NodeIds.name(leader) + " leads term " + cluster.currentTerm(leader) + " with a log of "
+        return NodeIds.name(leader) + " is leader of term " + cluster.currentTerm(leader) + " with a log of "
                 + cluster.lastIndex(leader) + ", and " + its + cluster.commitIndex(lagging);
     }
 }

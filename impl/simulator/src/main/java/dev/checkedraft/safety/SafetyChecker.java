@@ -147,7 +147,7 @@ public final class SafetyChecker implements StepChecker {
         if (now.term() < before.term()) {
             violated(
                     Property.TERM_NEVER_GOES_BACK,
-                    name(now) + " was in term " + before.term() + " and is in term " + now.term());
+                    name(now) + "'s term decreased from " + before.term() + " to " + now.term());
         }
         if (now.term() == before.term()
                 && before.votedFor() != null
@@ -175,7 +175,7 @@ public final class SafetyChecker implements StepChecker {
             violated(
                     Property.LOG_MATCHING,
                     name(now) + " and " + holder(conflict) + " both hold an entry of term " + conflict.entry.term()
-                            + " at index " + conflict.index + ", but differ there or before");
+                            + " at index " + conflict.index + ", but their logs differ at or before it");
         }
         if (overwrites) {
             checkSurvival(now, "overwrote");
@@ -190,7 +190,7 @@ public final class SafetyChecker implements StepChecker {
             if (k >= change.entries().size() || !change.entries().get(k).equals(old)) {
                 violated(
                         Property.LEADER_APPEND_ONLY,
-                        name(now) + " leads term " + now.term() + " and removed its entry " + EntryText.of(old)
+                        name(now) + " is leader of term " + now.term() + " and removed its entry " + EntryText.of(old)
                                 + " at index " + index);
             }
         }
@@ -205,7 +205,7 @@ public final class SafetyChecker implements StepChecker {
         if (stored.currentTerm() != now.term() || !Objects.equals(stored.votedFor(), now.votedFor())) {
             violated(
                     Property.PERSISTED,
-                    name(now) + " is in term " + now.term() + " with vote " + now.votedFor() + "; durable is term "
+                    name(now) + " is in term " + now.term() + " with vote " + now.votedFor() + ", but persisted term "
                             + stored.currentTerm() + " with vote " + stored.votedFor());
         }
         long size = logs.lastIndex(now.node());
@@ -228,7 +228,8 @@ public final class SafetyChecker implements StepChecker {
         if (other != null && other != now.node()) {
             violated(
                     Property.ELECTION_SAFETY,
-                    name(now) + " leads term " + now.term() + ", which " + names.apply(other) + " led");
+                    name(now) + " is leader of term " + now.term() + ", but " + names.apply(other)
+                            + " was already its leader");
         }
     }
 
@@ -237,7 +238,7 @@ public final class SafetyChecker implements StepChecker {
         if (led == null || !names.apply(led).equals(leader)) {
             violated(
                     Property.NAMED_LEADER_LED,
-                    name(now) + " regards " + leader + " as the leader of term " + now.term() + ", "
+                    name(now) + " recognizes " + leader + " as the leader of term " + now.term() + ", "
                             + (led == null ? "which had no leader" : "whose leader was " + names.apply(led)));
         }
     }
@@ -255,7 +256,7 @@ public final class SafetyChecker implements StepChecker {
     private void incomplete(Observation leader, Committed missing) {
         violated(
                 Property.LEADER_COMPLETENESS,
-                name(leader) + " leads term " + leader.term() + " and lacks " + EntryText.of(missing.held.entry)
+                name(leader) + " is leader of term " + leader.term() + " and lacks " + EntryText.of(missing.held.entry)
                         + ", committed at index " + missing.held.index + " in term " + missing.term);
     }
 
@@ -263,20 +264,20 @@ public final class SafetyChecker implements StepChecker {
         if (now.commitIndex() < before.commitIndex() && !now.restarted()) {
             violated(
                     Property.COMMIT_INDEX_NEVER_GOES_BACK,
-                    name(now) + " had commit index " + before.commitIndex() + " and has " + now.commitIndex());
+                    name(now) + "'s commit index decreased from " + before.commitIndex() + " to " + now.commitIndex());
         }
         if (now.commitIndex() > logs.lastIndex(now.node())) {
             violated(
                     Property.STATE_MACHINE_SAFETY,
-                    name(now) + " knows entries to be committed up to index " + now.commitIndex()
-                            + " and its log ends at " + logs.lastIndex(now.node()));
+                    name(now) + " has commit index " + now.commitIndex() + ", but its log ends at "
+                            + logs.lastIndex(now.node()));
         }
         long known = Math.min(now.commitIndex(), lastCommitted());
         if (known > base && !logs.holds(now.node(), committedAt(known).held)) {
             violated(
                     Property.STATE_MACHINE_SAFETY,
-                    name(now) + " knows its entries to be committed up to index " + now.commitIndex()
-                            + ", but they differ from those committed by others at index " + known + " or before");
+                    name(now) + " has commit index " + now.commitIndex()
+                            + ", but its log differs from the committed log at or before index " + known);
         }
         if (now.commitIndex() > lastCommitted()) {
             for (long index = lastCommitted() + 1; index <= now.commitIndex(); index++) {
@@ -337,14 +338,14 @@ public final class SafetyChecker implements StepChecker {
         if (!core.applied().isEmpty() && core.appliedFrom() != next) {
             violated(
                     Property.STATE_MACHINE_SAFETY,
-                    name(now) + " applies the entry of index " + core.appliedFrom() + " before that of " + next);
+                    name(now) + " applies index " + core.appliedFrom() + " before index " + next);
         }
         for (Entry entry : core.applied()) {
             if (next > lastCommitted() || !committedAt(next).held.entry.equals(entry)) {
                 violated(
                         Property.STATE_MACHINE_SAFETY,
                         name(now) + " applies " + EntryText.of(entry) + " at index " + next
-                                + ", which is not what was committed");
+                                + ", which differs from the committed entry");
             }
             next++;
         }
@@ -352,7 +353,7 @@ public final class SafetyChecker implements StepChecker {
         if (next - 1 != now.commitIndex()) {
             violated(
                     Property.STATE_MACHINE_SAFETY,
-                    name(now) + " has applied entries up to index " + (next - 1) + " and its commit index is "
+                    name(now) + " has applied entries up to index " + (next - 1) + " but its commit index is "
                             + now.commitIndex());
         }
     }
@@ -365,8 +366,8 @@ public final class SafetyChecker implements StepChecker {
             if (stillLeads && now.matchOf(other) < before.matchOf(other)) {
                 violated(
                         Property.MATCH_INDEX_NEVER_GOES_BACK,
-                        name(now) + " knew of " + names.apply(other) + "'s log up to index " + before.matchOf(other)
-                                + ", and now up to " + now.matchOf(other));
+                        name(now) + "'s matchIndex for " + names.apply(other) + " decreased from "
+                                + before.matchOf(other) + " to " + now.matchOf(other));
             }
             checkMatch(now, last[other]);
             checkMatch(last[other], now);
@@ -384,7 +385,7 @@ public final class SafetyChecker implements StepChecker {
             violated(
                     Property.MATCH_INDEX_IS_TRUE,
                     name(leader) + " has matchIndex " + match + " for " + name(follower)
-                            + ", but their logs differ there or before");
+                            + ", but their logs differ at or before that index");
         }
     }
 

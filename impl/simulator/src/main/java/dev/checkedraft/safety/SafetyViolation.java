@@ -19,7 +19,7 @@ public final class SafetyViolation extends RuntimeException {
 
     /** A violation by a core whose state or output made the run fail with this exception. */
     public static SafetyViolation of(long step, Throwable failure) {
-        String what = "the run cannot continue after this step of the core: " + failure;
+        String what = "the run cannot continue after this core step: " + failure;
         return new SafetyViolation(Property.NO_EXCEPTION, step, what, failure);
     }
 

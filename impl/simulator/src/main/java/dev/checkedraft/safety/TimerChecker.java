@@ -203,10 +203,11 @@ public final class TimerChecker {
         int needed = Reconfiguration.hasVote(after) ? timer.waited : timer.ahead;
         boolean isDue = needed >= timeout + (isVoter ? 0 : timer.config.learnerDelay());
         if (!bounded || started != isDue) {
-            String what = timer.config.id() + (started ? " starts an election " : " starts no election ") + timer.waited
+            String what = timer.config.id() + (started ? " starts an election " : " does not start an election ")
+                    + timer.waited
                     + " ticks after its timer was reset; the timeout of term " + term + " is " + timeout
                     + ", from " + setup.minElectionTimeout() + " to " + setup.maxElectionTimeout()
-                    + (isVoter ? "" : "; it is no voter");
+                    + (isVoter ? "" : "; it is not a voter");
             throw new SafetyViolation(Property.ELECTION_IN_TIME, step, what, null);
         }
         if (started

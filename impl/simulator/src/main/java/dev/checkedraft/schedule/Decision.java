@@ -91,7 +91,7 @@ public sealed interface Decision {
 
         private static void checkValue(String value) {
             if (value.isEmpty() || value.chars().anyMatch(c -> c <= ' ' || c == '#')) {
-                throw new IllegalArgumentException("a value is one word without '#', not \"" + value + "\"");
+                throw new IllegalArgumentException("a value must be one word without '#', not \"" + value + "\"");
             }
         }
     }
@@ -107,7 +107,7 @@ public sealed interface Decision {
             NodeIds.check(node);
             Propose.checkValue(value);
             if (count < 1) {
-                throw new IllegalArgumentException("the number of entries is 1 or more, not " + count);
+                throw new IllegalArgumentException("the number of entries must be at least 1, not " + count);
             }
         }
     }
@@ -258,7 +258,7 @@ public sealed interface Decision {
         public CrashWithin {
             if (deeds < 0 || kept < 0) {
                 throw new IllegalArgumentException(
-                        "the numbers of deeds and of surviving writes must not be negative: " + deeds + ", " + kept);
+                        "the numbers of effects and of surviving writes must not be negative: " + deeds + ", " + kept);
             }
         }
 

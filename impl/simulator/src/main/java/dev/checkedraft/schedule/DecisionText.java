@@ -46,7 +46,7 @@ public final class DecisionText {
                             ? ""
                             : ", after which the disk keeps " + crash.kept() + " of the unsynced writes");
         } else if (decision instanceof Deliver deliver && packet != null) {
-            return NodeIds.name(deliver.message().to()) + " gets " + packet;
+            return NodeIds.name(deliver.message().to()) + " receives " + packet;
         } else if (decision instanceof Drop drop && packet != null) {
             return "the network loses " + packet + " to "
                     + NodeIds.name(drop.message().to());
@@ -56,17 +56,17 @@ public final class DecisionText {
         } else if (decision instanceof Cut cut) {
             return "the link from " + NodeIds.name(cut.from()) + " to " + NodeIds.name(cut.to()) + " fails";
         } else if (decision instanceof Heal heal) {
-            return "the link from " + NodeIds.name(heal.from()) + " to " + NodeIds.name(heal.to()) + " works again";
+            return "the link from " + NodeIds.name(heal.from()) + " to " + NodeIds.name(heal.to()) + " is restored";
         } else if (decision instanceof Partition partition) {
             return "a partition separates "
                     + partition.side().stream().map(NodeIds::name).collect(Collectors.joining(", "))
                     + " from the other servers";
         } else if (decision instanceof HealAll) {
-            return "all links work again";
+            return "all links are restored";
         } else if (decision instanceof Tick tick) {
             return NodeIds.name(tick.node()) + "'s clock ticks";
         } else if (decision instanceof Timeout timeout) {
-            return NodeIds.name(timeout.node()) + "'s election timeout ends";
+            return NodeIds.name(timeout.node()) + "'s election timer fires";
         } else if (decision instanceof Heartbeat heartbeat) {
             return NodeIds.name(heartbeat.node()) + "'s heartbeat is due";
         } else if (decision instanceof Propose propose) {
@@ -84,14 +84,14 @@ public final class DecisionText {
         } else if (decision instanceof Compact compact) {
             return NodeIds.name(compact.node()) + " is asked to compact its log up to the last applied entry";
         } else if (decision instanceof Send send) {
-            return "the test sends " + NodeIds.name(send.to()) + " a slice of " + NodeIds.name(send.node())
-                    + "'s log, as if from " + NodeIds.name(send.node());
+            return "the test sends " + NodeIds.name(send.to()) + " entries from " + NodeIds.name(send.node())
+                    + "'s log, on behalf of " + NodeIds.name(send.node());
         } else if (decision instanceof Recover recover) {
             return "all faults end, and the cluster has " + recover.ticks() + " ticks to recover";
         } else if (decision instanceof Crash crash) {
             return NodeIds.name(crash.node()) + " crashes";
         } else if (decision instanceof Restart restart) {
-            return NodeIds.name(restart.node()) + " restarts from what it persisted";
+            return NodeIds.name(restart.node()) + " restarts from its persisted state";
         }
         return decision.text();
     }

@@ -31,7 +31,7 @@ public final class DeepCopies {
                 Class<?>[] types = accessors.stream().map(Method::getReturnType).toArray(Class<?>[]::new);
                 return new Copier(type.getConstructor(types), accessors);
             } catch (NoSuchMethodException e) {
-                throw new IllegalStateException(type + " is no public record", e);
+                throw new IllegalStateException(type + " is not a public record", e);
             }
         }
     };

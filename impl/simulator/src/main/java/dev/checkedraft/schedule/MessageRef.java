@@ -20,7 +20,7 @@ public record MessageRef(int from, int to, @Nullable MessageKind kind, int ordin
             throw new IllegalArgumentException(NodeIds.name(from) + " has no link to itself");
         }
         if (kind == null && ordinal != 0) {
-            throw new IllegalArgumentException("message number " + ordinal + " needs a kind of message");
+            throw new IllegalArgumentException("message number " + ordinal + " needs a message type");
         }
     }
 

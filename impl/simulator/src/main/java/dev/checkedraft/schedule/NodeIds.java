@@ -30,7 +30,7 @@ public final class NodeIds {
 
     static void check(int node) {
         if (node < 1 || node > MOST) {
-            throw new IllegalArgumentException("a node is numbered 1 to " + MOST + ", not " + node);
+            throw new IllegalArgumentException("node numbers must be 1 to " + MOST + ", not " + node);
         }
     }
 

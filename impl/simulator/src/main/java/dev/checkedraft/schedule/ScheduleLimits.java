@@ -62,7 +62,8 @@ public final class ScheduleLimits {
             addEntries(append.value(), append.count(), baseLog);
         } else if (input instanceof Recover recover) {
             recoveryTicks += recover.ticks() + (long) TIMEOUTS_OF_RECOVERY * maxElectionTimeout;
-            String what = "the ticks of all recoveries, with " + TIMEOUTS_OF_RECOVERY + " election timeouts for each,";
+            String what = "the total recovery time in ticks, counting " + TIMEOUTS_OF_RECOVERY
+                    + " election timeouts per recovery,";
             check(what, recoveryTicks, RECOVERY_TICKS);
         }
     }
@@ -70,7 +71,7 @@ public final class ScheduleLimits {
     private void addEntries(String value, long count, int baseLog) {
         entries += count;
         valueBytes += count * bytes(value);
-        check("the number of all entries", baseLog + entries, ENTRIES);
-        check("the bytes of all values", valueBytes, VALUE_BYTES);
+        check("the total number of entries", baseLog + entries, ENTRIES);
+        check("the total size of all values in bytes", valueBytes, VALUE_BYTES);
     }
 }

@@ -36,7 +36,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Reads and writes the text form of schedules: one decision per line, as words separated by blanks. */
 final class ScheduleText {
-    private static final String NO_NODES = "the size of the cluster is missing: begin with a line such as \"nodes 3\"";
+    private static final String NO_NODES = "the cluster size is missing: begin with a line such as \"nodes 3\"";
 
     private static final Setup DEFAULTS = Setup.of(1, 0);
 
@@ -210,7 +210,7 @@ final class ScheduleText {
             case "restart" -> new Restart(node(words));
             case "recover" -> new Recover(words.count("a number of ticks"));
             default ->
-                throw new IllegalArgumentException("no decision is called \"" + verb + "\""
+                throw new IllegalArgumentException("unknown decision \"" + verb + "\""
                         + (verb.equals(verb.toLowerCase(Locale.ROOT)) ? "" : ": write it in lower case"));
         };
     }
@@ -219,7 +219,7 @@ final class ScheduleText {
         return new Send(
                 node(words),
                 node(words),
-                words.count("the index before the slice"),
+                words.count("a prevLogIndex"),
                 words.count("a number of entries"),
                 words.count("a commit index"));
     }
@@ -235,7 +235,7 @@ final class ScheduleText {
             case "crash-after-deeds" ->
                 new CrashWithin(
                         input,
-                        words.count("a number of deeds"),
+                        words.count("a number of effects"),
                         words.more() ? words.count("a number of surviving writes") : 0);
             default -> throw unexpected(crash);
         };
@@ -258,7 +258,7 @@ final class ScheduleText {
         if (kind == null) {
             return MessageRef.oldest(from, to);
         }
-        words.word("a kind of message");
+        words.word("a message type");
         return new MessageRef(from, to, kind, words.moreBeforeCrash() ? words.integer("a message number") : 0);
     }
 
@@ -277,7 +277,7 @@ final class ScheduleText {
         }
         int node = NodeIds.number(name);
         if (node == 0 || node > nodes) {
-            throw new IllegalArgumentException("there is no node \"" + name + "\", only n1 to " + NodeIds.name(nodes));
+            throw new IllegalArgumentException("unknown node \"" + name + "\", expected n1 to " + NodeIds.name(nodes));
         }
         return node;
     }
@@ -293,7 +293,8 @@ final class ScheduleText {
                 throw new IllegalArgumentException("a line has at most " + MAX_WORDS + " words");
             }
             for (String word : words) {
-                ScheduleLimits.check("the bytes of a word", ScheduleLimits.bytes(word), ScheduleLimits.WORD_BYTES);
+                ScheduleLimits.check(
+                        "the length of a word in bytes", ScheduleLimits.bytes(word), ScheduleLimits.WORD_BYTES);
             }
         }
 
@@ -345,7 +346,7 @@ final class ScheduleText {
             try {
                 return Long.parseLong(word);
             } catch (NumberFormatException e) {
-                throw new IllegalArgumentException(what + " is expected, not \"" + word + "\"", e);
+                throw new IllegalArgumentException("expected " + what + ", found \"" + word + "\"", e);
             }
         }
 

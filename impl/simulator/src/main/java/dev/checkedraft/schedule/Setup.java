@@ -42,7 +42,8 @@ public record Setup(
     public Setup {
         NodeIds.check(nodes);
         if (voters < 0 || voters > nodes) {
-            throw new IllegalArgumentException("the number of initial voters is 0 to " + nodes + ", not " + voters);
+            throw new IllegalArgumentException(
+                    "the number of initial voters must be 0 to " + nodes + ", not " + voters);
         }
         if (baseTerm < 0 || baseLog < 0 || (baseTerm == 0 && baseLog > 0)) {
             throw new IllegalArgumentException(
@@ -50,11 +51,11 @@ public record Setup(
         }
         if (names.size() != nodes || Set.copyOf(names).size() != nodes) {
             throw new IllegalArgumentException(
-                    "a cluster of " + nodes + " nodes needs as many different names, not " + names);
+                    "a cluster of " + nodes + " nodes needs one distinct name per node, not " + names);
         }
         for (String name : names) {
             if (!TraceHeader.isServerName(name)) {
-                throw new IllegalArgumentException(TraceHeader.SERVER_NAME + " is expected, not \"" + name + "\"");
+                throw new IllegalArgumentException("expected " + TraceHeader.SERVER_NAME + ", found \"" + name + "\"");
             }
         }
         names = List.copyOf(names);

@@ -50,7 +50,7 @@ final class BareQuorum {
      */
     void check(int ticks, long step) {
         stopAllButQuorum();
-        String only = "with only " + String.join(", ", names(up)) + " up, which are a quorum: ";
+        String only = "with only " + String.join(", ", names(up)) + " up, which form a quorum: ";
         long most = ticks + (long) TIMEOUTS * setup.maxElectionTimeout();
         try {
             // A change of the voters that was under way may have made them too few.
@@ -60,7 +60,7 @@ final class BareQuorum {
         } catch (SafetyViolation e) {
             throw new SafetyViolation(e.property(), step, only + e.what(), e);
         }
-        String missing = cluster.leaders().isEmpty() ? "no node leads" : "no proposal is committed";
+        String missing = cluster.leaders().isEmpty() ? "there is no leader" : "no proposal is committed";
         throw new SafetyViolation(
                 Property.PROGRESS, step, only + missing + ", " + most + " ticks after the last fault", null);
     }

@@ -42,8 +42,7 @@ final class CoreDisk implements Server.Disk {
         if (change != null) {
             long kept = change.from() - 1;
             if (kept > log.size()) {
-                String what =
-                        "a log of " + log.size() + " entries cannot be changed from index " + change.from() + " on";
+                String what = "cannot overwrite a log of " + log.size() + " entries from index " + change.from();
                 throw new SafetyViolation(Property.PERSISTED, step, what, null);
             }
             log.subList(Math.toIntExact(kept), log.size()).clear();

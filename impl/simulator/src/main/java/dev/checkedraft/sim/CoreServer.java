@@ -89,7 +89,7 @@ final class CoreServer implements Server {
                     && leader.termAt(leader.commitIndex()) == leader.currentTerm();
             if (isReady) {
                 throw new IllegalStateException(
-                        "refuses a change of voters though no other is pending: " + e.getMessage());
+                        "rejects a membership change although no other is pending: " + e.getMessage());
             }
             return false;
         }

@@ -9,17 +9,17 @@ public enum Milestone {
     /** A leader learned of a newer term and became a follower. */
     LEADER_DEPOSED("leaders deposed"),
     /** A candidate became a follower because a majority refused it (section 5.2). */
-    MAJORITY_REFUSED("candidates refused by a majority"),
+    MAJORITY_REFUSED("candidates rejected by a majority"),
     /** A candidate became a follower because another node leads its term (section 5.2). */
     ELECTION_LOST("candidates that found a leader of their term"),
     /** A vote was granted. */
     VOTE_GRANTED("votes granted"),
     /** A vote was refused. */
-    VOTE_REFUSED("votes refused"),
+    VOTE_REFUSED("votes rejected"),
     /** A leader accepted a client's value. */
     PROPOSAL("values proposed"),
     /** An AppendEntries failed the consistency check or was of an old term (section 5.3). */
-    APPEND_REFUSED("appends refused"),
+    APPEND_REFUSED("appends rejected"),
     /** A follower removed entries that conflicted with the leader's (section 5.3). */
     TRUNCATION("conflicts truncated"),
     /** An entry was committed for the first time. */
@@ -27,15 +27,15 @@ public enum Milestone {
     /** Counting replicas of a new entry also committed entries of earlier terms (section 5.4.2). */
     OLD_TERM_COMMIT("commits of older terms' entries"),
     /** A message arrived from an older term than the receiver's. */
-    STALE_MESSAGE("messages of old terms delivered"),
+    STALE_MESSAGE("stale-term messages delivered"),
     /** A message arrived again. */
-    REPEATED_MESSAGE("messages delivered again"),
+    REPEATED_MESSAGE("duplicate messages delivered"),
     /** A message overtook another of its kind on the same link. */
-    OVERTAKING("messages that overtook others"),
+    OVERTAKING("messages reordered"),
     /** A message was lost. */
     DROP("messages dropped"),
     /** A link was cut. */
-    CUT("cuts of links"),
+    CUT("links cut"),
     /** A node crashed between two inputs. */
     CRASH("crashes between inputs"),
     /** A node crashed while handling an input, before persisting anything. */
@@ -45,9 +45,9 @@ public enum Milestone {
     /** A node restarted. */
     RESTART("restarts"),
     /** A leader sent a slice of its log chosen at random, not by the core. */
-    SLICE("random slices of logs sent"),
+    SLICE("arbitrary log ranges sent"),
     /** A message arrived after a hundred later ones of its kind had been sent on the same link. */
-    LATE_MESSAGE("messages that 100 later ones had overtaken"),
+    LATE_MESSAGE("messages delayed past 100 later ones"),
     /** A node handled its 200th vote request since it started. */
     MANY_VOTE_REQUESTS("nodes that handled 200 vote requests"),
     /** A node's log reached 200 entries, not counting those it started with. */
@@ -59,19 +59,19 @@ public enum Milestone {
     /** A node's log passed 2^15 or 2^16 entries. */
     LOG_LIMIT("logs beyond the range of an integer type"),
     /** A leader changed the voters. */
-    VOTERS_CHANGED("changes of voters"),
+    VOTERS_CHANGED("membership changes"),
     /** A client's read was answered. */
     READ("reads answered"),
     /** A leader did not hear from a quorum, and gave up its term. */
     QUORUM_LOST("leaders that lost their quorum"),
     /** A server started an election because its leader transferred leadership to it. */
-    TRANSFER("elections requested by a leader"),
+    TRANSFER("elections started by leadership transfer"),
     /** A server replaced applied entries by a snapshot. */
     COMPACTED("snapshots created"),
     /** A leader's snapshot replaced a log. */
     INSTALLED("snapshots installed"),
     /** A server whose disk was replaced received the cluster's state. */
-    DISK_REPLACED("replaced disks that got the state"),
+    DISK_REPLACED("replaced disks restored from a snapshot"),
     /** A server whose state machine was changed got that of a majority. */
     MACHINE_REPAIRED("state machines repaired"),
     /** After the faults ended, the cluster settled and kept its leader. */
@@ -79,9 +79,9 @@ public enum Milestone {
     /** A cluster was restored from a server's backup, and served old and new clients. */
     RESTORED("clusters restored from a backup"),
     /** A server's term was lower after its disk was replaced than before. */
-    TERM_WENT_BACK("terms that went back with a replaced disk"),
+    TERM_WENT_BACK("term regressions after disk replacement"),
     /** A server with an empty disk found out that all others are empty, too. */
-    NEW_CLUSTER("empty servers that found their cluster new"),
+    NEW_CLUSTER("empty servers that bootstrapped a cluster"),
     /** A write that a client gave to a follower was carried out. */
     WRITE_FORWARDED("writes answered through followers"),
     /** A read that a client gave to a follower was answered. */
@@ -89,11 +89,11 @@ public enum Milestone {
     /** A server forwarded a write that it had given to the leader of an earlier term. */
     WRITE_FORWARDED_AGAIN("writes forwarded again in a later term"),
     /** A write was refused, so that it must never be applied. */
-    WRITE_REFUSED("writes refused"),
+    WRITE_REFUSED("writes rejected before applying"),
     /** A state machine rejected a command after it had changed rows. */
-    WRITE_UNDONE("writes rejected and undone"),
+    WRITE_UNDONE("writes rejected and rolled back"),
     /** A server's turn ended before it had applied all committed entries. */
-    PARTIAL_TURN("turns that left entries to apply");
+    PARTIAL_TURN("event-loop turns with an apply backlog");
 
     private final String label;
 

@@ -145,7 +145,7 @@ final class OptionChecker {
             if (inSpec instanceof RequestVote m
                     && isOfOwnSuccessor(m, before)
                     && !isUpToDate(m.lastLogIndex(), m.lastLogTerm(), before.log())) {
-                cause = "its successor stands too late, and lacks entries";
+                cause = "its transfer target campaigned too late and is missing entries";
             }
             if (inSpec instanceof AppendEntries && inSpec.term() >= before.currentTerm()) {
                 if (!mayBeDropped) {
@@ -200,7 +200,7 @@ final class OptionChecker {
         Set<String> supportersAndSelf = new HashSet<>(supportedTerm == oldTerm + 1 ? supporters : Set.of());
         supportersAndSelf.add(name);
         if (now == null || !now.isQuorum(supportersAndSelf)) {
-            throw violation("starts an election in term " + after.currentTerm() + ", though only " + supportersAndSelf
+            throw violation("starts an election in term " + after.currentTerm() + ", although only " + supportersAndSelf
                     + " of the voters " + now + " granted a PreVote");
         }
     }
@@ -216,10 +216,10 @@ final class OptionChecker {
             boolean isUpToDate = isUpToDate(request.lastLogIndex(), request.lastLogTerm(), now.log());
             if (m.voteGranted() && (hears || !isUpToDate)) {
                 throw violation(
-                        "grants " + m.to() + " a PreVote, though it " + (hears ? "has a leader" : "has a newer log"));
+                        "grants " + m.to() + " a PreVote, although it " + (hears ? "has a leader" : "has a newer log"));
             } else if (!m.voteGranted() && isUpToDate && !now.isLeader() && !knowsLeader) {
-                throw violation(
-                        "refuses " + m.to() + " a PreVote, though that has all its entries and there is no leader");
+                throw violation("rejects " + m.to()
+                        + "'s PreVote, although that candidate's log is up to date and there is no leader");
             }
         } else if (message instanceof TimeoutNow m) {
             boolean isRequested = successorsTerm == now.currentTerm()
@@ -232,7 +232,7 @@ final class OptionChecker {
                     && voters.include(m.to());
             long matchIndex = hasJustLeft ? acknowledged.getOrDefault(m.to(), 0L) : now.matchIndex(m.to());
             if (!isRequested && !hasJustLeft) {
-                throw violation("sends TimeoutNow to " + m.to() + ", though no transfer to it was requested");
+                throw violation("sends TimeoutNow to " + m.to() + ", although no transfer to it was requested");
             } else if (matchIndex < now.log().size()) {
                 throw violation("sends TimeoutNow to " + m.to() + ", which lacks entries");
             }
@@ -260,7 +260,7 @@ final class OptionChecker {
         }
         int limit = setup.maxElectionTimeout() + 2;
         if (ticked && clock - leadsSince > limit && !hasHeardQuorum(lastMessage, limit, after.voters())) {
-            throw violation("still leads, though it has not heard from a quorum for " + limit + " ticks");
+            throw violation("is still leader, although it has not heard from a quorum for " + limit + " ticks");
         }
     }
 
@@ -269,7 +269,7 @@ final class OptionChecker {
         List<Voters> last = lastVoters(after.log());
         Voters now = last.get(0);
         if (!Objects.equals(now, after.voters())) {
-            throw violation("uses the voters " + after.voters() + ", but the last ones in its log are " + now);
+            throw violation("uses configuration " + after.voters() + ", but the latest one in its log is " + now);
         }
         boolean stillLeads = after.isLeader() && ledTerm == after.currentTerm();
         if (stillLeads && !now.equals(voters)) {
@@ -278,7 +278,7 @@ final class OptionChecker {
         voters = now;
         boolean hasCommittedAll = after.commitIndex() == after.log().size();
         if (after.isLeader() && hasCommittedAll && isJoint(now)) {
-            throw violation("has committed its whole log, but stays in the joint consensus " + now);
+            throw violation("has committed its whole log, but stays in joint configuration " + now);
         }
     }
 
@@ -305,12 +305,12 @@ final class OptionChecker {
     private void checkChange(Voters now, List<Voters> last) {
         if (last.size() == 3 && isJoint(last.get(1))) {
             if (isJoint(now) || now.equals(last.get(2))) {
-                throw violation(
-                        "leaves the joint consensus " + last.get(1) + " for " + now + ", not for its new voters");
+                throw violation("leaves joint configuration " + last.get(1) + " for " + now
+                        + ", instead of its new configuration");
             }
         } else if (!isRequested(now)) {
-            throw violation(
-                    "changes the voters from " + voters + " to " + now + ", though the requests were for " + requested);
+            throw violation("changes the voters from " + voters + " to " + now + ", although the requests were for "
+                    + requested);
         }
     }
 
@@ -326,7 +326,7 @@ final class OptionChecker {
                 || clock - leadsSince < setup.maxElectionTimeout()
                 || hasHeardQuorum(lastResponse, setup.maxElectionTimeout() - 1, after.voters())) {
             throw violation(
-                    "gives up its term, though " + (ledTerm == 0 ? "it does not lead" : "a quorum has answered it"));
+                    "steps down, although " + (ledTerm == 0 ? "it is not the leader" : "a quorum has answered it"));
         }
     }
 

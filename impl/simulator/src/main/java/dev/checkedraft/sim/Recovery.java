@@ -90,7 +90,7 @@ final class Recovery {
         // Each follower gets the entry at once, and again if a heartbeat is due before its response arrives.
         if (traffic.entries > 2 * others) {
             throw excessTraffic(name + " sent " + traffic.entries + " entries to " + others
-                    + " followers after one proposal, though they had all others and no message was lost");
+                    + " followers after one proposal, although they had all others and no message was lost");
         }
 
         traffic.appends = 0;
@@ -100,14 +100,14 @@ final class Recovery {
             progress.round();
             if (!cluster.leads(leader) || cluster.currentTerm(leader) != term || !progress.isSettled()) {
                 throw failed("there was another election " + quiet + " ticks after " + name + " was seen to lead term "
-                        + term + ", though there were no faults");
+                        + term + ", although there were no faults");
             }
         }
         int heartbeats = quietTicks / setup.heartbeatInterval() + 1;
         if (traffic.entries > 0 || traffic.appends > 2 * heartbeats * others) {
             throw excessTraffic("in " + quietTicks + " ticks without proposals or lost messages, " + name + " sent "
                     + traffic.appends + " AppendEntries with " + traffic.entries
-                    + " entries, though all followers had acknowledged its log");
+                    + " entries, although all followers had acknowledged its log");
         }
     }
 
@@ -130,7 +130,7 @@ final class Recovery {
         steps.accept(new Read(leader));
         progress.rounds(2 * setup.heartbeatInterval() + 3);
         if (observers.isReadPending(cluster.steps()) && progress.leader() == leader) {
-            throw failed(NodeIds.name(leader) + " leads, but does not answer a read, though no message is lost");
+            throw failed(NodeIds.name(leader) + " is leader, but does not answer a read, although no message is lost");
         }
         if (setup.voters() > 0 || others == 0) {
             // A pending change of voters may remove the leader.
@@ -141,7 +141,7 @@ final class Recovery {
         progress.rounds(2 * setup.heartbeatInterval() + 3);
         if (!cluster.leads(next)) {
             throw failed(NodeIds.name(leader) + " was asked to transfer leadership to " + NodeIds.name(next)
-                    + ", which does not lead");
+                    + ", which did not become leader");
         }
         settle(maxTicks, "after a transfer");
         if (others == 1) {
@@ -153,13 +153,13 @@ final class Recovery {
         steps.accept(new HealAll());
         progress.rounds(setup.maxElectionTimeout());
         if (!cluster.leads(next) || cluster.currentTerm(next) != term) {
-            throw failed(NodeIds.name(leader) + " was cut off, and deposed the leader " + NodeIds.name(next)
+            throw failed(NodeIds.name(leader) + " was partitioned, and deposed the leader " + NodeIds.name(next)
                     + " when it returned");
         }
         steps.accept(new Partition(List.of(next)));
         progress.rounds(4 * setup.maxElectionTimeout());
         if (progress.leader() == 0 || cluster.leads(next)) {
-            throw failed("the leader " + NodeIds.name(next) + " was cut off, but no other node replaced it");
+            throw failed("the leader " + NodeIds.name(next) + " was partitioned, but no other node replaced it");
         }
         steps.accept(new HealAll());
         settle(maxTicks, "after a partition");
@@ -195,7 +195,7 @@ final class Recovery {
             term = leader == 0 ? 0 : cluster.currentTerm(leader);
             if (leader != 0 && since > enough) {
                 throw excessTraffic(NodeIds.name(behind) + " still lacks some of " + MISSED + " entries after "
-                        + NodeIds.name(leader) + " has led for " + since + " ticks, though no message is lost");
+                        + NodeIds.name(leader) + " has led for " + since + " ticks, although no message is lost");
             }
         }
     }

@@ -32,7 +32,7 @@ public final class RunChecksum {
         }
         if (ServerProvider.of(schedule.setup()) != null) {
             // Such servers write their own events, or none.
-            checksum.update(Transcript.of(schedule).getBytes(StandardCharsets.UTF_8));
+            checksum.update(Transcript.forChecksum(schedule).getBytes(StandardCharsets.UTF_8));
         }
         return String.format(Locale.ROOT, "%08x", (int) (checksum.getValue() + skipped));
     }

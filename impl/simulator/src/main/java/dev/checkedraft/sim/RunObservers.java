@@ -75,10 +75,10 @@ final class RunObservers {
     void readAnswered(int node, long asked, long index) {
         Long least = reads.remove(asked);
         if (least == null || index < least) {
-            String what = NodeIds.name(node) + " answers the read of step " + asked + " with the entries up to " + index
+            String what = NodeIds.name(node) + " serves the read from step " + asked + " at index " + index
                     + (least == null
                             ? ", but no such read is pending"
-                            : ", but those up to " + least + " were committed before");
+                            : ", but index " + least + " was already committed");
             throw new SafetyViolation(Property.STATE_MACHINE_SAFETY, step, what, null);
         }
     }

@@ -69,7 +69,7 @@ final class SimulatedRaftDisk implements Server.Disk {
     List<Entry> snapshot(@Nullable String name) {
         List<Entry> data = name == null ? List.of() : snapshots.get(name);
         if (data == null) {
-            throw new IllegalStateException(config.id() + " needs " + name + ", which it has reported as unused");
+            throw new IllegalStateException(config.id() + " needs " + name + ", which it reported as unused");
         }
         return data;
     }

@@ -196,7 +196,7 @@ final class SimulatedRaftServer implements Server {
                 .map(Entry::value)
                 .toList();
         if (appliedIndex != steps.committed.size() || !commands.equals(expected)) {
-            throw new IllegalStateException(steps.node().id() + " hands out " + commands + " up to index "
+            throw new IllegalStateException(steps.node().id() + " delivers for applying " + commands + " up to index "
                     + appliedIndex + ", but has committed " + expected + " up to index " + steps.committed.size());
         }
     }
@@ -265,7 +265,7 @@ final class SimulatedRaftServer implements Server {
         private void report(Ready ready, @Nullable LogChange log) {
             if (!ready.committed().isEmpty() && ready.committedFrom() != committed.size() + 1) {
                 throw new IllegalStateException(node().id() + " has applied " + committed.size()
-                        + " entries, and is handed those from " + ready.committedFrom() + " on");
+                        + " entries, and is next asked to apply index " + ready.committedFrom());
             }
             committed.addAll(ready.committed());
             int from = reported;

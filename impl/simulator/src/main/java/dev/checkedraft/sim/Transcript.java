@@ -25,6 +25,7 @@ import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.StepEffects.NodeState;
+import dev.checkedraft.text.EntryText;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,10 +41,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <pre>
  *   2  n2 handles RequestVote{term 1 from n1, log ends 0/0}
- *         -> term 1; votes n1; sends RequestVoteResponse{term 1, granted} to n1
+ *         -> term 1; votes for n1; sends RequestVoteResponse{term 1, granted} to n1
  * </pre>
  *
- * <p>Log positions are written as index/term, entries as term:value.
+ * <p>Log positions are written as index/term, entries as value@term.
  */
 public final class Transcript {
     private static final String ARROW = "\n        -> ";
@@ -51,10 +52,30 @@ public final class Transcript {
     /** The maximum number of entries of a log that are shown. */
     private static final int MAX_ENTRIES = 100;
 
-    private Transcript() {}
+    private static final Transcript FOR_USERS = new Transcript(false);
+
+    /** Saved schedules contain a checksum of their transcript, so that version of the text must never change. */
+    private final boolean isForChecksum;
+
+    private Transcript(boolean isForChecksum) {
+        this.isForChecksum = isForChecksum;
+    }
+
+    private String wording(String forUsers, String forChecksum) {
+        return isForChecksum ? forChecksum : forUsers;
+    }
 
     /** Runs a schedule, and returns its transcript up to the end or a failure, followed by the nodes' final states. */
     public static String of(Schedule schedule) {
+        return FOR_USERS.run(schedule);
+    }
+
+    /** The transcript in the fixed wording that {@link RunChecksum} hashes. */
+    static String forChecksum(Schedule schedule) {
+        return new Transcript(true).run(schedule);
+    }
+
+    private String run(Schedule schedule) {
         StringBuilder text = new StringBuilder();
         try (Simulation simulation = new Simulation(schedule.setup())) {
             SafetyViolation failure = null;
@@ -70,7 +91,7 @@ public final class Transcript {
                 StepEffects step = simulation.effects();
                 NodeState after = step.crashed == null ? stateOf(simulation, decision.node()) : step.crashed;
                 String effects = applied ? effects(decision, step, before, after) : "skipped: does not apply";
-                text.append(String.format("%4d  %s", k + 1, input(decision, step.packet)));
+                text.append(String.format("%4d  %s", k + 1, narrate(decision, step.packet)));
                 text.append(effects.isEmpty() ? "" : ARROW + effects).append('\n');
             }
             text.append('\n');
@@ -91,33 +112,42 @@ public final class Transcript {
 
     /** Describes a decision, and the message that it refers to. */
     static String input(Decision decision, @Nullable Envelope<?> packet) {
+        return FOR_USERS.narrate(decision, packet);
+    }
+
+    private String narrate(Decision decision, @Nullable Envelope<?> packet) {
         if (decision instanceof CrashDuring crash) {
             boolean isEarly = crash.sent() == CrashDuring.BEFORE_PERSISTING;
-            return input(crash.input(), packet) + ", and crashes "
+            return narrate(crash.input(), packet) + ", and crashes "
                     + (isEarly ? "before persisting anything" : "after sending " + crash.sent());
         } else if (packet == null) {
             if (decision instanceof Timeout timeout) {
                 return NodeIds.name(timeout.node()) + " times out";
             } else if (decision instanceof ChangeVoters change) {
-                return NodeIds.name(change.node()) + " is asked for the voters " + String.join(", ", change.names());
+                return NodeIds.name(change.node())
+                        + wording(" is asked to change the voters to ", " is asked for the voters ")
+                        + String.join(", ", change.names());
             } else if (decision instanceof Propose propose) {
-                return NodeIds.name(propose.node()) + " is proposed " + propose.value();
+                return NodeIds.name(propose.node())
+                        + wording(" receives the proposal ", " is proposed ")
+                        + propose.value();
             } else if (decision instanceof Append append) {
-                return NodeIds.name(append.node()) + " is proposed " + append.value() + " "
-                        + Plurals.of(append.count(), "times") + " and sends nothing yet";
+                return NodeIds.name(append.node()) + wording(" receives the proposal ", " is proposed ")
+                        + append.value() + " " + Plurals.of(append.count(), "times") + " and sends nothing yet";
             }
         } else if (decision instanceof Deliver) {
             return NodeIds.name(packet.to()) + " handles " + describe(packet);
         } else if (decision instanceof Drop) {
-            return "lost on the way to " + NodeIds.name(packet.to()) + ": " + describe(packet);
+            return wording("the network drops a message to ", "lost on the way to ") + NodeIds.name(packet.to()) + ": "
+                    + describe(packet);
         } else if (decision instanceof Duplicate) {
-            return "once more on the way to " + NodeIds.name(packet.to()) + ": " + describe(packet);
+            return wording("the network duplicates a message to ", "once more on the way to ")
+                    + NodeIds.name(packet.to()) + ": " + describe(packet);
         }
         return decision.text();
     }
 
-    private static String effects(
-            Decision decision, StepEffects step, @Nullable NodeState before, @Nullable NodeState after) {
+    private String effects(Decision decision, StepEffects step, @Nullable NodeState before, @Nullable NodeState after) {
         List<String> effects = new ArrayList<>();
         if (decision instanceof Restart && after != null) {
             effects.add(
@@ -133,7 +163,7 @@ public final class Transcript {
      * Formats messages, those of one kind together: requests with their recipients only, responses with their content
      * too.
      */
-    private static List<String> sends(List<Envelope<?>> sent) {
+    private List<String> sends(List<Envelope<?>> sent) {
         Map<String, StringJoiner> recipients = new LinkedHashMap<>();
         for (Envelope<?> packet : sent) {
             Message message = OpaqueMessage.inSpec(packet);
@@ -147,7 +177,7 @@ public final class Transcript {
         return recipients.values().stream().map(StringJoiner::toString).toList();
     }
 
-    private static void changes(NodeState before, NodeState after, @Nullable Ready ready, List<String> effects) {
+    private void changes(NodeState before, NodeState after, @Nullable Ready ready, List<String> effects) {
         if (after.currentTerm() != before.currentTerm()) {
             effects.add("term " + after.currentTerm());
         }
@@ -157,7 +187,7 @@ public final class Transcript {
         if (after.votedFor() != null
                 && (!Objects.equals(after.votedFor(), before.votedFor())
                         || after.currentTerm() != before.currentTerm())) {
-            effects.add("votes " + after.votedFor());
+            effects.add(wording("votes for ", "votes ") + after.votedFor());
         }
         LogChange change = ready == null ? null : ready.log();
         if (change != null) {
@@ -173,7 +203,7 @@ public final class Transcript {
         }
     }
 
-    private static String state(int node, @Nullable NodeState state) {
+    private String state(int node, @Nullable NodeState state) {
         if (state == null) {
             return NodeIds.name(node) + " is down";
         }
@@ -186,12 +216,12 @@ public final class Transcript {
     }
 
     /** Formats entries; of many only the last ones. */
-    private static String log(List<Entry> entries) {
+    private String log(List<Entry> entries) {
         int omitted = Math.max(0, entries.size() - MAX_ENTRIES);
         return (omitted == 0 ? "" : omitted + " more and ")
                 + entries.subList(omitted, entries.size()).stream()
-                        .map(entry -> entry.term() + ":" + content(entry))
-                        .collect(Collectors.joining(" ", "[", "]"));
+                        .map(entry -> wording(EntryText.whole(entry), entry.term() + ":" + content(entry)))
+                        .collect(Collectors.joining(wording(", ", " "), "[", "]"));
     }
 
     private static String content(Entry entry) {
@@ -200,17 +230,21 @@ public final class Transcript {
     }
 
     /** Describes a message in terms of the spec or, if the spec has none like it, as it prints itself. */
-    private static String describe(Envelope<?> packet) {
+    private String describe(Envelope<?> packet) {
         Message message = OpaqueMessage.inSpec(packet);
-        return message == null ? String.valueOf(packet.message()) : describe(message);
+        return message == null ? String.valueOf(packet.message()) : format(message);
     }
 
     /** Formats a message on one line: {@code RequestVote{term 1 from n1, log ends 0/0}}. */
     public static String describe(Message message) {
+        return FOR_USERS.format(message);
+    }
+
+    private String format(Message message) {
         return message.type() + "{term " + message.term() + " from " + message.from() + ", " + content(message) + "}";
     }
 
-    private static String content(Message message) {
+    private String content(Message message) {
         if (message instanceof RequestVote m) {
             return "log ends " + m.lastLogIndex() + "/" + m.lastLogTerm();
         } else if (message instanceof RequestVoteResponse m) {

@@ -41,8 +41,8 @@ final class GzipInput extends InputStream {
     private static TextException unreadable(IOException e) {
         return new TextException(
                 e instanceof EOFException
-                        ? "the compressed text is cut short: gzip -dc FILE | sed '$d' prints its complete lines"
-                        : "the compressed text is damaged: " + e.getMessage());
+                        ? "the gzip data is truncated: gzip -dc FILE | sed '$d' prints its complete lines"
+                        : "the gzip data is corrupt: " + e.getMessage());
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class LineDiagnosis {
             return "an object in quotes, as spreadsheets write it (save it as text, not as CSV)";
         }
         if (text.contains("\u001b[")) {
-            return "terminal colour codes (jq -M omits them)";
+            return "terminal color codes (jq -M omits them)";
         }
         // With a brace, it may be a part of an object.
         return quoted(text) + (text.matches("[^{}]*") ? " (grep '^{' omits lines of text)" : "");
@@ -74,13 +74,13 @@ public final class LineDiagnosis {
             return "found " + nonText;
         }
         if (lines.isUnended()) {
-            return "the last line is cut short (sed '$d' removes it)";
+            return "the last line is truncated (sed '$d' removes it)";
         }
         String text = text(lines).strip();
         return text.endsWith("{") || text.endsWith("[") || text.endsWith(",")
                 ? "expected one object per line, found one that continues on the next line (jq -c . writes one per"
                         + " line)"
-                : "the line is cut short";
+                : "the line is truncated";
     }
 
     /** Whether the rest of the line is a single word or number, possibly after its key, which may have been cut short. */
@@ -100,7 +100,7 @@ public final class LineDiagnosis {
             return "gzip data after plain text (gzip -dcf FILE FILE joins files of both kinds)";
         }
         if (text(lines).startsWith("\u227b") || text(lines).startsWith("\u7b22")) {
-            return "UTF-8 text after UTF-16 text: write the whole file in one encoding";
+            return "UTF-8 text after UTF-16 text: use a single encoding";
         }
         int count = 0;
         boolean isEverySecond = true;
@@ -128,7 +128,8 @@ public final class LineDiagnosis {
     public static @Nullable String describeNonHeader(LineReader lines, JsonFactory json, String format)
             throws IOException {
         String found = STATE_LOG.matcher(text(lines)).find()
-                ? "found the log of another Raft: adapter.py in examples/etcd or examples/hashicorp makes a trace of it"
+                ? "found another implementation's log: convert it with adapter.py in examples/etcd or"
+                        + " examples/hashicorp"
                 : null;
         try (JsonParser in = json.createParser(lines.buffer(), lines.start(), lines.length())) {
             in.nextToken();

@@ -9,7 +9,7 @@ public final class Plurals {
     /**
      * Formats a count.
      *
-     * @param things what is counted, beginning with the noun in the plural, such as {@code leaders elected}
+     * @param things what is counted, such as {@code leaders elected}; the first word that ends in s is the noun
      */
     public static String of(long count, String things) {
         return String.format(Locale.ROOT, "%,d %s", count, things(count, things));
@@ -20,8 +20,8 @@ public final class Plurals {
         if (count != 1) {
             return things;
         }
-        int space = things.indexOf(' ');
-        int end = space < 0 ? things.length() : space;
+        int plural = things.indexOf("s ");
+        int end = plural < 0 ? things.length() : plural + 1;
         return singular(things.substring(0, end)) + things.substring(end);
     }
 

@@ -178,7 +178,8 @@ public final class TextInput {
                         count += Math.max(0, in.read(chars, count, 1));
                     }
                 } catch (CharacterCodingException e) {
-                    throw new TextException("expected " + charset + ", in which the text begins, found invalid bytes");
+                    throw new TextException(
+                            "invalid bytes for " + charset + ", the encoding detected at the start of the file");
                 }
                 if (count < 0) {
                     return false;

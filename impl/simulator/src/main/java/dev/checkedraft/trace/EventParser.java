@@ -109,7 +109,7 @@ final class EventParser extends StateParser {
             throw problem("expected " + (value == null ? "a" : "no") + " \"value\" in " + action.label());
         }
         if (action.isRead() && !event.state.isEmpty()) {
-            throw problem("expected no \"state\" in " + action.label() + ": reads change nothing");
+            throw problem("expected no \"state\" in " + action.label() + ": reads do not change state");
         }
         if (action == TraceAction.HANDLE_REJOIN && !event.state.isEmpty()) {
             throw problem("expected no \"state\" in " + action.label() + ": it changes none of these fields");
@@ -131,8 +131,8 @@ final class EventParser extends StateParser {
     @Override
     TraceFormatException unknownKey(String key, ObjectFormat<?> format) throws IOException {
         return format == EVENT && key.equals("format")
-                ? problem("a second header: write each run to its own file, or with --merge each server;"
-                        + " a server that restarts continues its trace with a Restart event")
+                ? problem("a second header: use one file per run, or one per server with --merge; a server that"
+                        + " restarts continues its trace with a Restart event")
                 : super.unknownKey(key, format);
     }
 
@@ -169,7 +169,7 @@ final class EventParser extends StateParser {
     }
 
     private TraceMessage type() throws IOException {
-        TraceMessage kind = TraceMessage.named(string("a message's type"));
+        TraceMessage kind = TraceMessage.named(string("a message type"));
         if (kind == null) {
             throw expected("one of "
                     + Stream.of(TraceMessage.values())

@@ -89,8 +89,8 @@ final class FileTracer extends ServerEvents {
         onFile(() -> {
             boolean hasEvents = file.open(headerOf(node.id()), lastSave);
             if (!hasEvents && node.currentTerm() > 0 && !header.initial().containsKey(node.id())) {
-                throw new IllegalArgumentException(file + ": expected the trace of the earlier starts of " + node.id()
-                        + ": trace all servers of a cluster from their first start on");
+                throw new IllegalArgumentException(file + ": missing the trace of " + node.id()
+                        + "'s earlier runs: enable tracing on every server from its first start");
             }
         });
         isStarting = true;

@@ -20,8 +20,8 @@ import java.util.Set;
 /** Parses the first line of a trace as its header. */
 final class HeaderParser extends StateParser {
     private static final String TOO_MANY_WITNESSES =
-            "expected fewer \"witnesses\": these alone are a commit quorum, so no"
-                    + " server might have the value of a committed entry";
+            "too many \"witnesses\": they form a commit quorum by themselves, so a committed value might"
+                    + " not be stored on any server";
 
     private static final int MAX_SERVERS = 64;
 
@@ -116,8 +116,8 @@ final class HeaderParser extends StateParser {
 
     private String format() throws IOException {
         if (is(JsonToken.VALUE_STRING) && in.getText().equals(MessageLogHeader.FORMAT)) {
-            throw problem("expected a trace, found a log of messages, which only validate takes, and not with traces,"
-                    + " --follow, --by-the-book, --without or --html");
+            throw problem("expected a trace, found a message log: only validate accepts one, and not together with"
+                    + " traces, --follow, --by-the-book, --without or --html");
         }
         return oneOf(
                 List.of(TraceHeader.FORMAT), '"' + TraceHeader.FORMAT + "\" or \"" + MessageLogHeader.FORMAT + '"');
@@ -137,8 +137,9 @@ final class HeaderParser extends StateParser {
         Set<String> late = header.get("late", Set.of());
         for (String field : late) {
             if (observes.contains(field)) {
-                throw problem("\"" + field + "\" is in \"observes\" and in \"late\": if it is read late, remove it from"
-                        + " \"observes\", and report it in every event");
+                throw problem("\"" + field
+                        + "\" is in \"observes\" and in \"late\": if its value may lag behind the event, remove it"
+                        + " from \"observes\", and report it in every event");
             }
         }
         TraceHeader parsed = new TraceHeader(
@@ -201,7 +202,7 @@ final class HeaderParser extends StateParser {
         int most = version >= ANY_RAFT ? MAX_SERVERS : MAX_SERVERS_OF_1;
         List<String> names = new ArrayList<>();
         distinct("an array of 1 to " + most + " server names", "server ", () -> {
-            String name = string("a server's name");
+            String name = string("a server name");
             if (!TraceHeader.isServerName(name)) {
                 throw expected(TraceHeader.SERVER_NAME);
             }
@@ -238,7 +239,7 @@ final class HeaderParser extends StateParser {
         }
         // Without servers, the error is that they are missing.
         if (size > 0 && !quorums.intersect(size)) {
-            throw problem("expected \"election\" and \"commit\" quorums that always intersect, out of " + size
+            throw problem("expected \"election\" and \"commit\" quorums that always intersect among " + size
                     + " servers, found " + quorums.election() + " and " + quorums.commit());
         }
         return quorums;
@@ -265,7 +266,7 @@ final class HeaderParser extends StateParser {
                             + " election");
         }
         if (leads && term == 0) {
-            throw problem("expected the \"currentTerm\" in which " + server + " leads, 1 or more");
+            throw problem("expected a \"currentTerm\" of at least 1 for the leader " + server);
         }
         if (!leads && state.containsKey("matchIndex")) {
             throw problem("expected \"role\":\"Leader\" with \"matchIndex\"");
@@ -294,7 +295,7 @@ final class HeaderParser extends StateParser {
         // A cluster may begin with a snapshot of the term that its first election will have, as etcd-io/raft's do.
         boolean snapshot = length > 0 && commit == length && lastTerm == term + 1;
         if (lastTerm > term && !snapshot) {
-            String lost = "; a server that lost its term in a crash may vote twice in it";
+            String lost = "; a server that lost its term in a crash may vote twice in that term";
             throw problem("expected a log whose last term is " + term + " or less, found " + lastTerm + lost);
         }
         if (state.get(TraceEvent.STORED) instanceof Long stored && stored > length) {

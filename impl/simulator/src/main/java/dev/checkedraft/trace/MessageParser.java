@@ -55,7 +55,7 @@ final class MessageParser extends StateParser {
     }
 
     private TraceMessage type() throws IOException {
-        TraceMessage kind = TraceMessage.named(string("a message's type"));
+        TraceMessage kind = TraceMessage.named(string("a message type"));
         if (kind == null) {
             throw expected("one of "
                     + Stream.of(TraceMessage.values()).map(TraceMessage::label).toList()
@@ -90,7 +90,7 @@ final class MessageParser extends StateParser {
             // A request may go to all servers, and a refusal acknowledges nothing.
             boolean isOptional = field.equals("to") ? message.agrees() == null : field.equals("matchIndex") && refuses;
             if (!fields.containsKey(field) && !isOptional) {
-                throw problem("expected \"" + field + "\" in " + kind.label() + ", also if it is 0, false or empty");
+                throw problem("expected \"" + field + "\" in " + kind.label() + ", even if it is 0, false or empty");
             }
         }
         if (message.term() == 0 && !refuses) {

@@ -61,7 +61,8 @@ abstract class ServerEvents implements StepObserver {
 
     void checkUnused() {
         if (traced != null) {
-            throw new IllegalArgumentException("this tracer has been used: give each start a new one");
+            throw new IllegalArgumentException(
+                    "this tracer was already used: create a new one each time the server starts");
         }
     }
 

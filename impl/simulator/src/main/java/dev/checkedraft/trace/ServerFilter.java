@@ -28,15 +28,15 @@ final class ServerFilter {
     ServerFilter(TraceHeader header, Set<String> servers) {
         for (String server : servers) {
             if (!header.servers().contains(server)) {
-                throw new IllegalArgumentException(
-                        "no server " + server + " to leave out: this trace has " + String.join(", ", header.servers()));
+                throw new IllegalArgumentException("cannot exclude unknown server " + server + ": this trace has "
+                        + String.join(", ", header.servers()));
             }
         }
         if (servers.size() == header.servers().size()) {
-            throw new IllegalArgumentException("cannot leave out all servers");
+            throw new IllegalArgumentException("cannot exclude all servers");
         }
         if (header.membership() != null) {
-            throw new IllegalArgumentException("cannot leave out a server of a version " + TraceHeader.MEMBERS
+            throw new IllegalArgumentException("cannot exclude a server of a version " + TraceHeader.MEMBERS
                     + " trace, which reports the voters itself");
         }
         this.servers = Set.copyOf(servers);

@@ -65,7 +65,7 @@ abstract class StateParser extends LineParser {
     private Object field(StateField.Type type) throws IOException {
         return switch (type) {
             case NUMBER -> integer();
-            case VOTE -> is(JsonToken.VALUE_NULL) ? Optional.empty() : Optional.of(server("a server's name, or null"));
+            case VOTE -> is(JsonToken.VALUE_NULL) ? Optional.empty() : Optional.of(server("a server name, or null"));
             case ROLE -> oneOf(ROLES, "\"Follower\", \"Candidate\" or \"Leader\"");
             case SERVERS -> serverSet();
             case INDEXES -> byServer("an object of server names and indexes", server -> integer());
@@ -74,7 +74,7 @@ abstract class StateParser extends LineParser {
     }
 
     String server() throws IOException {
-        return server("a server's name");
+        return server("a server name");
     }
 
     private String server(String what) throws IOException {
@@ -138,7 +138,7 @@ abstract class StateParser extends LineParser {
         long lastTerm = fields.get("lastTerm", LogSize.UNKNOWN);
         // A log with entries and a last term of 0 is invalid, but a faulty server may report it.
         if (length == 0 && lastTerm > 0) {
-            throw problem("expected a \"lastTerm\" of 0 with no entry");
+            throw problem("expected a \"lastTerm\" of 0 for an empty log");
         }
         return new LogSize(length, length == 0 ? 0 : lastTerm);
     }

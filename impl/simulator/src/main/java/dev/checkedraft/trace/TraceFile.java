@@ -47,8 +47,9 @@ final class TraceFile implements TraceSink {
             byte[] found = new byte[(int) Math.min(expected.length, file.length())];
             file.readFully(found);
             if (!Arrays.equals(found, Arrays.copyOf(expected, found.length))) {
-                throw new IllegalArgumentException(trace + ":1: expected this server's trace, with the header of this"
-                        + " start: give each server a file of its own, and the same header in each start");
+                throw new IllegalArgumentException(
+                        trace + ":1: the existing trace has a different server or header: use a separate file for each"
+                                + " server, and the same header across restarts");
             }
             file.write(expected, found.length, expected.length - found.length);
             long end = Math.min(file.length(), firstMarkAfter(save));

@@ -52,7 +52,7 @@ public record TraceHeader(
     public static final int MEMBERS = 3;
 
     /** The description of a valid server name, for error messages. */
-    public static final String SERVER_NAME = "a server's name, 1 to 64 characters of A-Z a-z 0-9 _ . : -";
+    public static final String SERVER_NAME = "a server name, 1 to 64 characters of A-Z a-z 0-9 _ . : -";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.:-]{1,64}");
 

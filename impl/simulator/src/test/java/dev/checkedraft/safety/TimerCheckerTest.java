@@ -171,7 +171,7 @@ class TimerCheckerTest {
         int last = ObservedTimeouts.MIN_SAMPLES;
         assertNull(alike.add(1, last, 10));
         assertEquals("as long as node 1 in 29 of 30 terms", alike.add(2, last, 11));
-        assertEquals("for only these numbers of ticks in 30 terms: [10, 11, 12, 13]", constant.add(1, last, 10));
+        assertEquals("only a few distinct election timeouts in 30 terms: [10, 11, 12, 13]", constant.add(1, last, 10));
         assertNull(different.add(1, last, 10));
         assertNull(different.add(2, last, 11));
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DecisionTextTest {
     private static final Map<String, String> TEXTS = new TreeMap<>(Map.ofEntries(
             Map.entry("tick n1", "n1's clock ticks"),
-            Map.entry("timeout n1", "n1's election timeout ends"),
+            Map.entry("timeout n1", "n1's election timer fires"),
             Map.entry("heartbeat n1", "n1's heartbeat is due"),
             Map.entry("propose n1 x", "a client proposes x to n1"),
             Map.entry("append n1 x 3", "a client proposes x to n1, 3 times"),
@@ -25,16 +25,16 @@ class DecisionTextTest {
             Map.entry("transfer n1 n2", "n1 is asked to transfer leadership to n2"),
             Map.entry("read n1", "a client reads from n1"),
             Map.entry("compact n1", "n1 is asked to compact its log up to the last applied entry"),
-            Map.entry("send n1 n2 0 1 0", "the test sends n2 a slice of n1's log, as if from n1"),
-            Map.entry("deliver n1 n2 AppendEntries 3", "n2 gets MESSAGE"),
+            Map.entry("send n1 n2 0 1 0", "the test sends n2 entries from n1's log, on behalf of n1"),
+            Map.entry("deliver n1 n2 AppendEntries 3", "n2 receives MESSAGE"),
             Map.entry("drop n1 n2 AppendEntries 3", "the network loses MESSAGE to n2"),
             Map.entry("duplicate n1 n2 AppendEntries 3", "the network duplicates MESSAGE to n2"),
             Map.entry("cut n1 n2", "the link from n1 to n2 fails"),
-            Map.entry("heal n1 n2", "the link from n1 to n2 works again"),
+            Map.entry("heal n1 n2", "the link from n1 to n2 is restored"),
             Map.entry("partition n1 n2", "a partition separates n1, n2 from the other servers"),
-            Map.entry("heal", "all links work again"),
+            Map.entry("heal", "all links are restored"),
             Map.entry("crash n1", "n1 crashes"),
-            Map.entry("restart n1", "n1 restarts from what it persisted"),
+            Map.entry("restart n1", "n1 restarts from its persisted state"),
             Map.entry("recover 600", "all faults end, and the cluster has 600 ticks to recover")));
 
     private static Stream<Class<?>> kinds(Class<?> type) {

@@ -44,7 +44,7 @@ class ScheduleLimitsTest {
     void refusesLongWordsWithoutRepeatingThem() {
         assertRefused("propose n1 " + "x".repeat(2 << 20), "at most 100,000");
         assertRefused("propose n1 " + "é".repeat(50_001), "at most 100,000");
-        assertRefused("x".repeat(90_000), "no decision is called");
+        assertRefused("x".repeat(90_000), "unknown decision ");
         assertRefused("with" + " x".repeat(1_000_000), "at most 100");
         assertRefused("partition" + " n1".repeat(1_000_000), "at most 100");
     }

@@ -69,33 +69,32 @@ class ScheduleTextTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "nodes 10|1: a node is numbered 1 to 9, not 10",
-                "nodes x|1: a number of nodes is expected, not \"x\"",
-                "tick n1|1: the size of the cluster is missing: begin with a line such as \"nodes 3\"",
-                "{}|1: no decision is called \"{}\"",
-                "''|1: the size of the cluster is missing: begin with a line such as \"nodes 3\"",
-                "seed 1|1: the size of the cluster is missing: begin with a line such as \"nodes 3\"",
-                "nodes 3;tick n4|2: there is no node \"n4\", only n1 to n3",
+                "nodes 10|1: node numbers must be 1 to 9, not 10",
+                "nodes x|1: expected a number of nodes, found \"x\"",
+                "tick n1|1: the cluster size is missing: begin with a line such as \"nodes 3\"",
+                "{}|1: unknown decision \"{}\"",
+                "''|1: the cluster size is missing: begin with a line such as \"nodes 3\"",
+                "seed 1|1: the cluster size is missing: begin with a line such as \"nodes 3\"",
+                "nodes 3;tick n4|2: unknown node \"n4\", expected n1 to n3",
                 "nodes 3;tick|2: a node is missing",
                 "nodes 3;tick n1 n2|2: unexpected \"n2\"",
-                "nodes 3;;jump n1|3: no decision is called \"jump\"",
+                "nodes 3;;jump n1|3: unknown decision \"jump\"",
                 "nodes 3;deliver n1 n1|2: n1 has no link to itself",
                 "nodes 3;deliver n1 n2 Vote|2: unexpected \"Vote\"",
-                "NODES 3|1: no decision is called \"NODES\": write it in lower case",
+                "NODES 3|1: unknown decision \"NODES\": write it in lower case",
                 "nodes 3;deliver n1 n2 requestvote|2: unexpected \"requestvote\": write RequestVote",
                 "nodes 3;tick n1 x\0y|2: unexpected \"x\\u0000y\"",
-                "nodes 3;deliver n1 n2 RequestVote x|2: a message number is expected, not \"x\"",
+                "nodes 3;deliver n1 n2 RequestVote x|2: expected a message number, found \"x\"",
                 "nodes 3;propose n1|2: a value is missing",
                 "nodes 3;tick n1 crash-after-sending -1|2: a number of messages sent must not be negative: -1",
                 "nodes 3;send n1 n1 0 0 0|2: n1 has no link to itself",
                 "nodes 3;send n1 n2 0 1|2: a commit index is missing",
-                "nodes 3;send n1 n2 -1 1 0|2: the index before the slice must not be negative: -1",
+                "nodes 3;send n1 n2 -1 1 0|2: a prevLogIndex must not be negative: -1",
                 "nodes 3;recover|2: a number of ticks is missing",
                 "nodes 3;base-log 4;tick n1|2: a cluster cannot begin in term 0 with 4 entries of term 1",
-                "nodes 3;names a b|2: a cluster of 3 nodes needs as many different names, not [a, b]",
-                "nodes 3;names a b a|2: a cluster of 3 nodes needs as many different names, not [a, b, a]",
-                "nodes 2;names a b/c|2: a server's name, 1 to 64 characters of A-Z a-z 0-9 _ . : - is expected, not"
-                        + " \"b/c\"",
+                "nodes 3;names a b|2: a cluster of 3 nodes needs one distinct name per node, not [a, b]",
+                "nodes 3;names a b a|2: a cluster of 3 nodes needs one distinct name per node, not [a, b, a]",
+                "nodes 2;names a b/c|2: expected a server name, 1 to 64 characters of A-Z a-z 0-9 _ . : -, found \"b/c\"",
                 "nodes 3;tick n1;nodes 2|3: \"nodes\" must come before the first decision",
                 "nodes 3;election-timeout 3 2;tick n1|3: 1 <= heartbeat interval < shortest election timeout",
             })
@@ -122,7 +121,7 @@ class ScheduleTextTest {
         assertEquals(List.of(new Tick(2)), Schedule.load(file).decisions());
         Files.writeString(file, "nodes 2\ntock n1\n");
         ScheduleFormatException e = assertThrows(ScheduleFormatException.class, () -> Schedule.load(file));
-        assertEquals(file + ":2: no decision is called \"tock\"", e.getMessage());
+        assertEquals(file + ":2: unknown decision \"tock\"", e.getMessage());
     }
 
     /** With a byte order mark, in UTF-8 or UTF-16, as Notepad and PowerShell write it. */

@@ -41,7 +41,7 @@ class OptionCheckerTest {
 
     private void assertMustGrant() {
         SafetyViolation violation = assertThrows(SafetyViolation.class, this::refusePreVote);
-        assertTrue(violation.getMessage().contains("refuses n3 a PreVote"), violation::getMessage);
+        assertTrue(violation.getMessage().contains("rejects n3's PreVote"), violation::getMessage);
     }
 
     @Test

@@ -62,7 +62,7 @@ class RecoveryTest {
         Simulation cluster = after("");
         SafetyViolation e = assertThrows(SafetyViolation.class, () -> cluster.step(new Recover(9)));
         assertEquals(Property.PROGRESS, e.property());
-        assertEquals("no node leads, 9 ticks after the last fault", e.what());
+        assertEquals("there is no leader, 9 ticks after the last fault", e.what());
     }
 
     /** Only n4 can win while n2 is down. It has no vote, and does not know that n1 counts on it. */
@@ -115,6 +115,6 @@ class RecoveryTest {
                 return node;
             }
         }
-        throw new AssertionError("no node leads");
+        throw new AssertionError("there is no leader");
     }
 }

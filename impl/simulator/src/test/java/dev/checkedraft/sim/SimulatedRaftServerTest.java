@@ -32,7 +32,7 @@ class SimulatedRaftServerTest {
     void startsWithTermAndLogAndEqualTimeouts() {
         RunOutcome outcome = run("election-timeout 3 3\nheartbeat-interval 2\nbase-term 7\nbase-log 2\n" + ELECT_N1
                 + "crash n1\nrestart n1\n");
-        assertEndsWith("n1 Follower, term 8, vote n1, log [1:no-op 1:no-op 8:no-op], commit index 0", outcome);
+        assertEndsWith("n1 Follower, term 8, vote n1, log [no-op@1, no-op@1, no-op@8], commit index 0", outcome);
     }
 
     @Test
@@ -45,7 +45,7 @@ class SimulatedRaftServerTest {
             heartbeat n1
             deliver n1 n2 AppendEntries -1
             """);
-        assertEndsWith("n2 Follower, term 1, vote n1, log [1:no-op 1:x 1:x], commit index 3", outcome);
+        assertEndsWith("n2 Follower, term 1, vote n1, log [no-op@1, x@1, x@1], commit index 3", outcome);
     }
 
     @Test
@@ -60,9 +60,9 @@ class SimulatedRaftServerTest {
             restart n2
             """;
         String timeoutNow = "deliver n1 n2 RequestVote -1\n";
-        assertEndsWith("n2 Follower, term 1, vote n1, log [1:no-op], commit index 0", run(asked + timeoutNow));
+        assertEndsWith("n2 Follower, term 1, vote n1, log [no-op@1], commit index 0", run(asked + timeoutNow));
         assertEndsWith(
-                "n2 Candidate, term 2, vote n2, log [1:no-op], commit index 1",
+                "n2 Candidate, term 2, vote n2, log [no-op@1], commit index 1",
                 run(asked + "heartbeat n1\ndeliver n1 n2 AppendEntries -1\n" + timeoutNow));
     }
 
@@ -74,6 +74,6 @@ class SimulatedRaftServerTest {
             timeout n1 crash-before-persisting
             restart n1
             """);
-        assertEndsWith("n1 Follower, term 1, vote n1, log [1:no-op 1:x], commit index 0", outcome);
+        assertEndsWith("n1 Follower, term 1, vote n1, log [no-op@1, x@1], commit index 0", outcome);
     }
 }

@@ -87,7 +87,7 @@ class TextInputTest {
                 }
                 all.write(plain);
                 if (rest.equals("\u001f")) {
-                    assertError("the compressed text is cut short", all.toByteArray());
+                    assertError("the gzip data is truncated", all.toByteArray());
                 } else {
                     assertTrue(("packed\n".repeat(parts) + rest).equals(read(all.toByteArray())), rest);
                 }
@@ -108,12 +108,12 @@ class TextInputTest {
         byte[] two = Arrays.copyOf(compressed, 2 * compressed.length);
         System.arraycopy(compressed, 0, two, compressed.length, compressed.length);
         for (int length = compressed.length + 1; length < two.length; length++) {
-            assertError("the compressed text is cut short", Arrays.copyOf(two, length));
+            assertError("the gzip data is truncated", Arrays.copyOf(two, length));
         }
         for (int offset : new int[] {compressed.length + 2, two.length - 8, two.length - 4}) {
             byte[] damaged = two.clone();
             damaged[offset] ^= 1;
-            assertError("the compressed text is damaged", damaged);
+            assertError("the gzip data is corrupt", damaged);
         }
     }
 
@@ -141,13 +141,13 @@ class TextInputTest {
     @Test
     void namesUnreadableFormats() throws IOException {
         byte[] compressed = gzip(TEXT.getBytes(StandardCharsets.UTF_8));
-        assertError("the compressed text is cut short", Arrays.copyOf(compressed, compressed.length / 2));
-        assertError("the compressed text is cut short", Arrays.copyOf(compressed, 5));
+        assertError("the gzip data is truncated", Arrays.copyOf(compressed, compressed.length / 2));
+        assertError("the gzip data is truncated", Arrays.copyOf(compressed, 5));
         compressed[compressed.length / 2] ^= 1;
-        assertError("the compressed text is damaged", compressed);
+        assertError("the gzip data is corrupt", compressed);
         assertError("found a zstd file: unpack it with zstd -dc", new byte[] {0x28, (byte) 0xB5, 0x2F, (byte) 0xFD});
         byte[] cut = TEXT.getBytes(StandardCharsets.UTF_16LE);
-        assertError("expected UTF-16LE", Arrays.copyOf(cut, cut.length - 1));
+        assertError("invalid bytes for UTF-16LE", Arrays.copyOf(cut, cut.length - 1));
     }
 
     private static void assertError(String expected, byte[] bytes) {

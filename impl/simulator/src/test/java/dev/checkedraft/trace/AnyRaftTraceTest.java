@@ -90,7 +90,7 @@ class AnyRaftTraceTest {
             {"event":"StepDown","node":"n1","unknown":["role","role"]}                 | "role" appears twice
             {"event":"StepDown","node":"n1","value":"x"}                               | expected no "value" in StepDown
             {"event":"StepDown","node":"n1","state":{"log":{"lastTerm":1}}}            | expected "length"
-            {"event":"StepDown","node":"n1","state":{"log":{"length":0,"lastTerm":1}}} | expected a "lastTerm" of 0 with no
+            {"event":"StepDown","node":"n1","state":{"log":{"length":0,"lastTerm":1}}} | expected a "lastTerm" of 0 for an empty log
             {"event":"StepDown","node":"n1","state":{"log":{"length":1,"length":1}}}   | key "length" appears twice
             {"event":"StepDown","node":"n1","state":{"log":{"length":1,"from":1}}}     | expected either "from" and "entries"
             {"event":"StepDown","node":"n1","state":{"log":{"from":1,"length":1}}}     | expected either "from" and "entries"

@@ -111,7 +111,7 @@ class MembersTraceTest {
             "version":2                              | expected "version":3 in a header with "voters"
             "version":4                              | expected version 1 to 3, found 4
             "version":3,"quorums":{"election":2}     | unknown key "election", expected one of the numbers of voters
-            "version":3,"quorums":{"4":{"election":2,"commit":3}} | quorums that always intersect, out of 4 servers, found 2 and 3
+            "version":3,"quorums":{"4":{"election":2,"commit":3}} | quorums that always intersect among 4 servers, found 2 and 3
             """)
     void reportsInvalidHeaders(String version, String expected) {
         TraceFormatException error =

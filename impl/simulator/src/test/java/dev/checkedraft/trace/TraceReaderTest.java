@@ -158,7 +158,7 @@ class TraceReaderTest {
         a UTF-8 line | found UTF-8 text after UTF-16 text
         tar | found an archive: unpack it with tar xf
         CSV | found an object in quotes, as spreadsheets write it
-        jq -C | found terminal colour codes (jq -M omits them)
+        jq -C | found terminal color codes (jq -M omits them)
         Kubernetes | found a part of a long line that Kubernetes has split (awk '{p=$3;
         """)
     void errorSuggestsRepair(String form, String expected) {
@@ -201,8 +201,8 @@ class TraceReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        {                                               | the last line is cut short
-        {"event":"Restart","node                        | the last line is cut short
+        {                                               | the last line is truncated
+        {"event":"Restart","node                        | the last line is truncated
         []                                              | a JSON object, found an array (jq -c '.[]' writes its elements as lines)
         2026-01-31T09:00 n1 {"event":"Restart"}         | found "2026-01-31T09:00 n1 " before the object (sed 's/^[^{]*//' removes it)
         [pod/raft-0/raft] {"event":"Restart"}           | found "[pod/raft-0/raft] " before the object (sed 's/^[^{]*//' removes it)
@@ -213,8 +213,8 @@ class TraceReaderTest {
         rt","node":"n1"}                                | expected an event, a JSON object, found "rt","node":"n1"}"
         [2026-01-31 09:00:00] starting up               | expected an event, a JSON object, found "[2026-01-31 09:00:00] starting up"
         starting up                                     | expected an event, a JSON object, found "starting up"
-        {"event":"Restart","node":"n1","msg":tru        | the last line is cut short
-        {"event":"Restart","node":"n1","state":{"currentTerm":-    | the last line is cut short
+        {"event":"Restart","node":"n1","msg":tru        | the last line is truncated
+        {"event":"Restart","node":"n1","state":{"currentTerm":-    | the last line is truncated
         {"format":"checked-raft-trace","version":1,"servers":["n1","n2"]} | a second header
         {"event":"Restart","node":"n1","state":{"votesGranted":null}}    | expected an array of server names, [] if there are none
         {"event":"Restart","node":"n1"} x               | not JSON
@@ -222,7 +222,7 @@ class TraceReaderTest {
         {"event":"Restart"}                             | expected an event with "event" and "node"
         {"event":"Reboot","node":"n1"}                  | expected one of [AnswerRead, ConfirmRead,
         {"event":"Restart","node":"n3"}                 | expected one of the servers n1, n2, found "n3"
-        {"event":"Restart","node":7}                    | expected a server's name, found 7
+        {"event":"Restart","node":7}                    | expected a server name, found 7
         {"event":"Restart","node":"n1","node":"n1"}     | key "node" appears twice
         {"event":"Restart","node":"n1","time":5}        | unknown key "time", expected one of event, node, msg,
         {"event":"Restart","node":"n1","msg":{}}        | expected no "msg" in Restart
@@ -256,16 +256,16 @@ class TraceReaderTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         ``                                                                    | expected a header line, found an empty file
         {"event":"Restart","node":"n1"}                                       | expected a header, found an event: the first line must be
-        {"event":{"name":"InitState","nid":"1"},"tag":"trace"}                | found the log of another Raft: adapter.py in examples/etcd or
-        {"config":{"servers":["a"]},"tag":"config"}                           | found the log of another Raft: adapter.py in examples/etcd or
-        {"log":"{\\"event\\":{},\\"tag\\":\\"trace\\"}\\n","stream":"stdout"}     | found the log of another Raft: adapter.py in examples/etcd or
+        {"event":{"name":"InitState","nid":"1"},"tag":"trace"}                | found another implementation's log: convert it with adapter.py in examples/etcd or
+        {"config":{"servers":["a"]},"tag":"config"}                           | found another implementation's log: convert it with adapter.py in examples/etcd or
+        {"log":"{\\"event\\":{},\\"tag\\":\\"trace\\"}\\n","stream":"stdout"}     | found another implementation's log: convert it with adapter.py in examples/etcd or
         {"events":[]}                                                         | unknown key "events", expected one of format
         {"format":"other","version":1,"servers":["a"]}                        | expected "checked-raft-trace" or "checked-raft-messages", found "other"
         {"format":"checked-raft-trace","version":4,"servers":["a"]}           | expected version 1 to 3, found 4
         {"format":"checked-raft-trace","version":1}                           | expected a header with "servers"
         {"format":"checked-raft-trace","version":1,"servers":[]}              | expected 1 to 9 servers, found none
         {"format":"checked-raft-trace","version":1,"servers":["a","a"]}       | server "a" appears twice
-        {"format":"checked-raft-trace","version":1,"servers":["a b"]}         | expected a server's name, 1 to 64 characters
+        {"format":"checked-raft-trace","version":1,"servers":["a b"]}         | expected a server name, 1 to 64 characters
         {"format":"checked-raft-trace","version":1,"servers":["1","2","3","4","5","6","7","8","9","0"]} | more than 9 servers
         {"format":"checked-raft-trace","version":1,"servers":["a"],"observes":["logs"]} | expected one of [currentTerm,
         {"format":"checked-raft-trace","version":1,"servers":["a"],"about":{"x":{}}} | expected a string, a number
@@ -279,7 +279,7 @@ class TraceReaderTest {
         {"format":"checked-raft-trace","version":2,"initial":{"b":{}},"servers":["a"]} | unknown key "b", expected one of the servers a
         {"time":"09:00","log":"{\\"format\\":\\"checked-raft-trace\\",\\"version\\":1}\\n"} | in the key "log" of another object (jq -r '."log"' extracts
         {"format":"checked-raft-trace","version":1,"servers":["a"],"about":{"x":NaN}} | expected a string, a number
-        {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"role":"Leader"}}} | expected the "currentTerm" in which a leads
+        {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"role":"Leader"}}} | expected a "currentTerm" of at least 1 for the leader a
         {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"log":{"length":2}}}} | expected a "lastTerm" in the initial log
         {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"log":{"length":2,"lastTerm":1}}}} | whose last term is 0 or less
         {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"currentTerm":1,"commitIndex":3,"log":{"length":2,"lastTerm":1}}}} | and 3 entries or more
@@ -304,8 +304,7 @@ class TraceReaderTest {
 
     @Test
     void errorContainsColumn() {
-        assertEquals(
-                "t:2:27: expected a server's name, found 7", error(HEADER + "\n{\"event\":\"Restart\",\"node\":7}"));
+        assertEquals("t:2:27: expected a server name, found 7", error(HEADER + "\n{\"event\":\"Restart\",\"node\":7}"));
     }
 
     @Test

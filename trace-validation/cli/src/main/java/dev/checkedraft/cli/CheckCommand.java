@@ -165,8 +165,7 @@ final class CheckCommand implements Callable<Integer> {
                 }
             }
         }
-        System.out.println(
-                "no property is violated, but the spec does not allow the same runs as before: " + difference);
+        System.out.println("no property is violated, but the spec's set of behaviors has changed: " + difference);
         return ExitCode.FAILED;
     }
 
@@ -272,7 +271,7 @@ final class CheckCommand implements Callable<Integer> {
             outcome = "every property holds";
         } else if (result.outcome() instanceof CheckOutcome.Violation violation) {
             outcome = violation.kind() + " " + violation.property() + " is violated";
-            outcome += model.kind() == Model.Kind.WITNESS ? ", as expected: this run shows that it can happen" : "";
+            outcome += model.kind() == Model.Kind.WITNESS ? ", as expected: the situation is reachable" : "";
         } else if (result.outcome() instanceof CheckOutcome.Undecided undecided) {
             outcome = undecided.reason();
         } else {

@@ -245,7 +245,8 @@ final class ConformCommand implements Callable<Integer> {
                 public void isSilent(long seconds) {
                     if (!warned.getAndSet(true)) {
                         System.err.println("conform: " + node + " has not answered its first input for " + seconds
-                                + " s: the machine may be busy, or does it not flush its output after each line?");
+                                + " s: the machine may be busy, or the process may not flush its output"
+                                + " after each line");
                     }
                 }
             });
@@ -305,10 +306,13 @@ final class ConformCommand implements Callable<Integer> {
             throw new WrongUsage("--nodes must be 1 to 7, not " + nodes);
         }
         if (only != null && (only < 1 || minutes != null || replay != null || cover)) {
-            throw new WrongUsage("--only needs the number of a run, from 1, and no --minutes, --replay or --cover");
+            throw new WrongUsage("--only needs a run number of at least 1, and cannot be combined with --minutes,"
+                    + " --replay or --cover");
         }
         if (search && (replay == null || record != null || command.isEmpty())) {
-            throw new WrongUsage("--search needs --replay and a command, and no --record; other tests search anyway");
+            throw new WrongUsage(
+                    "--search needs --replay and a command, and cannot be combined with --record; random runs"
+                            + " always search");
         }
         if (minutes != null && !(minutes > 0 && minutes < 1e6)) {
             throw new WrongUsage("--minutes must be more than 0");
@@ -344,9 +348,8 @@ final class ConformCommand implements Callable<Integer> {
 
     private Set<Extra> extras() {
         if (with.contains(PortCapabilities.SLICES)) {
-            throw new WrongUsage(
-                    "leave out --with slices: if a port lists them in its first answer, they are sent in all"
-                            + " runs without changes of members");
+            throw new WrongUsage("omit --with slices: if a port declares this option at startup, it is enabled in all"
+                    + " runs without membership changes");
         }
         Set<Extra> extras = Extra.named(with);
         if (members) {

@@ -98,7 +98,8 @@ record ConformOutput(
                 && report.schedule().size() + failing.text().lines().count() > TERMINAL_LINES) {
             // Repeat the verdict, which has scrolled off the terminal.
             System.out.println();
-            System.out.println(report.text());
+            Grade grade = report.grade();
+            System.out.println(verdict(report) + (grade == null ? "" : ": " + grade.label()) + " (details above)");
         }
         junit(report, failing);
         draw(report);
@@ -148,7 +149,7 @@ record ConformOutput(
             System.out.println("To run it again:");
             System.out.println("  " + replayCommand(file));
             if (html == null) {
-                System.out.println("To draw the run as well, add --html run.html before the --.");
+                System.out.println("To render the run as HTML, add --html run.html before the --.");
             }
         }
     }
@@ -216,7 +217,7 @@ record ConformOutput(
         if (page == null || schedule == null) {
             return;
         } else if (report.events().isEmpty()) {
-            System.err.println("conform: " + page + " was not written: the run has no checked steps to draw");
+            System.err.println("conform: " + page + " was not written: the run has no checked steps to render");
             return;
         }
         List<String> findings = new ArrayList<>(List.of(report.text()));
@@ -228,7 +229,10 @@ record ConformOutput(
                 report.events().forEach(writer::accept);
             }
         };
-        new FoundRun(String.join(" ", command), findings, trace, focus(report.kind())).draw(page);
+        Grade grade = report.kind() == null ? null : report.grade();
+        FoundRun.Steps steps =
+                new FoundRun.Steps(report.eventSteps(), report.schedule().size(), grade);
+        new FoundRun(String.join(" ", command), findings, trace, focus(report.kind()), steps).draw(page);
     }
 
     private static FoundRun.Focus focus(Failure.@Nullable Kind kind) {
@@ -238,9 +242,13 @@ record ConformOutput(
         return kind == Failure.Kind.STUCK ? FoundRun.Focus.STALL : FoundRun.Focus.END;
     }
 
+    private static String verdict(ConformReport report) {
+        return report.verdict().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
     private static String json(ConformReport report, @Nullable Schedule failing) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("verdict", report.verdict().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        json.put("verdict", verdict(report));
         json.put("text", report.text());
         Grade grade = report.grade();
         if (grade != null) {

@@ -33,7 +33,7 @@ sealed interface ConformServers {
         if (record != null) {
             if (processes == null || replay == null || !Files.isRegularFile(replay)) {
                 throw new WrongUsage(
-                        "--record needs a schedule in a file, and a command: --replay FILE --record FILE -- CMD");
+                        "--record needs a schedule file and a command: --replay FILE --record FILE -- CMD");
             }
             AtomicFile.prepare(record);
             return new Recorded(new Recorder(processes), text(replay), record);
@@ -83,9 +83,9 @@ sealed interface ConformServers {
         public void check() {
             String mismatch = launcher.mismatch();
             if (mismatch != null) {
-                throw new IllegalArgumentException(
-                        file + ": " + mismatch + "; the file is cut short, or the schedule, the"
-                                + " options or the version of raft differ from the recorded ones: copy all of it, or record it again");
+                throw new IllegalArgumentException(file + ": " + mismatch
+                        + "; the file is truncated, or the schedule, the options or the version of raft"
+                        + " differ from the recorded ones: copy the whole file, or record it again");
             }
         }
     }
@@ -96,14 +96,16 @@ sealed interface ConformServers {
         public void save(ConformReport report, ConformOptions options) throws IOException, InterruptedException {
             if (report.header() == null) {
                 throw new IllegalArgumentException(
-                        file + " was not written: --record needs an existing Raft (protocol 3) whose servers start");
+                        file + " was not written: --record needs an existing implementation (protocol 3) whose"
+                                + " servers start");
             }
             String text = TranscriptText.format(schedule, launcher.transcript(report.conversations()));
             Playback playback = new Playback(transcript(file, text));
             ConformReport again = new Conformance(playback, options).replay(Schedule.parse(text));
             if (playback.mismatch() != null || again.verdict() != report.verdict() || again.kind() != report.kind()) {
                 throw new IllegalArgumentException(
-                        file + " was not written: the servers' answers alone lead to another verdict, " + again.text());
+                        file + " was not written: replaying the recorded responses gives a different verdict, "
+                                + again.text());
             }
             AtomicFile.write(file, out -> {
                 try (OutputStream into = file.toString().endsWith(".gz") ? new GZIPOutputStream(out) : out) {

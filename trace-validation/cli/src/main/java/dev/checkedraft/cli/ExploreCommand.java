@@ -67,9 +67,8 @@ final class ExploreCommand implements Callable<Integer> {
         line.clear();
         System.out.printf(
                 Locale.ROOT,
-                "%s: %,d states, %,d transitions, depth %d%n"
-                        + "%,d different states of a server, %,d different steps, each checked against %s.tla%n"
-                        + "%.1f s, %,.0f transitions a second%n",
+                "%s: %,d states, %,d transitions, depth %d%n%,d distinct server states, %,d distinct"
+                        + " steps, each checked against %s.tla%n%.1f s, %,.0f transitions per second%n",
                 bounds,
                 found.states(),
                 found.transitions(),
@@ -92,7 +91,7 @@ final class ExploreCommand implements Callable<Integer> {
                         ? "exhausted: every state is safe, and the spec allows every step"
                         : "not exhausted: "
                                 + (statesInHeap < maxStates
-                                        ? "the heap is full: give the JVM more, as in RAFT_JAVA_OPTS=-Xmx4g"
+                                        ? "the heap is full: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g"
                                         : "the limit --max-states was reached"));
         return found.exhausted() ? ExitCode.OK : ExitCode.UNDECIDED;
     }

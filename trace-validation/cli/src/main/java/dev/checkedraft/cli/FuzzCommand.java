@@ -109,7 +109,7 @@ final class FuzzCommand implements Callable<Integer> {
                 (System.nanoTime() - start) / 1e9,
                 events.get());
         if (!saved.isEmpty() && failed.get() == null) {
-            doubts.add("not run: " + saved.size() + " of the saved schedules; give more --minutes");
+            doubts.add("not run: " + saved.size() + " of the saved schedules; increase --minutes");
         }
         doubts.stream().sorted().forEach(System.out::println);
         CheckedRun run = failed.get();
@@ -124,7 +124,7 @@ final class FuzzCommand implements Callable<Integer> {
         Path page = html;
         if (page != null) {
             wrong.picture().draw(page);
-            System.out.println("drawn in " + page);
+            System.out.println("rendered to " + page);
         }
         return ExitCode.FAILED;
     }

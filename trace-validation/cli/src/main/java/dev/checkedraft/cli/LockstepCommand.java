@@ -137,7 +137,7 @@ final class LockstepCommand implements Callable<Integer> {
         }
         String failure = port.longLineFailure();
         if (failure != null) {
-            print(List.of("Not checked: commands of 64 KiB. Given a packet line of 1 MiB, the port " + failure));
+            print(List.of("Not checked: commands of 64 KiB. On a 1 MiB packet line, the port " + failure));
         }
         System.out.println("Buffer ownership is checked only if your driver checks it: see docs/PORT-THE-SERVER.md.");
         return ExitCode.OK;
@@ -147,7 +147,7 @@ final class LockstepCommand implements Callable<Integer> {
         Set<Feature> unchecked = EnumSet.allOf(Feature.class);
         unchecked.removeAll(features);
         if (!unchecked.isEmpty()) {
-            System.out.println("Not checked, since the port does not list them: "
+            System.out.println("Not checked, since the port does not declare them: "
                     + unchecked.stream().map(Feature::label).collect(Collectors.joining(", ")) + ".");
         }
     }
@@ -163,11 +163,11 @@ final class LockstepCommand implements Callable<Integer> {
                     "The port is nondeterministic: new processes answer the same inputs differently. Look for"
                             + " iteration over a hash map, uninitialized memory, and randomness that does not come from the seed.");
         } else if (!shortest.breaksProtocol() && PortDifference.find(port, shortest.life()) == null) {
-            System.out.println("A new process answers these inputs correctly. So the port keeps something from an"
-                    + " earlier open, such as the clock, or is not deterministic.");
+            System.out.println("A fresh process handles these inputs correctly, so the port either keeps state from an"
+                    + " earlier open, such as the clock, or is nondeterministic.");
         }
         AtomicFile.writeString(save, LifeFile.text(shortest.life()));
-        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --replay "
+        System.out.println("To reproduce it: " + ShellCommand.raft() + " lockstep --replay "
                 + ShellCommand.quoted(save.toString()) + portArguments());
         return exitCode(shortest.failure());
     }
@@ -185,7 +185,7 @@ final class LockstepCommand implements Callable<Integer> {
 
     private int runMixed(ServerPort port, Set<Feature> features) throws IOException {
         if (!features.contains(Feature.REPLICATION)) {
-            throw new WrongUsage("--mixed needs a port that lists the feature replication");
+            throw new WrongUsage("--mixed needs a port that declares the replication feature");
         }
         int count = runs == null ? DEFAULT_RUNS : runs;
         try (MixedClusters clusters = new MixedClusters(port, features)) {
@@ -201,12 +201,12 @@ final class LockstepCommand implements Callable<Integer> {
                 }
             }
             System.out.println(
-                    "The port passes in " + Plurals.of(count, "clusters") + " with Java servers, and has answered "
-                            + Plurals.of(clusters.portInputs(), "inputs") + ". Its answers were not compared.");
+                    "The port passes in " + Plurals.of(count, "clusters") + " with Java servers, and handled "
+                            + Plurals.of(clusters.portInputs(), "inputs") + ". Its outputs were not compared.");
         }
         printUnchecked(features);
-        System.out.println("Mixed clusters check neither storage nor slips, nor what a decoder refuses, nor that"
-                + " transfers and changes of the voters are carried out.");
+        System.out.println("Mixed clusters do not check storage, handling of invalid inputs and malformed packets, or"
+                + " completion of leadership transfers and membership changes.");
         return ExitCode.OK;
     }
 
@@ -215,8 +215,8 @@ final class LockstepCommand implements Callable<Integer> {
             throws IOException {
         print(lines);
         AtomicFile.writeString(save, String.join("\n", clusters.transcript()) + "\n");
-        System.out.println("The inputs and answers of all servers are in " + save + ".");
-        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --mixed --runs 1 --seed " + runSeed
+        System.out.println("The inputs and outputs of all servers are in " + save + ".");
+        System.out.println("To reproduce it: " + ShellCommand.raft() + " lockstep --mixed --runs 1 --seed " + runSeed
                 + portArguments());
         return exitCode(failure);
     }

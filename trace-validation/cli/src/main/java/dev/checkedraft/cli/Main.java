@@ -155,11 +155,11 @@ public final class Main {
             }
             if (cause instanceof OutOfMemoryError) {
                 System.err.println("raft: no verdict, out of memory (" + cause.getMessage()
-                        + "): give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g");
+                        + "): increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g");
                 return ExitCode.UNDECIDED;
             }
         }
-        System.err.println("raft: an internal error, please report it:");
+        System.err.println("raft: internal error, please report it:");
         e.printStackTrace();
         return ExitCode.FAULT;
     }

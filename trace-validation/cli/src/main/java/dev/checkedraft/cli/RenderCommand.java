@@ -70,7 +70,7 @@ final class RenderCommand implements Callable<Integer> {
         }
         picture.write(output);
         System.out.println(PrintableText.lines(report.explained(false)));
-        System.out.println("  drawn in " + output);
+        System.out.println("  rendered to " + output);
         return report.exit();
     }
 }

@@ -79,7 +79,7 @@ final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (steps < 0) {
-            throw new IllegalArgumentException("--steps is 0 or more, not " + steps);
+            throw new IllegalArgumentException("--steps must be 0 or more, not " + steps);
         }
         if (schedule != null) {
             ScheduleFile file = ScheduleFile.load(schedule);

@@ -193,8 +193,9 @@ final class ValidateCommand implements Callable<Integer> {
                     "--merge takes one file per server, at most " + MAX_SERVERS + ", not " + traces.size());
         }
         if (html != null && (merge || isLive || byTheBook || traces.size() != 1)) {
-            throw new IllegalArgumentException("--html draws one trace file, and cannot be combined with several"
-                    + " traces, -, --merge, --follow or --by-the-book");
+            throw new IllegalArgumentException(
+                    "--html renders one trace file, and cannot be combined with several traces, -, --merge,"
+                            + " --follow or --by-the-book");
         }
         goOn |= summary || !known.isEmpty();
         if (goOn && (isLive || byTheBook)) {
@@ -232,8 +233,8 @@ final class ValidateCommand implements Callable<Integer> {
         }
         long most = Math.max(1, options().bytes() / MAX_REPORT_BYTES);
         if (traces.size() > most) {
-            throw new LimitReached("this heap has room for " + most + " traces in one call, not " + traces.size()
-                    + ": make several calls, or give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g");
+            throw new LimitReached("the heap can hold " + most + " traces in one call, not " + traces.size()
+                    + ": make several calls, or increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g");
         }
         if (isLive) {
             return validateLive(traces);
@@ -246,7 +247,7 @@ final class ValidateCommand implements Callable<Integer> {
         singleVerdict = complete.decided();
         boolean isMessageLog = singleVerdict == null && report.exit() <= ExitCode.FAILED;
         if (html != null && isMessageLog) {
-            throw new IllegalArgumentException("--html draws a trace, not a log of messages");
+            throw new IllegalArgumentException("--html renders a trace, not a message log");
         }
         return finish(withInvariant(List.of(report), traces), false);
     }
@@ -268,9 +269,9 @@ final class ValidateCommand implements Callable<Integer> {
     private Acceptance acceptance() {
         for (String name : known) {
             if (!Judge.isName(name)) {
-                throw new IllegalArgumentException(
-                        "no divergence is named \"" + name
-                                + "\": expected a name that --go-on lists, such as \"HandleAppendEntriesResponse: matchIndex\"");
+                throw new IllegalArgumentException("unknown divergence name \"" + name
+                        + "\": expected a name that --go-on lists, such as \"HandleAppendEntriesResponse:"
+                        + " matchIndex\"");
             }
         }
         return new Acceptance(known, failsOnlyIfUnsafe() ? Grade.UNSAFE : Grade.DEVIATES);
@@ -285,8 +286,9 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--fail-on: " + e.getMessage(), e);
         }
         if (grade == Grade.LOSES_DATA) {
-            throw new IllegalArgumentException("--fail-on loses-data would accept every trace, since none shows what"
-                    + " servers apply: use --fail-on unsafe");
+            throw new IllegalArgumentException(
+                    "--fail-on loses-data would accept every trace, since traces do not record applied values:"
+                            + " use --fail-on unsafe");
         }
         return grade != Grade.DEVIATES;
     }

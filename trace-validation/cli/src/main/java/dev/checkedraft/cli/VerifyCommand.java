@@ -16,6 +16,7 @@ import dev.checkedraft.report.verify.CheckedRun.Failure;
 import dev.checkedraft.report.verify.CheckedRuns;
 import dev.checkedraft.report.verify.CrossProcessCheck;
 import dev.checkedraft.report.verify.FailingRun;
+import dev.checkedraft.report.verify.Overview;
 import dev.checkedraft.report.verify.Summary;
 import dev.checkedraft.sim.Milestones;
 import dev.checkedraft.sim.search.RunPart;
@@ -31,6 +32,7 @@ import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
+import dev.checkedraft.text.Plurals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -100,24 +102,31 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(names = "--steps", paramLabel = "N", description = "decisions per run in the faults workload; default: 300")
     private int steps = 0;
 
+    @Option(names = "--verbose", description = "also print each module's proof, each workload, and coverage counters")
+    private boolean verbose = false;
+
+    private final Overview overview = new Overview();
     private final Summary summary = new Summary();
     private final ProgressLine line = new ProgressLine();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (runs != null && runs < 0) {
-            throw new IllegalArgumentException("--runs is 0 or more");
+            throw new IllegalArgumentException("--runs must be 0 or more");
         }
         if (steps < 0) {
-            throw new IllegalArgumentException("--steps is 0 or more");
+            throw new IllegalArgumentException("--steps must be 0 or more");
         }
         boolean holds = true;
         if (part == null) {
+            System.err.println("raft: verifying; this takes a few minutes");
             holds = checkAndProve();
             holds &= explore(BOUNDS);
         }
         holds &= runAndReplay();
         holds &= runInTwoProcesses();
+        System.out.println();
+        overview.lines().forEach(System.out::println);
         System.out.println(summary.verdict(holds));
         Path page = html;
         if (page != null) {
@@ -130,6 +139,13 @@ final class VerifyCommand implements Callable<Integer> {
         return !holds ? ExitCode.FAILED : summary.isPartMissing() ? ExitCode.UNDECIDED : ExitCode.OK;
     }
 
+    /** Prints a line about one check if it failed, or with {@code --verbose}. */
+    private void detail(boolean passed, String text) {
+        if (verbose || !passed) {
+            System.out.println(text);
+        }
+    }
+
     private boolean checkSpec() throws IOException, InterruptedException {
         SpecFiles files = SpecLoader.builtIn();
         Model model = files.models().find("small").orElseThrow();
@@ -138,8 +154,9 @@ final class VerifyCommand implements Callable<Integer> {
                 .check(model, far -> line.show("spec: %,d states, %,d distinct", far.generated(), far.distinct()));
         line.clear();
         String described = CheckCommand.describe(model, result);
-        System.out.println("spec     " + described);
         Optional<String> difference = model.expect().withoutDepth().differenceFrom(result);
+        detail(difference.isEmpty(), "spec     " + described);
+        overview.modelChecked(model.about(), difference.isEmpty());
         summary.checked(model, result, described, difference.orElse(null));
         difference.ifPresent(what -> System.out.println("         not as expected: " + what));
         return difference.isEmpty();
@@ -159,7 +176,7 @@ final class VerifyCommand implements Callable<Integer> {
             boolean holds = checkSpec();
             if (missing != null) {
                 summary.notProved(missing);
-                System.out.println("proof    not tried: " + missing);
+                System.out.println("proof    skipped: " + missing);
             }
             for (int k = 0; !written.isEmpty(); k++) {
                 holds &= prove(ProveCommand.VERIFIED.get(k), written.remove().get());
@@ -193,24 +210,29 @@ final class VerifyCommand implements Callable<Integer> {
             impossible
                     .reasons()
                     .forEach(reason ->
-                            System.out.println("proof    " + (isRefused ? "not proved: " : "not tried: ") + reason));
+                            System.out.println("proof    " + (isRefused ? "not proved: " : "skipped: ") + reason));
+            if (isRefused) {
+                overview.proved(CodeProof.MODULE, false);
+            }
             return !isRefused;
         }
         Prepared prepared = (Prepared) proving;
         List<String> otherClasses = prepared.otherClasses();
         if (!otherClasses.isEmpty()) {
+            overview.proved(CodeProof.MODULE, false);
             summary.notProved(String.join("; ", otherClasses));
             System.out.println("proof    " + String.join("\n         ", otherClasses));
             return false;
         }
         CodeVerdict verdict = prepared.prove(Prover.onAllProcessors());
-        report(CodeProof.MODULE, verdict.verdicts());
-        verdict.lines().forEach(text -> System.out.println("         " + text));
+        report(CodeProof.MODULE, verdict.verdicts(), verdict.isProved());
+        verdict.lines().forEach(text -> detail(verdict.isProved(), "         " + text));
         return verdict.isProved();
     }
 
-    private void report(String name, List<ProofVerdict> verdicts) {
-        System.out.println("proof    " + name + ", for any servers, terms and logs: " + ProveCommand.summary(verdicts));
+    private void report(String name, List<ProofVerdict> verdicts, boolean isProved) {
+        overview.proved(name, isProved);
+        detail(isProved, "proof    " + name + ": " + ProveCommand.summary(verdicts));
         summary.proved(name, ProveCommand.summary(verdicts), verdicts);
     }
 
@@ -219,34 +241,38 @@ final class VerifyCommand implements Callable<Integer> {
         List<ProofVerdict> verdicts = Prover.onAllProcessors()
                 .prove(
                         obligations,
-                        verdict -> line.show("proof: %,d of %,d", done.incrementAndGet(), obligations.size()));
+                        verdict ->
+                                line.show("proving %s: %,d of %,d", name, done.incrementAndGet(), obligations.size()));
         line.clear();
-        report(name, verdicts);
+        boolean isProved = verdicts.stream().allMatch(ProofVerdict::isProved);
+        report(name, verdicts, isProved);
         verdicts.stream()
                 .filter(verdict -> !verdict.isProved())
                 .forEach(verdict -> System.out.println("         not proved: " + verdict.obligation()));
-        return verdicts.stream().allMatch(ProofVerdict::isProved);
+        return isProved;
     }
 
     private boolean explore(Bounds bounds) {
         Exploration found = new Explorer(bounds)
                 .run(Long.MAX_VALUE, (states, transitions) -> line.show("core: %,d states", states));
         line.clear();
-        System.out.printf(
-                Locale.ROOT,
-                "core     every schedule of %s: %,d states safe, %,d transitions, %,d"
-                        + " different steps of a server, each allowed by the spec (%.1f s)%n",
-                bounds,
-                found.states(),
-                found.transitions(),
-                found.localSteps(),
-                found.seconds());
+        boolean passed = found.violation() == null && found.exhausted();
+        overview.tested("The compiled core: every schedule with " + bounds, passed);
+        detail(
+                passed,
+                String.format(
+                        Locale.ROOT,
+                        "core     explored %,d states, %,d transitions and %,d distinct server steps (%.1f s)",
+                        found.states(),
+                        found.transitions(),
+                        found.localSteps(),
+                        found.seconds()));
         summary.explored(bounds, found);
         if (found.violation() != null) {
             System.out.println("         violated: " + found.violation());
             found.schedule().forEach(step -> System.out.println("           " + step));
         }
-        return found.violation() == null && found.exhausted();
+        return passed;
     }
 
     private boolean runAndReplay() throws IOException, InterruptedException {
@@ -270,8 +296,11 @@ final class VerifyCommand implements Callable<Integer> {
             CheckedRuns all = CheckedRuns.run(
                     next, seed, count, steps, done -> line.show("runs: %s, %,d of %,d", next.label(), done, count));
             line.clear();
-            System.out.println("runs     " + all.summary());
-            all.missing().forEach(what -> System.out.println("         not reached often enough: " + what));
+            if (verbose || part != null || !all.allHold()) {
+                System.out.println("runs     " + all.summary());
+            }
+            overview.simulated(all);
+            all.missing().forEach(what -> System.out.println("         coverage target missed: " + what));
             summary.ran(all);
             if (!all.allHold()) {
                 printFailure(next, all.failed());
@@ -286,9 +315,11 @@ final class VerifyCommand implements Callable<Integer> {
             }
         }
         if (reached != null) {
-            printBranches(evidence);
             summary.reached(reached, evidence);
-            reached.table().lines().forEach(milestone -> System.out.println("         " + milestone));
+            if (verbose) {
+                printBranches(evidence);
+                reached.table().lines().forEach(milestone -> System.out.println("         " + milestone));
+            }
         }
         return holds;
     }
@@ -299,14 +330,14 @@ final class VerifyCommand implements Callable<Integer> {
             return true;
         }
         List<Long> differing = CrossProcessCheck.differing(seed, count, System.getProperty("java.class.path", ""));
-        System.out.printf(
-                Locale.ROOT,
-                "repeat   the first %d runs of \"faults\" in another process: %s%n",
-                count,
-                differing.isEmpty()
-                        ? "the same events"
-                        : "different events with seeds " + differing
-                                + ", so the core depends on hash order or object identity");
+        overview.tested(
+                "Determinism of the core: " + Plurals.of(count, "runs") + " repeated in a second process",
+                differing.isEmpty());
+        if (!differing.isEmpty()) {
+            System.out.println(
+                    "repeat   seeds " + differing + " of the faults workload give different events in a second"
+                            + " process, so the core depends on hash order or object identity");
+        }
         return differing.isEmpty();
     }
 
@@ -318,8 +349,8 @@ final class VerifyCommand implements Callable<Integer> {
                 String foundBy = "raft verify --part " + of + " --seed " + first.getKey() + " --runs 1"
                         + (of == RunPart.FAULTS && steps > 0 ? " --steps " + steps : "");
                 FailingRun run = FailingRun.of(first.getValue(), failure, Path.of(""), foundBy);
-                String seeds = "runs of " + of.label() + " with these seeds failed: " + failed.keySet();
-                System.out.println(seeds + "; the first of them:\n" + run.text());
+                String seeds = "failing seeds in the " + of.label() + " workload: " + failed.keySet();
+                System.out.println(seeds + "; the first failure:\n" + run.text());
                 summary.failed(seeds, run);
                 return;
             }

@@ -28,7 +28,7 @@ public final class AtomicFile {
             return;
         }
         if (Files.isDirectory(file)) {
-            throw new FileSystemException(file + ": expected the name of a file, found a directory");
+            throw new FileSystemException(file + ": expected a file name, found a directory");
         }
         Path folder = file.toAbsolutePath().getParent();
         if (folder == null || !Files.isDirectory(folder)) {

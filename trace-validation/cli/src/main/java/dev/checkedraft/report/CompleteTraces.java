@@ -155,7 +155,7 @@ public final class CompleteTraces {
     }
 
     private void showProgress(long events) {
-        progress.show("%,d events, %,.0f a second", events, events / secondsSince(start));
+        progress.show("%,d events, %,.0f per second", events, events / secondsSince(start));
     }
 
     private static double secondsSince(long nanos) {

@@ -18,7 +18,7 @@ public final class CoverageFile {
     /** The maximum size, far above that of any coverage file. */
     private static final int MAX_BYTES = 1 << 20;
 
-    private static final String NOT_COVERAGE = ": not a file written by --coverage: name another, or remove it";
+    private static final String NOT_COVERAGE = ": not a file written by --coverage: choose another file, or remove it";
 
     /** The branches, as operator and text, that only released versions of Raft.tla have. Their counts are dropped. */
     private static final Set<String> REMOVED = Set.of(
@@ -85,7 +85,7 @@ public final class CoverageFile {
                 REMOVED.contains(old.getKey().operator() + " " + old.getKey().text()));
         if (!left.isEmpty()) {
             throw new IllegalArgumentException(
-                    file + ": from another version of Raft.tla, with other branches: remove the file first");
+                    file + ": written for a version of Raft.tla with different branches: remove the file first");
         }
         return new Evidence(
                 before.events(),

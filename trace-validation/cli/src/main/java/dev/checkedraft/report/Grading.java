@@ -65,8 +65,9 @@ public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsA
         }
         return label()
                 + (verdict.isKept()
-                        ? ": the whole trace keeps the five rules from which safety is proved. It may still show a bug"
-                        : ": no rule is certainly broken, but the trace does not show that all are kept");
+                        ? ": the trace satisfies all five safety rules, but the divergence may" + " still be a bug"
+                        : ": no violation found, but the trace has too little information to check"
+                                + " every safety rule");
     }
 
     /** The condition of the violation in {@link #line}, for where its details are not shown; empty if it has none. */
@@ -85,13 +86,14 @@ public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsA
         Violation failing = failing();
         if (failing != null) {
             failing.shownBy().stream().limit(MAX_LINES).forEach(line -> lines.add("shown by " + line));
-            lines.add("breaks " + failing.rule().label() + ": " + failing.rule().statement());
+            lines.add(
+                    "violates " + failing.rule().label() + ": " + failing.rule().statement());
             if (failing.needsWholeRecord()) {
                 lines.add(unless);
             }
         }
         for (Violation other : others()) {
-            lines.add("breaks " + other.rule().label() + ": " + other.at() + condition(other)
+            lines.add("violates " + other.rule().label() + ": " + other.at() + condition(other)
                     + (isKnown(other) ? " (known)" : ""));
         }
         lines.addAll(verdict.checked().lines());

@@ -74,9 +74,8 @@ public final class LiveValidation {
     private LiveValidation(
             int traces, int runs, Source source, ValidatorOptions options, Consumer<TraceReport> decided) {
         if ((long) traces * BYTES_PER_TRACE > options.bytes()) {
-            throw new LimitReached("this heap has room for " + options.bytes() / BYTES_PER_TRACE
-                    + " traces at one time, not " + traces
-                    + ": give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g");
+            throw new LimitReached("the heap can hold " + options.bytes() / BYTES_PER_TRACE + " concurrent traces, not "
+                    + traces + ": increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g");
         }
         this.options = options.sharedBy(runs);
         maxBytesAhead = options.bytes() / 4 / traces;

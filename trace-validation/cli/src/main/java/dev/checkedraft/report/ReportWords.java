@@ -24,10 +24,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Puts one {@link Judgement} into words and into the keys of JSON. It decides nothing. */
 final class ReportWords {
     private static final String UNLESS_INCOMPLETE =
-            "unless the log lacks messages, although its header says \"complete\"";
+            "unless messages are missing from the log, although its header says \"complete\"";
 
     private static final String NEEDS_WHOLE_RUN =
-            "--fail-on passes only a log whose header says \"complete\":\"run\", and in which all was checked";
+            "--fail-on passes only a log whose header says \"complete\":\"run\", and that could be fully checked";
 
     private final String name;
     private final Judgement judgement;
@@ -81,7 +81,7 @@ final class ReportWords {
             details += "\n  grade: " + grading.line() + grading.details("    ");
         }
         if (kind == Kind.DIVERGED && judgement.outcome() == Acceptance.Outcome.UNDECIDED) {
-            details += "\n  undecided: you accept what was found, but what was not checked could hide a loss";
+            details += "\n  undecided: no finding fails the check, but the unchecked part could hide data loss";
         }
         return report(grading);
     }
@@ -156,7 +156,7 @@ final class ReportWords {
     TraceReport ofMessages(long messages) {
         Grading grading = grading(UNLESS_INCOMPLETE);
         if (grading == null) {
-            throw new IllegalArgumentException("not the judgement on a log of messages");
+            throw new IllegalArgumentException("expected a verdict for a message log");
         }
         Violation failing = grading.failing();
         String amount = Plurals.of(messages, "messages");
@@ -167,7 +167,7 @@ final class ReportWords {
         } else if (judgement.outcome() == Acceptance.Outcome.UNDECIDED) {
             String limit = messages == 0
                     ? "nothing was checked"
-                    : "no rule is certainly broken, but the log does not show that all are kept";
+                    : "no violation found, but the log has too little information to check every safety rule";
             if (!grading.verdict().isUndecided() && !grading.verdict().isBroken()) {
                 limit += "; " + NEEDS_WHOLE_RUN;
             }
@@ -189,14 +189,14 @@ final class ReportWords {
         }
         if (stopped != null) {
             fields.put("stopped", stopped);
-            details += "\n  not validated to its end: " + stopped;
+            details += "\n  validation stopped early: " + stopped;
         }
         Explanation why = explanation;
         return new TraceReport(
                 name,
                 kind,
                 judgement.verdict().evidence(),
-                stopped == null ? line : line + "; not validated to its end: " + stopped,
+                stopped == null ? line : line + "; validation stopped early: " + stopped,
                 (why == null ? line : why.text(false).stripTrailing()) + details,
                 (why == null ? line : why.text(true).stripTrailing()) + details,
                 fields,

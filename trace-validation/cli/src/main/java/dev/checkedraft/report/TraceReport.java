@@ -82,7 +82,7 @@ public record TraceReport(
 
     /** Reports a trace whose validation ran out of memory. */
     public static TraceReport outOfMemory(String name, double seconds) {
-        String limit = "out of memory: give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g";
+        String limit = "out of memory: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g";
         String line = name + ": undecided: " + limit;
         return withoutVerdict(name, Kind.UNDECIDED, line, Map.of("limit", limit), seconds, ExitCode.UNDECIDED);
     }
@@ -139,9 +139,8 @@ public record TraceReport(
         String safety = evidence.safe() == evidence.events()
                 ? "hold after every event"
                 : "checked after " + evidence.safe() + " of " + evidence.events()
-                        + " events; they can be checked only while a single state of the spec explains"
-                        + " the trace, and answers to reads only if the trace reports the server's commitIndex"
-                        + " and is not merged from several";
+                        + " events; this needs an unambiguous spec state and, for reads, a single trace that"
+                        + " reports the server's commitIndex";
         lines.add("safety properties of RaftProperties.tla: " + safety);
         if (verbose) {
             for (Branch branch : never) {

@@ -71,7 +71,7 @@ class CommandFaultsTest {
         assertTrue(run.err().isEmpty(), run.err());
         run = run(failing(new StackOverflowError("planted")), OutputStream.nullOutputStream(), "validate", "-");
         assertEquals(70, run.exit(), run.err());
-        assertTrue(run.err().startsWith("raft: an internal error, please report it:"), run.err());
+        assertTrue(run.err().startsWith("raft: internal error, please report it:"), run.err());
     }
 
     @Test

@@ -78,7 +78,7 @@ class CommandsTest {
         assertTrue(drawn.contains("<title>witness-older-term</title>"), drawn);
         assertTrue(drawn.contains("<h2 class=\"other\">witness-older-term: invariant NeverCommitsOlderTerm is"), drawn);
         assertTrue(drawn.contains(">elected</em>"), drawn);
-        assertFalse(drawn.contains("log cut"), "no log is cut in this run");
+        assertFalse(drawn.contains("log truncated"), "no log is cut in this run");
     }
 
     @Test

@@ -60,7 +60,7 @@ class ConformCommandTest {
         assertTrue(Files.exists(schedule));
         assertTrue(Files.readString(dir.resolve("failing-2.schedule")).startsWith("# deviates: seed 1"));
         String drawn = Files.readString(html);
-        assertTrue(drawn.contains("<h2 class=\"other\">does not conform: loses data: seed 1"), drawn);
+        assertTrue(drawn.contains("<h2 class=\"failure\">does not conform: loses data: seed 1"), drawn);
         assertTrue(drawn.contains("<em class=\"decisive\""), drawn);
     }
 
@@ -185,6 +185,14 @@ class ConformCommandTest {
         assertTrue(
                 run.out().startsWith("does not conform: unsafe: step 4: n3 votes for n1 and for n2 in term 1\n"),
                 run.out());
+
+        assertEquals(
+                1, run.out().lines().filter(line -> line.contains("rule: ")).count(), run.out());
+
+        Path html = dir.resolve("run.html");
+        conform("--replay", schedule, "--html", html.toString());
+        assertTrue(
+                Files.readString(html).contains("class=\"wrong\"><b>4</b> n3 HandleRequestVote"), "the row of step 4");
 
         run = conform("--replay", schedule, "--fail-on", "loses-data");
         assertEquals(ExitCode.OK, run.exit(), run.out());

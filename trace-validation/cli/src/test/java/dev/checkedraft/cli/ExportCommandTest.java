@@ -66,9 +66,9 @@ class ExportCommandTest {
             s2 ->> s1: 3 RequestVoteResponse (sent in 2)<br/>voteGranted true
             Note over s1: elected in term 1
             Note over s1: 4 Propose x#59;#35;35#59;#60;b#62;#36;#45;#45;#62;
-            s1 -x s2: 6 AppendEntries, handled by no event
+            s1 -x s2: 6 AppendEntries, never handled
             s1 ->> s2: 7 AppendEntries (sent in 5)<br/>prevLogIndex 0
-            s2 -x s1: 7 AppendEntriesResponse, handled by no event
+            s2 -x s1: 7 AppendEntriesResponse, never handled
             """, exported("mermaid"));
         assertEquals("""
             @startuml

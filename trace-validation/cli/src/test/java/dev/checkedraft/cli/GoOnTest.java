@@ -131,7 +131,7 @@ class GoOnTest {
 
         CommandRun unsafe = validate("--known", MATCH, "--known", VOTE, trace);
         assertEquals(1, unsafe.exit());
-        assertTrue(unsafe.out().startsWith(trace + ":7: ") && unsafe.out().contains("breaks VoteRule"), unsafe.out());
+        assertTrue(unsafe.out().startsWith(trace + ":7: ") && unsafe.out().contains("violates VoteRule"), unsafe.out());
 
         CommandRun both = validate("--known", MATCH, "--known", VOTE, "--known", RULE, trace);
         assertEquals(0, both.exit(), both.out());
@@ -210,7 +210,7 @@ class GoOnTest {
         assertEquals(2, run.exit());
         assertEquals("", run.out());
         assertEquals(1, run.errLines().size(), run.err());
-        assertTrue(run.err().contains("no divergence is named \"" + name + "\""), run.err());
+        assertTrue(run.err().contains("unknown divergence name \"" + name + "\""), run.err());
     }
 
     @ParameterizedTest

@@ -26,13 +26,14 @@ class HeapLimitsTest {
     @Tag("long") // takes a minute on idle cores
     void hostileTracesEndWithVerdictOrLimit() throws Exception {
         Map<String, String> expected = new LinkedHashMap<>();
-        expected.put("many candidates", "3 | more than 10000 spec states explain the trace up to here");
+        expected.put("many candidates", "3 | more than 10000 spec states are consistent with the trace so far");
         expected.put("400 proposals of 1 MB", "3 | " + HEAP);
         expected.put("slices of a megabyte", "1 | no such message was sent");
         expected.put("file: slices of a megabyte", "1 | no such message was sent");
         expected.put("sends without fields", "3 | report its prevLogIndex, entries and leaderCommit");
         expected.put("a long log", "3 | " + HEAP);
-        expected.put("any Raft: many candidates", "3 | more than 10000 spec states explain the trace up to here");
+        expected.put(
+                "any Raft: many candidates", "3 | more than 10000 spec states are consistent with the trace so far");
         expected.put("any Raft: sends without fields", "3 | report its receiver, its prevLogIndex, and its entries");
         check(expected);
     }

@@ -61,7 +61,7 @@ class InvariantCommandTest {
 
     @Test
     void serversAndValuesOfTheSpecHaveNoNames() {
-        assertAnswer(2, "its servers have no names", raft("invariant", "\\A i \\in Server : votedFor[i] # \"Nil\""));
+        assertAnswer(2, "its servers are anonymous", raft("invariant", "\\A i \\in Server : votedFor[i] # \"Nil\""));
     }
 
     @Test

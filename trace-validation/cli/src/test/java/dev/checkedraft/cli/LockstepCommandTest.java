@@ -43,7 +43,7 @@ class LockstepCommandTest {
         CommandRun run = lockstep(twoFeatures, "--inputs", "10000", "--deadline", "60");
         assertEquals(0, run.exit(), run.out() + run.err());
         assertTrue(run.out().contains("elections   agrees on "), run.out());
-        assertTrue(run.out().contains("does not list them: replication, reads, leases,"), run.out());
+        assertTrue(run.out().contains("does not declare them: replication, reads, leases,"), run.out());
         assertTrue(run.out().contains("Not checked: some size boundaries"), run.out());
         assertTrue(run.out().contains("Buffer ownership is checked only if"), run.out());
     }
@@ -69,8 +69,8 @@ class LockstepCommandTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "exit 3; the port exited with code 3 instead of an answer to ",
-                "sleep 60; the port gave no answer to ",
+                "exit 3; the port exited with code 3 instead of responding to ",
+                "sleep 60; the port did not respond to ",
                 "echo debugging; an answer begins with ok, invalid or broken",
                 "printf '\\377\\n'; the port answered with bytes that are not UTF-8"
             })

@@ -152,7 +152,7 @@ class RecordCommandTest {
             for (String cut : List.of(whole.substring(0, end), whole.substring(0, end) + "\n")) {
                 CommandRun run = replay(cut);
                 assertEquals(ExitCode.USAGE, run.exit(), () -> cut + run);
-                assertTrue(run.err().contains("cut short"), () -> cut + run);
+                assertTrue(run.err().contains("truncated"), () -> cut + run);
             }
         }
     }
@@ -165,12 +165,12 @@ class RecordCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            '#again 2'     | ''                | t: a server gets {"tick":{}} after its last recorded input; the file is cut short, or
+            '#again 2'     | ''                | t: a server receives {"tick":{}} after its last recorded input; the file is truncated, or
             '"seed":0'     | '"seed":5'        | , but the transcript has ...vers":["n1"],"seed":5,
-            '> {"tick":{}}'| '> {"compact":{}}'| t: a server gets {"tick":{}}, but the transcript has {"compact":{}}
+            '> {"tick":{}}'| '> {"compact":{}}'| t: a server receives {"tick":{}}, but the transcript has {"compact":{}}
             '#again 2'     | '#again 3'        | t:9: expected the number of an earlier input, found 3
-            '#again 2'     | '#3> {"tick":{}}' | t:9: the transcript is cut short
-            '#2< '         | '#2! '            | t:8: expected a failure of the process
+            '#again 2'     | '#3> {"tick":{}}' | t:9: the transcript is truncated
+            '#2< '         | '#2! '            | t:8: expected a process failure
             'transcript 1' | 'transcript 2'    | t:4: expected a line that begins with "#transcript 1"
             '#transcript'  | '#'               | add the command that starts a node
             """)
@@ -187,7 +187,7 @@ class RecordCommandTest {
         Path transcript = dir.resolve("run.transcript");
         CommandRun port = record("nodes 1\ntick n1\n", transcript, Path.of("ports/python/raft.py"));
         assertEquals(ExitCode.USAGE, port.exit(), port::toString);
-        assertTrue(port.err().contains("--record needs an existing Raft"), port.err());
+        assertTrue(port.err().contains("--record needs an existing implementation"), port.err());
         CommandRun random = raft("conform", "--record", transcript.toString(), "--", "true");
         assertTrue(random.err().contains("--record needs a schedule"), random.err());
         assertFalse(Files.exists(transcript));

@@ -151,7 +151,7 @@ class ReleasedFormatsTest {
         Files.writeString(coverage, then.replace("BecomeLeader(i, term)", "something else"));
         run = raft(line);
         assertEquals(2, run.exit());
-        assertTrue(run.err().contains("from another version of Raft.tla"), run.err());
+        assertTrue(run.err().contains("written for a version of Raft.tla"), run.err());
     }
 
     @ParameterizedTest
@@ -243,7 +243,7 @@ class ReleasedFormatsTest {
     void verifyHasOptionSteps() {
         CommandRun run = raft("verify", "--part", "faults", "--runs", "20", "--steps", "10");
         assertEquals(0, run.exit(), run.out() + run.err());
-        String events = run.out().replaceAll("(?s).*from 1 on: +([\\d,]+) events.*", "$1");
+        String events = run.out().replaceAll("(?s).*from seed 1: +([\\d,]+) events.*", "$1");
         assertTrue(Integer.parseInt(events.replace(",", "")) < 500, run.out());
     }
 }

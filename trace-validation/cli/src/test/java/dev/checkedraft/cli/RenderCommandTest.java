@@ -319,7 +319,7 @@ class RenderCommandTest {
         assertEquals(page, Files.readString(other));
         CommandRun two = raft("validate", "--html", other.toString(), file.toString(), trace.toString());
         assertEquals(2, two.exit());
-        assertTrue(two.err().contains("--html draws one trace"), two.err());
+        assertTrue(two.err().contains("--html renders one trace"), two.err());
     }
 
     /** Runs the page's model.js in Node.js, and compares its results with a naive computation. */

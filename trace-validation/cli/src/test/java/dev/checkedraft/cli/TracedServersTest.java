@@ -296,10 +296,10 @@ class TracedServersTest {
     @Test
     void fileMustBeThisServersFromItsFirstStart() throws IOException {
         Files.delete(Path.of(file("b")));
-        assertRefused("expected the trace of the earlier starts of b");
+        assertRefused("missing the trace of b");
         String other = Files.readString(Path.of(file("c")));
         Files.writeString(Path.of(file("b")), other);
-        assertRefused("b.ndjson:1: expected this server's trace");
+        assertRefused("b.ndjson:1: the existing trace has a different server or header");
         assertEquals(other, Files.readString(Path.of(file("b"))));
     }
 

@@ -160,7 +160,8 @@ class ValidateCommandTest {
             CommandRun run = validate(accepted, "--coverage", coverage.toString());
             assertEquals(2, run.exit(), text);
             assertEquals(
-                    List.of("raft: " + coverage + ": not a file written by --coverage: name another, or remove it"),
+                    List.of("raft: " + coverage
+                            + ": not a file written by --coverage: choose another file, or remove it"),
                     run.errLines());
             assertEquals(text, Files.readString(coverage));
         }

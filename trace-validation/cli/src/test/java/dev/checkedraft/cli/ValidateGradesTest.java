@@ -69,7 +69,7 @@ class ValidateGradesTest {
         assertHas(1, deviates + ":2: a StartElection: currentTerm: spec 1, trace 5", raft("validate", deviates));
         assertHas(0, "grade: deviates", raft("validate", "--fail-on", "unsafe", deviates));
         assertHas(1, "grade: unsafe: " + unsafe + ":6: a treats", raft("validate", "--fail-on", "unsafe", unsafe));
-        assertHas(1, "not checked: " + incomplete + ":5, which breaks a rule unless", raft("validate", incomplete));
+        assertHas(1, "not checked: " + incomplete + ":5, which violates a rule unless", raft("validate", incomplete));
         assertHas(3, "grade: incomplete", raft("validate", "--fail-on", "unsafe", incomplete));
         assertHas(3, "0 accepted, 2 diverged", raft("validate", "--fail-on", "unsafe", deviates, incomplete));
         assertHas(2, "use --fail-on unsafe", raft("validate", "--fail-on", "loses-data", unsafe));
@@ -139,8 +139,8 @@ class ValidateGradesTest {
     @Test
     void saysWhereLogsOfMessagesCannotBeUsed() throws IOException {
         String log = file("m", HEADER + VOTE);
-        assertHas(2, "found a log of messages", raft("validate", "--merge", log, file("t", DEVIATES)));
-        assertHas(2, "not a log of messages", raft("validate", "--html", dir + "/m.html", log));
+        assertHas(2, "found a message log:", raft("validate", "--merge", log, file("t", DEVIATES)));
+        assertHas(2, "not a message log", raft("validate", "--html", dir + "/m.html", log));
         assertHas(2, "the same header", raft("validate", "--merge", log, file("n", HEADER.replace("\"c\"", "\"d\""))));
         assertHas(2, "found a message: the first line must be", raft("validate", file("bare", VOTE)));
     }

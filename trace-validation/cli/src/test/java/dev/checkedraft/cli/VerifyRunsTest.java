@@ -38,6 +38,16 @@ class VerifyRunsTest {
         assertTrue(html.contains("<iframe loading"), "the slowest run is drawn");
     }
 
+    @Test
+    void printsCountersOnlyOnRequest() {
+        String brief = raft("verify", "--part", "options", "--runs", "1").out();
+        assertTrue(brief.contains("passed  RaftServer: 1 simulated run,"), brief);
+        assertTrue(brief.lines().count() < 20 && !brief.contains("proved"), brief);
+        String verbose =
+                raft("verify", "--part", "options", "--runs", "1", "--verbose").out();
+        assertTrue(verbose.contains("leaders elected") && verbose.contains("branches of Raft.tla"), verbose);
+    }
+
     /** A cluster that does not recover in time is a failure, which the saved schedule reproduces. */
     @Test
     void failsIfClusterDoesNotRecoverInTime() throws IOException {

@@ -50,7 +50,8 @@ class WithoutTest {
     void rejectsUnknownServerAndFollow() {
         CommandRun unknown = CommandRun.raft("validate", "--without", "e", trace);
         assertEquals(2, unknown.exit());
-        assertTrue(unknown.err().contains("joins.ndjson:1:1: no server e to leave out: this trace has a, b, c, d"));
+        assertTrue(
+                unknown.err().contains("joins.ndjson:1:1: cannot exclude unknown server e: this trace has a, b, c, d"));
         assertEquals(
                 2,
                 CommandRun.raft("validate", "--without", "d", "--follow", trace).exit());

@@ -33,7 +33,7 @@ class TraceReportTest {
             new TraceLocation("t.ndjson", 7),
             new TraceEvent(Action.RESTART, "n2", null, null, null, Map.of()),
             "ElectionSafety",
-            "n2 leads term 1, which n1 led",
+            "n2 is leader of term 1, but n1 was already its leader",
             new Evidence(6, 5, Map.of(), Map.of(), Map.of()));
     private final TraceReport report = report(unsafe, false);
 
@@ -48,8 +48,9 @@ class TraceReportTest {
     void unsafeTraceIsFailure() {
         assertEquals(ExitCode.FAILED, report.exit());
         assertEquals(
-                "t.ndjson:7: n2 Restart: a step of Raft.tla after which ElectionSafety does not hold: n2 leads term 1, which"
-                        + " n1 led (unless lines are missing or repeated)",
+                "t.ndjson:7: n2 Restart: a step of Raft.tla after which ElectionSafety does not hold: n2"
+                        + " is leader of term 1, but n1 was already its leader (unless lines are missing"
+                        + " or repeated)",
                 report.line());
     }
 
@@ -72,8 +73,7 @@ class TraceReportTest {
         String json = report.json();
         assertTrue(
                 json.startsWith(
-                        "{\"verdict\":\"unsafe\",\"file\":\"t.ndjson\",\"line\":7,\"event\":\"Restart\",\"node\":\"n2\","
-                                + "\"property\":\"ElectionSafety\",\"what\":\"n2 leads term 1, which n1 led\","),
+                        "{\"verdict\":\"unsafe\",\"file\":\"t.ndjson\",\"line\":7,\"event\":\"Restart\",\"node\":\"n2\",\"property\":\"ElectionSafety\",\"what\":\"n2 is leader of term 1, but n1 was already its leader\","),
                 json);
         assertTrue(json.contains("\"events\":6,\"safe\":5"), json);
     }

@@ -49,16 +49,16 @@ class StatedHarmTest {
         leader-beside-the-initial-leader-and-a-read | 1 | LeaderRule
         sender-beside-the-initial-leader   | 1 | LeaderRule
         no-op-and-value                    | 3 | witnesses
-        two-senders-of-heartbeats          | 3 | b both follows and sends
-        heartbeat-of-a-rival-that-votes    | 3 | n2 both follows and sends
-        entry-that-the-initial-leader-lacks | 3 | no event of a has sent this
-        leader-votes-for-another           | 3 | a leads term 1
+        two-senders-of-heartbeats          | 3 | b acts as both follower and leader
+        heartbeat-of-a-rival-that-votes    | 3 | n2 acts as both follower and leader
+        entry-that-the-initial-leader-lacks | 3 | no event shows a sending this
+        leader-votes-for-another           | 3 | a is leader of term 1
         vote-for-itself-and-another        | 3 | a votes for itself and for b
-        acknowledgements-to-two-leaders    | 3 | b gets an acknowledgement in term 4, which a leads
+        acknowledgements-to-two-leaders    | 3 | b receives an acknowledgement in term 4, whose leader is a
         vote-replaced-in-a-lost-line       | 3 | c votes for a and for b
         vote-in-a-term-read-late           | 0 | accepted
         value-for-an-unnamed-receiver      | 3 | went to a witness
-        witnesses-that-are-a-quorum        | 2 | expected fewer
+        witnesses-that-are-a-quorum        | 2 | too many "witnesses"
         read-at-two-leaders                | 0 | of 1 reads
         entry-on-its-way-after-a-crash     | 1 | UpToDateRule
         late-send-of-replaced-entries      | 1 | UpToDateRule
@@ -66,34 +66,34 @@ class StatedHarmTest {
         stale-read-at-an-initial-candidate | 1 | ReadsAreCurrent
         all-restart-without-committed-entries | 1 | so that a quorum lacks it
         one-restarts-without-committed-entries | 3 | may have acknowledged before
-        leader-lacks-an-initial-commit     | 1 | a leads term 2 without that entry
+        leader-lacks-an-initial-commit     | 1 | a is leader of term 2 without that entry
         log-shrinks-below-its-commit-index | 1 | has committed 2 entries
         role-one-step-too-long             | 3 | list role under "late"
         current-read-without-confirmation  | 0 | list ConfirmRead under "omits"
         stale-read-after-a-deviation       | 1 | StaleRead
         stale-read-with-late-commit-index  | 1 | the log of a ends at index 1
         read-by-a-deposed-leader-unreported | 3 | may be stale
-        candidate-asks-with-two-logs       | 1 | :9: unsafe: c asks for votes
-        initial-leader-with-an-empty-log   | 1 | b leads term 2 without that entry
+        candidate-asks-with-two-logs       | 1 | :9: unsafe: c requests votes
+        initial-leader-with-an-empty-log   | 1 | b is leader of term 2 without that entry
         followers-restart-without-committed-entries | 1 | so that a quorum lacks it
         loss-beside-a-server-that-began-empty | 1 | so that a quorum lacks it
-        initial-commit-without-a-quorum    | 3 | a quorum of logs lacks that entry
+        initial-commit-without-a-quorum    | 3 | a quorum lacks that entry
         initial-conflict-before-a-gap      | 1 | MatchIndexIsTrue
-        second-answer-to-a-read            | 3 | lacks their arrival
-        answer-after-a-restart             | 3 | lacks their arrival
+        second-answer-to-a-read            | 3 | does not show when the reads arrived
+        answer-after-a-restart             | 3 | does not show when the reads arrived
         commits-alone                      | 1 | no quorum of 2
-        commits-alone-and-skips-a-term     | 3 | lines that are missing or repeated
+        commits-alone-and-skips-a-term     | 3 | anything that depends on missing or duplicated lines
         role-one-step-too-long-without-msg | 3 | incomplete
         stale-read-after-a-commit-in-a-message | 1 | 3 entries were committed
         quorum-of-voters-loses-committed-entries | 1 | so that a quorum lacks it
         loss-without-observed-logs         | 1 | so that a quorum lacks it
         loser-beside-the-initial-leader    | 0 | accepted
-        commit-after-a-follower-cuts-its-log | 3 | a quorum of logs lacks that entry
-        initial-leader-behind-its-follower | 1 | a leads term 2 without that entry
+        commit-after-a-follower-cuts-its-log | 3 | a quorum lacks that entry
+        initial-leader-behind-its-follower | 1 | a is leader of term 2 without that entry
         read-by-a-deposed-leader-without-commits | 3 | may be stale
-        loss-after-a-change-of-voters      | 3 | the voters may have changed
+        loss-after-a-change-of-voters      | 3 | membership may have changed
         read-of-uncommitted-entries        | 3 | the log of a lacks entries up to its "index"
-        read-of-uncommitted-entries-after-a-deviation | 3 | a deposed leader may have other entries
+        read-of-uncommitted-entries-after-a-deviation | 3 | a deposed leader's log may differ from
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
         TraceReport report = files(new Acceptance(Set.of(), Grade.UNSAFE), false)
@@ -159,7 +159,7 @@ class StatedHarmTest {
         CommandRun run = CommandRun.raft("validate", "--go-on", trace);
         assertEquals(1, run.exit(), run::toString);
         assertTrue(run.out().contains("found: StartElection: currentTerm"), run.out());
-        assertTrue(run.out().contains("the last line is cut short"), run.out());
+        assertTrue(run.out().contains("the last line is truncated"), run.out());
 
         run = CommandRun.raft("validate", "--known", "StartElection: currentTerm", trace);
         assertEquals(2, run.exit(), run::toString);

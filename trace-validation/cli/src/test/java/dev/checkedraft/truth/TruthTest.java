@@ -201,7 +201,7 @@ class TruthTest {
         }
         if (lab.isSafe() && input.damage() == Damage.NONE) {
             // A gap that is not there would switch checks off.
-            assertFalse(graded.json().path("unchecked").toString().contains("missing or repeated"), text);
+            assertFalse(graded.json().path("unchecked").toString().contains("missing or duplicated"), text);
         }
         for (Harm.Kind kind : harm(input)) {
             assertNotEquals(0, graded.exit(), () -> kind + " in " + text.get());

@@ -18,8 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Finds the missteps in acknowledging, committing and applying entries. It needs the descriptions of the logs. */
 final class CommitMissteps {
     private static final String WITHIN_REQUEST =
-            "A follower commits only after the check of prevLogIndex, and at most up to the"
-                    + " last entry of that request, whatever its own log has (figure 2).";
+            "A follower advances its commit index only after the prevLogIndex check passes, and never"
+                    + " beyond the last entry of that request (figure 2).";
 
     private final Past past;
     private final Misstep.Sink found;
@@ -76,11 +76,13 @@ final class CommitMissteps {
                             ? ofFollower
                             : new Misstep(
                                     event,
-                                    commits + ", which has only reached " + String.join(", ", holders)
+                                    commits + ", which is replicated only on " + String.join(", ", holders)
                                             + past.outOf(event) + Past.notAVoter(event)
                                             + evidence(event, ledTerm, holders),
-                                    "A leader commits what more than half of the voters have acknowledged in its current term. It resets"
-                                            + " matchIndex when it is elected, and raises it only to the last index of a request that has succeeded (5.3).",
+                                    "A leader commits an entry once a majority of voters have"
+                                            + " acknowledged it in the current term. It resets matchIndex when"
+                                            + " elected, and advances it only to the last index of a successful"
+                                            + " request (5.3).",
                                     committed + 1,
                                     index));
         } else if (event.after.isReported() && term < ledTerm && holders.size() < past.servers) {
@@ -88,7 +90,7 @@ final class CommitMissteps {
                     Topic.COMMIT,
                     new Misstep(
                             event,
-                            commits + " by counting replicas, although it leads term " + ledTerm,
+                            commits + " by counting replicas, although it is leader of term " + ledTerm,
                             "A leader commits only entries of its own term by counting replicas (5.4.2, figure 8).",
                             committed + 1,
                             index));
@@ -131,7 +133,7 @@ final class CommitMissteps {
             String what = request == null
                     ? "acknowledges index " + response.matchIndex()
                     : isCovered
-                            ? "answers " + Event.nameOf(request) + ", which covers index " + index + ", with success"
+                            ? "acknowledges " + Event.nameOf(request) + ", which covers index " + index
                             : "acknowledges index " + response.matchIndex() + ", although " + Event.nameOf(request)
                                     + " only covers the log up to index " + request.lastIndex();
             return new Misstep(
@@ -140,8 +142,8 @@ final class CommitMissteps {
                             + follower.log.describeAt(index)
                             + (follower.crashes() ? " after its crash" : "") + past.background(follower) + ". So "
                             + commit.name + " commits " + commit.log.describe(index) + " in step " + commit.step(),
-                    "A follower answers with success only once it has stored all entries of the request, and acknowledges"
-                            + " nothing beyond them (5.3).",
+                    "A follower reports success only after persisting all entries in the request, and"
+                            + " acknowledges nothing beyond them (5.3).",
                     committed + 1,
                     index);
         }
@@ -156,7 +158,8 @@ final class CommitMissteps {
             if (response != null && (response.accepts() || event.equals(commit))) {
                 Event follower = past.senderFor(event);
                 ReportedMessage request = follower == null ? null : follower.requestOf(response);
-                String what = response.accepts() ? " acknowledged index " + response.matchIndex() : " refused";
+                String what =
+                        response.accepts() ? " acknowledged index " + response.matchIndex() : " rejected the request";
                 long its = request == null ? response.term() : request.term();
                 String when = its == term ? "" : " in the earlier term " + its;
                 last.putIfAbsent(
@@ -173,9 +176,9 @@ final class CommitMissteps {
         Event leader = past.leaderOf(request == null ? event.after.term() : request.term());
         long from = event.restarts() ? 1 : event.commitBefore + 1;
         String on = request == null
-                ? event.restarts() ? " at its restart" : ""
-                : " when it " + (event.accepts() ? "accepts " : "gets ") + Event.nameOf(request) + " with leaderCommit "
-                        + request.leaderCommit();
+                ? event.restarts() ? " on restart" : ""
+                : " when it " + (event.accepts() ? "accepts " : "receives ") + Event.nameOf(request)
+                        + " with leaderCommit " + request.leaderCommit();
         for (long index = from;
                 leader != null && !event.restarts() && index <= Math.min(event.commit, event.log.last());
                 index++) {
@@ -183,7 +186,7 @@ final class CommitMissteps {
                 boolean isHeartbeat = request != null && request.kind() != TraceMessage.APPEND_ENTRIES;
                 String covers = request == null || isHeartbeat
                         ? ""
-                        : ". The message only vouches for its log up to index " + request.lastIndex();
+                        : ". The message only verifies its log up to index " + request.lastIndex();
                 found.add(
                         Topic.COMMIT,
                         new Misstep(
@@ -207,7 +210,7 @@ final class CommitMissteps {
                             event,
                             "commits index " + event.commit + on + ", although no leader has committed more than index "
                                     + committed,
-                            "A server that does not lead commits at most what a leader has announced (5.3).",
+                            "A follower's commit index must not exceed the commit index announced by a leader (5.3).",
                             committed + 1,
                             event.commit));
         }

@@ -17,11 +17,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Finds the missteps in terms, votes and elections. */
 final class ElectionMissteps {
-    private static final String ONE_VOTE = "A server votes for one candidate in a term (5.2).";
+    private static final String ONE_VOTE =
+            "A server votes for at most one candidate per term, even across restarts (5.2).";
 
     private static final String LAST_ENTRY =
-            "A RequestVote has the index and the term of the candidate's last entry, also if a snapshot has"
-                    + " replaced that entry (5.4.1, 7).";
+            "RequestVote carries the index and term of the candidate's last entry, even if that entry has"
+                    + " been compacted into a snapshot (5.4.1, 7).";
 
     private record InTerm(String server, long term) {}
 
@@ -87,7 +88,7 @@ final class ElectionMissteps {
                     Topic.REQUEST,
                     new Misstep(
                             event,
-                            "asks for votes with lastLogIndex " + request.logIndex() + " and lastLogTerm "
+                            "requests votes with lastLogIndex " + request.logIndex() + " and lastLogTerm "
                                     + request.logTerm() + ", but its log ends with " + text(own)
                                     + past.background(event),
                             LAST_ENTRY,
@@ -106,10 +107,10 @@ final class ElectionMissteps {
                     Topic.REQUEST,
                     new Misstep(
                             first.event,
-                            "asks for votes in term " + request.term() + " with " + first.last.asLog()
-                                    + ", before that is on its disk. After a crash, in step " + event.step()
-                                    + ", it asks in the same term with " + told.asLog(),
-                            "A candidate syncs its term, its vote and its log before it sends a RequestVote (figure 2).",
+                            "requests votes in term " + request.term() + " with " + first.last.asLog()
+                                    + ", before persisting it. After a crash, in step " + event.step()
+                                    + ", it campaigns in the same term with " + told.asLog(),
+                            "A candidate persists its term, vote and log before it sends RequestVote (figure 2).",
                             endangers,
                             event));
         } else if (!past.knowsLogs
@@ -120,10 +121,9 @@ final class ElectionMissteps {
                     Topic.REQUEST,
                     new Misstep(
                             event,
-                            "asks for votes with " + told.asLog() + ", although term " + told.term()
+                            "requests votes with " + told.asLog() + ", although term " + told.term()
                                     + " had no leader. In step " + first.event.step() + ", that entry had term "
-                                    + first.last.term()
-                                    + past.background(event),
+                                    + first.last.term() + past.background(event),
                             LAST_ENTRY,
                             endangers));
         }
@@ -157,8 +157,8 @@ final class ElectionMissteps {
                                 event,
                                 "votes for " + request.from() + ", whose log ends with " + text(theirs)
                                         + ", although its own ends with " + text(own) + past.background(event),
-                                "A server only votes for a log that is at least as up to date as its own: the later last term"
-                                        + " wins, and only with equal terms the longer log (5.4.1).",
+                                "A server votes only for a candidate whose log is at least as up to date"
+                                        + " as its own: compare the last terms, and then the lengths (5.4.1).",
                                 ifLeads(request.from(), term)));
             }
         }
@@ -197,22 +197,22 @@ final class ElectionMissteps {
                     : "";
             add.accept(new Misstep(
                     event,
-                    "votes for " + candidate + ", although it gave its " + vote + " in step " + first.event.step()
+                    "votes for " + candidate + ", although it cast its " + vote + " in step " + first.event.step()
                             + since,
                     ONE_VOTE));
         } else if (lapse.equals(first.event)) {
             add.accept(new Misstep(
-                    lapse, "does not record its " + vote + again, ONE_VOTE + " So it must note each vote."));
+                    lapse, "does not record its " + vote + again, ONE_VOTE + " So it must record each vote."));
         } else if (lapse.restarts()) {
             add.accept(new Misstep(
                     lapse,
-                    "restarts without its " + vote + ", which it gave in step " + first.event.step() + again,
-                    "A server saves its vote before it sends it, and reads it at its start (figure 2)."));
+                    "restarts without its " + vote + ", which it cast in step " + first.event.step() + again,
+                    "A server persists its vote before sending it, and restores it on restart (figure 2)."));
         } else {
             add.accept(new Misstep(
                     lapse,
                     "forgets its " + vote + lapse.occasion() + again,
-                    ONE_VOTE + " So votedFor is only reset when the term rises, not when the role changes."));
+                    ONE_VOTE + " So votedFor is only reset when the term increases, not when the role changes."));
         }
     }
 
@@ -237,15 +237,16 @@ final class ElectionMissteps {
                     fall,
                     "restarts in term " + fall.after.term() + ", although it sent a message of term " + term
                             + " in step " + shown.step() + then,
-                    "A server saves its term and its vote before it sends a message, and reads them at its start (figure 2).");
+                    "A server persists its term and vote before sending a message, and restores them on"
+                            + " restart (figure 2).");
         }
         String what = fall.equals(shown)
-                ? "answers in term " + term + ", but stays in"
+                ? "responds in term " + term + ", but stays in"
                 : "goes back from term " + fall.before.term() + " to";
         return new Misstep(
                 fall,
                 what + " term " + fall.after.term() + fall.occasion() + then,
-                "A server adopts every higher term that it sees, and its term never falls (5.1).");
+                "A server adopts every higher term that it sees, and its term never decreases (5.1).");
     }
 
     /** A server must not act on a request of a term that it has left. */
@@ -270,7 +271,7 @@ final class ElectionMissteps {
                     new Misstep(
                             event,
                             what + " of term " + request.term() + ", although it has been in term " + known,
-                            "A server refuses every request of a lower term than its own (5.1)."));
+                            "A server rejects requests with a stale term (5.1)."));
         }
     }
 
@@ -280,14 +281,14 @@ final class ElectionMissteps {
                 .filter(other -> other.term == term && !other.server.equals(event.name))
                 .map(InTerm::server)
                 .min(String::compareTo)
-                .ifPresent(
-                        other -> found.add(
-                                Topic.ELECTION,
-                                new Misstep(
-                                        event,
-                                        "is the only voter, and begins to lead without an election, in term " + term
-                                                + ", which " + other + " has won",
-                                        "Even the only voter starts a new term, and votes for itself, before it leads (5.2).")));
+                .ifPresent(other -> found.add(
+                        Topic.ELECTION,
+                        new Misstep(
+                                event,
+                                "is the only voter, and becomes leader without an" + " election, in term " + term
+                                        + ", which " + other + " has won",
+                                "Even a sole voter starts a new term and votes for itself before"
+                                        + " becoming leader (5.2).")));
     }
 
     private void leads(Event event, long term) {
@@ -309,7 +310,7 @@ final class ElectionMissteps {
             long its = request == null ? response.term() : request.term();
             boolean counts = response.accepts() && its == term && voters.add(response.from());
             if (!counts && (earlier.equals(event) || (response.accepts() && its == term))) {
-                String what = response.accepts() ? "vote" : "refusal";
+                String what = response.accepts() ? "vote" : "rejection";
                 others.add(response.from() + "'s " + what
                         + (its == term ? response.accepts() ? " again" : "" : " of term " + its) + " in step "
                         + earlier.step());
@@ -329,13 +330,13 @@ final class ElectionMissteps {
                     new Misstep(
                             event,
                             "acts as leader of term " + term + event.occasion() + ", although it has not won that term",
-                            "Only the winner of a term's election leads in it. A leader that adopts a higher term is a follower,"
-                                    + " and sends no more entries (5.1, 5.2)."));
+                            "Only the winner of a term's election may act as its leader. A leader that"
+                                    + " sees a higher term steps down and stops sending entries (5.1, 5.2)."));
             return;
         }
         String besides = others.isEmpty()
                 ? ""
-                : ". It has also got "
+                : ". It also received "
                         + String.join(", ", others.subList(Math.max(0, others.size() - 3), others.size()));
         found.add(
                 Topic.ELECTION,
@@ -343,7 +344,7 @@ final class ElectionMissteps {
                         event,
                         "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
                                 + past.outOf(event) + Past.notAVoter(event) + besides,
-                        "A candidate needs more than half of the voters. It counts only voters, each once, and only votes that were granted in"
-                                + " its current term (5.2)."));
+                        "A candidate needs votes from a majority of voters. Each voter counts once, and"
+                                + " only for a vote granted in the current term (5.2)."));
     }
 }

@@ -80,7 +80,7 @@ final class Event {
         if (!before.leads() && after.leads()) {
             return " when it becomes leader";
         } else if (message == null) {
-            return restarts() ? " at its restart" : compacts() ? " when it compacts its log" : "";
+            return restarts() ? " on restart" : compacts() ? " when it compacts its log" : "";
         }
         String kind = message.isFromLeader()
                 ? nameOf(message)

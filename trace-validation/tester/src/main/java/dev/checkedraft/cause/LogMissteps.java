@@ -15,9 +15,10 @@ import java.util.Map;
 /** Finds the missteps in sending, storing and keeping entries. It needs the descriptions of the logs. */
 final class LogMissteps {
     private static final String STORES =
-            "A follower stores each entry at its index. It removes one that conflicts, and all after it (5.3).";
+            "A follower stores each entry at its index. On a conflict, it deletes the existing entry and"
+                    + " all that follow (5.3).";
     private static final String KEEPS =
-            "A follower removes entries only from the first that conflicts with the leader's (5.3).";
+            "A follower truncates its log only from the first entry that conflicts with the leader's (5.3).";
 
     /**
      * How far others rely on a server's log, since an event.
@@ -101,7 +102,7 @@ final class LogMissteps {
                             event,
                             "sends " + request.to() + " " + what + ", but its own log " + event.log.describeAt(index)
                                     + past.background(event),
-                            "A leader sends its entries with their own indexes and terms (5.3)."));
+                            "A leader sends entries with the indexes and terms they have in its log (5.3)."));
         }
     }
 
@@ -122,7 +123,8 @@ final class LogMissteps {
                             "accepts " + Event.nameOf(request) + " with prevLogIndex " + prev + " and prevLogTerm "
                                     + request.logTerm() + ", although its log " + event.logBefore.describeAt(prev)
                                     + past.background(event),
-                            "A follower refuses unless it has an entry at prevLogIndex, and that has prevLogTerm (5.3)."));
+                            "A follower rejects AppendEntries unless its entry at prevLogIndex has term"
+                                    + " prevLogTerm (5.3)."));
             return;
         }
         for (int k = 0; k < request.entries().size() && event.accepts(); k++) {
@@ -188,10 +190,12 @@ final class LogMissteps {
                         Topic.LOG,
                         new Misstep(
                                 event,
-                                "puts " + log.describe(index) + " after " + log.describe(index - 1) + event.occasion()
+                                "appends " + log.describe(index) + " after " + log.describe(index - 1)
+                                        + event.occasion()
                                         + (had == null ? "" : ". It had removed that entry after step " + had.step())
                                         + past.background(event),
-                                "The terms in a log never fall, and a removed entry only returns from a leader (5.3)."));
+                                "Terms never decrease along a log, and a truncated entry reappears only"
+                                        + " if a leader sends it again (5.3)."));
                 return;
             } else if (leader != null
                     && leader.node != event.node
@@ -205,8 +209,8 @@ final class LogMissteps {
                                 event,
                                 "appends " + log.describe(index) + " of its own" + event.occasion() + ", although "
                                         + leader.name + " is the leader of term " + term,
-                                "Only a term's leader creates entries of that term. What a leader has begun must check that"
-                                        + " the server still leads (5.3)."));
+                                "Only a term's leader creates entries of that term. A pending operation"
+                                        + " must recheck leadership before it appends (5.3)."));
                 return;
             }
         }
@@ -253,10 +257,10 @@ final class LogMissteps {
         return new Misstep(
                 event,
                 "has " + promised.how + " index " + promised.index + since + event.occasion()
-                        + ", although that is not on its disk yet. Its crash in step " + crash.step() + " loses "
+                        + ", before persisting it. Its crash in step " + crash.step() + " loses "
                         + range(crash.logBefore, first, promised.index),
-                "A server saves and syncs an entry before it acknowledges or counts it, also one that it already has in"
-                        + " memory (figure 2).",
+                "A server persists and fsyncs an entry before acknowledging or counting it, even if the"
+                        + " entry was already in memory (figure 2).",
                 index -> first <= index && index <= promised.index,
                 crash);
     }
@@ -274,9 +278,9 @@ final class LogMissteps {
         String text;
         String rule;
         if (event.restarts()) {
-            text = "loses " + lost + although + ", in its restart";
-            rule =
-                    "A server saves and syncs an entry before it acknowledges or counts it, and reads it at its start (figure 2).";
+            text = "loses " + lost + although + ", on restart";
+            rule = "A server persists and fsyncs an entry before acknowledging or counting it, and"
+                    + " restores it on restart (figure 2).";
         } else if (leader != null
                 && leader.node != event.node
                 && leader.log.lacks(first, before.termAt(first))
@@ -285,20 +289,19 @@ final class LogMissteps {
         } else if (request == null) {
             text = "removes " + lost + (event.compacts() ? " when it compacts its log" : "") + although
                     + past.background(event);
-            rule =
-                    "Only a conflict with a leader's entry removes an entry (5.3). A compaction keeps all after the snapshot (7).";
+            rule = "An entry is deleted only if it conflicts with the leader's (5.3). Compaction retains"
+                    + " all entries after the snapshot (7).";
         } else if (request.isSnapshot()) {
-            text = "removes " + lost + although + ", when it gets " + Event.nameOf(request) + " up to index "
+            text = "removes " + lost + although + ", when it receives " + Event.nameOf(request) + " up to index "
                     + request.lastIndex();
-            rule =
-                    "A follower that has a snapshot's last entry keeps the entries after it, and ignores a snapshot of what it"
-                            + " has committed (figure 13).";
+            rule = "A follower that has a snapshot's last entry keeps the entries after it, and ignores"
+                    + " a snapshot at or below its commit index (figure 13).";
         } else {
-            text = "removes " + lost + although + ", when it " + (event.accepts() ? "accepts " : "gets ")
+            text = "removes " + lost + although + ", when it " + (event.accepts() ? "accepts " : "receives ")
                     + Event.nameOf(request)
                     + (request.lastIndex() > 0 ? ", which ends at index " + request.lastIndex() : "")
                     + ". Nothing in that message conflicts with them";
-            rule = KEEPS + " A late or short request removes nothing.";
+            rule = KEEPS + " A delayed or shorter request must not truncate the log.";
         }
         found.add(Topic.LOG, new Misstep(event, text, rule, first, promised.index));
     }

@@ -9,12 +9,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Finds a server that is elected by other voters than those by which an earlier leader has committed. */
 final class MemberMissteps {
     private static final String RULE =
-            "Any two sets of voters that are in use must have overlapping quorums. So a leader makes one"
-                    + " change at a time, after it has committed an entry of its term, and a server takes its voters from its log,"
-                    + " also after a restart or a truncation (4.1 of the thesis).";
+            "Any two active configurations must have overlapping quorums. So a leader makes one"
+                    + " membership change at a time, after committing an entry in its term, and a server derives"
+                    + " its configuration from its log, even after a restart or truncation (dissertation, 4.1).";
 
     private static final String FROM_LOG =
-            "A server takes its voters from the last change in its log, or else from its snapshot (4.1 of the thesis).";
+            "A server uses the latest configuration in its log, or else the one in its snapshot (dissertation, 4.1).";
 
     private final Past past;
     private final Misstep.Sink found;
@@ -58,10 +58,9 @@ final class MemberMissteps {
         } else if (own.overlap(other) && own.overlap(last.after.voters())) {
             return; // each of its quorums has a server with the entry, so the election has another fault
         }
-        String text = "is elected by its voters " + own + inLog(event.logBefore, own) + ", although it lacks "
-                + last.log.describe(last.commit) + ". " + last.name + " committed that in step " + last.step()
-                + " by its voters "
-                + other + inLog(last.logBefore, other);
+        String text = "is elected under configuration " + own + inLog(event.logBefore, own) + ", although it lacks "
+                + last.log.describe(last.commit) + ". " + last.name + " committed that entry in step " + last.step()
+                + " under configuration " + other + inLog(last.logBefore, other);
         String then = ". In step " + event.step() + ", " + event.name + " " + text;
         Misstep first = new Misstep(event, text + past.background(event), RULE, 1, last.commit);
         for (Event user : List.of(event, last)) {
@@ -107,11 +106,12 @@ final class MemberMissteps {
                             && earlier.after.voters().equals(own));
             String snapshot = compaction == null || !(first.crashes() || first.restarts())
                     ? ""
-                    : ". While they were in effect, in step " + compaction.step() + ", it took a snapshot up to index "
-                            + compaction.commit + ", which must have the voters of that index";
+                    : ". While that configuration was active, in step " + compaction.step()
+                            + ", it took a snapshot up to index " + compaction.commit
+                            + ", which must contain the configuration as of that index";
             return new Misstep(
                     first,
-                    "keeps the voters " + own + ", although it loses their entry at index " + had
+                    "still uses configuration " + own + ", although it loses that configuration's entry at index " + had
                             + (first.crashes() ? " in a crash" : first.occasion()) + snapshot + then,
                     FROM_LOG,
                     1,
@@ -122,7 +122,8 @@ final class MemberMissteps {
                 ? null
                 : new Misstep(
                         first,
-                        "takes the voters " + own + first.occasion() + ", although no leader has appended them" + then,
+                        "adopts configuration " + own + first.occasion() + ", although no leader has appended it"
+                                + then,
                         FROM_LOG,
                         1,
                         endangered);

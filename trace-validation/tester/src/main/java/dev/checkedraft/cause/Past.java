@@ -55,12 +55,12 @@ final class Past {
 
     /** Completes a list of servers that are too few. */
     String outOf(Event event) {
-        return hasMembers ? ", while its voters are " + event.before.voters() : " of " + servers + " servers";
+        return hasMembers ? ", while its configuration is " + event.before.voters() : " of " + servers + " servers";
     }
 
     /** A sentence on a server that may have counted itself, although it must not; empty for a voter. */
     static String notAVoter(Event event) {
-        return event.before.voters().include(event.name) ? "" : ". It is no voter itself, so it must not count itself";
+        return event.before.voters().include(event.name) ? "" : ". It is not a voter, so it must not count itself";
     }
 
     long longestLog() {

@@ -55,32 +55,30 @@ final class ReadMissteps {
         if (Past.isQuorum(read, confirming) || Past.isQuorum(answer, confirming)) {
             return null;
         }
-        String text = "answers the read of step " + read.step() + " with "
+        String text = "serves the read from step " + read.step() + " with "
                 + (confirming.isEmpty()
                         ? "no confirmation"
-                        : "only the confirmations of " + String.join(", ", confirming))
+                        : "confirmations only from " + String.join(", ", confirming))
                 + (past.hasMembers ? past.outOf(read) : ", of " + past.servers + " servers");
         if (!voters.include(answer.name) && sufficeWith(1)) {
             return new Misstep(
                     answer,
                     text + Past.notAVoter(read),
-                    "A leader that has removed itself does not count itself in a quorum (4.2.2 of the thesis).");
+                    "A leader that has removed itself does not count itself in a quorum (dissertation, 4.2.2).");
         } else if (!withoutVote.isEmpty() && sufficeWith(withoutVote.size())) {
             return new Misstep(
                     answer,
-                    text + ". It has also heard from " + String.join(", ", withoutVote) + ", without a vote",
-                    "Only voters confirm a read: the others have no part in electing the next leader (4.2.1, 6.4 of the thesis).");
+                    text + ". It also heard from non-voting " + String.join(", ", withoutVote),
+                    "Only voters count toward confirming a read, because only they elect the next leader"
+                            + " (dissertation, 4.2.1, 6.4).");
         } else if (!early.isEmpty() && sufficeWith(early.size())) {
             return new Misstep(
                     answer,
                     text + ". It has also heard from " + String.join(", ", early)
-                            + ", but in response to a request from before that read",
-                    "Only responses to requests that were sent after a read has arrived confirm it (6.4 of the thesis).");
+                            + ", but in response to a request sent before that read",
+                    "A read is confirmed only by responses to requests sent after it arrived (dissertation, 6.4).");
         }
-        return new Misstep(
-                answer,
-                text,
-                "Before it answers a read, a leader learns from a quorum that it has not been replaced (8).");
+        return new Misstep(answer, text, "Before serving a read, a leader confirms its leadership with a quorum (8).");
     }
 
     /** Whether the confirmations would be a majority with so many more. */

@@ -5,12 +5,13 @@ import dev.checkedraft.trace.ReportedMessage;
 
 /** Finds out why a state machine goes past an index without getting it. It needs no descriptions. */
 final class Skips {
-    static final String RULE = "A server applies the committed entries of its log one by one, beginning after the"
-            + " snapshot that its state machine has loaded (5.3, 7).";
+    static final String RULE =
+            "A server applies committed entries in order, starting after the snapshot that its state machine"
+                    + " loaded (5.3, 7).";
 
     private static final String SAVES =
-            "A server saves its state machine's snapshot before it discards the entries that"
-                    + " this covers, or both in one write. Later writes keep the snapshot (7).";
+            "A server persists a snapshot before discarding the entries it covers, or does both"
+                    + " atomically. Later writes must preserve the snapshot (7).";
 
     private final Past past;
     private final Misstep.Sink found;
@@ -36,7 +37,7 @@ final class Skips {
                 + ", its state machine lacks that snapshot, and skips index " + index + " in step " + event.step();
         String text = snapshot.crashes()
                 ? "crashes between two writes" + snapshot.occasion() + ". After" + skips
-                : (snapshot.compacts() ? "compacts its log" : "gets a snapshot") + ". But after" + skips;
+                : (snapshot.compacts() ? "compacts its log" : "receives a snapshot") + ". But after" + skips;
         return new Misstep(snapshot, text, SAVES, index, index);
     }
 

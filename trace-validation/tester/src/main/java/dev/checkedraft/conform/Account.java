@@ -20,6 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** How a finding has come about: the lost value, the step that has caused it, and the milder findings of its run that matter. */
 final class Account {
     private static final int MOST_DEVIATIONS = 3;
+    private static final String RULE = "rule: ";
 
     final FailedRun failed;
     private final @Nullable Loss loss;
@@ -100,7 +101,9 @@ final class Account {
         }
         boolean isShown = milder.contains(other.failure())
                 && other.result().steps().equals(failed.result().steps());
-        return isShown ? Place.WITHIN_FIRST : Place.APART;
+        boolean isSameDeviation =
+                other.failure().grade() == Grade.DEVIATES && milder.stream().anyMatch(other.failure()::isSameFinding);
+        return isShown || isSameDeviation ? Place.WITHIN_FIRST : Place.APART;
     }
 
     List<String> lines() {
@@ -110,11 +113,11 @@ final class Account {
         Cause found = cause;
         if (found != null) {
             lines.add("cause, " + at(found.step()) + ": " + found.text());
-            lines.add("  rule: " + found.rule());
+            addDetail(lines, RULE + found.rule());
         } else if (failure.isAtLeast(Grade.UNSAFE) && Cause.isTooLong(failed.result(), failure)) {
             lines.add(String.format(
                     Locale.ROOT,
-                    "no cause was looked for, since the run has more than %,d inputs",
+                    "root-cause analysis was skipped, since the run has more than %,d inputs",
                     Cause.MOST_MOMENTS));
         }
         Loss lost = loss;
@@ -126,9 +129,20 @@ final class Account {
             // The states of the servers follow from the schedule.
             lines.add((other.grade() == Grade.UNSAFE ? "unsafe, " : "deviation, ") + at(other.step()) + ": "
                     + other.text());
-            other.details().forEach(line -> lines.add("  " + line));
+            // The cause has already stated the rule for its step, more precisely than the spec's comment does.
+            boolean isCause = found != null && found.step() == other.step() && other.grade() == Grade.DEVIATES;
+            other.details().stream()
+                    .filter(line -> !(isCause && line.startsWith(RULE)))
+                    .forEach(line -> addDetail(lines, line));
         }
         return lines;
+    }
+
+    /** Adds an indented line, unless it quotes a rule again. */
+    private static void addDetail(List<String> lines, String detail) {
+        if (!detail.startsWith(RULE) || lines.stream().map(String::strip).noneMatch(detail::equals)) {
+            lines.add("  " + detail);
+        }
     }
 
     static String at(int step) {

@@ -148,7 +148,7 @@ public record ConformOptions(
             throw new IllegalArgumentException("a test needs 1 or more workers, not " + workers);
         }
         if (patience.isNegative() || patience.isZero()) {
-            throw new IllegalArgumentException("the time to wait for an answer must be positive, not " + patience);
+            throw new IllegalArgumentException("the response timeout must be positive, not " + patience);
         }
     }
 
@@ -159,7 +159,7 @@ public record ConformOptions(
                         .anyMatch(kind -> kind.label().equals(name))
                 || Arrays.stream(TraceAction.values()).anyMatch(action -> name.startsWith(action.label() + ": "));
         if (!exists) {
-            throw new IllegalArgumentException("no failure is named \"" + name
+            throw new IllegalArgumentException("unknown finding name \"" + name
                     + "\": expected a name that --go-on lists, such as \"HandleAppendEntries: commitIndex\"");
         }
     }

@@ -30,6 +30,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param kind the kind of failure; null if none failed
  * @param findings the findings that are not known, the worst first, whether or not they fail the test
  * @param listing the steps of {@code schedule}, with what is needed to print and save them
+ * @param eventSteps for each of {@code events}, the number of its step, or 0 if it precedes the first; empty if unknown
  */
 public record ConformReport(
         Verdict verdict,
@@ -45,7 +46,8 @@ public record ConformReport(
         @Nullable TraceHeader header,
         Failure.@Nullable Kind kind,
         List<Finding> findings,
-        List<StepRecord.Line> listing) {
+        List<StepRecord.Line> listing,
+        List<Integer> eventSteps) {
     /** Where a report shows a finding. */
     public enum Place {
         /** It is the reason for the verdict. */
@@ -140,7 +142,8 @@ public record ConformReport(
                                 found.listing,
                                 text.endsWith(found.text) ? Place.FIRST : found.place))
                         .toList(),
-                plain(schedule));
+                plain(schedule),
+                List.of());
     }
 
     /** Creates a report without findings. */
@@ -223,6 +226,7 @@ public record ConformReport(
         schedule = List.copyOf(schedule);
         conversations = List.copyOf(conversations);
         findings = List.copyOf(findings);
+        eventSteps = List.copyOf(eventSteps);
         listing = List.copyOf(listing);
     }
 
@@ -247,10 +251,14 @@ public record ConformReport(
     ConformReport withDetails(List<String> more) {
         List<String> all = new ArrayList<>(details);
         all.addAll(more);
-        return with(all, findings, listing);
+        return with(all, findings, listing, eventSteps);
     }
 
-    ConformReport with(List<String> newDetails, List<Finding> newFindings, List<StepRecord.Line> newListing) {
+    ConformReport with(
+            List<String> newDetails,
+            List<Finding> newFindings,
+            List<StepRecord.Line> newListing,
+            List<Integer> newEventSteps) {
         return new ConformReport(
                 verdict,
                 run,
@@ -265,7 +273,8 @@ public record ConformReport(
                 header,
                 kind,
                 newFindings,
-                newListing);
+                newListing,
+                newEventSteps);
     }
 
     /** The full report, line by line: verdict, reason and schedule, then the same for the other findings. */
@@ -314,7 +323,7 @@ public record ConformReport(
                 if (folds) {
                     lines.add(String.format(
                             Locale.ROOT,
-                            "%4d  the same as from step %d on, %d more times, up to step %d",
+                            "%4d  the sequence from step %d repeats %d more times, up to step %d",
                             k + 2,
                             k + 2 - length,
                             times,

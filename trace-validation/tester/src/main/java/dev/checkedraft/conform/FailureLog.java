@@ -169,7 +169,7 @@ final class FailureLog {
             Failure failure = runs.first.failure;
             if (isUndecidedRun(failure)) {
                 undecided.add(runs.count + (runs.count == 1 ? " run was" : " runs were")
-                        + " undecided, and not checked to the end; the first was run " + runs.first.run);
+                        + " undecided, and not fully checked; the first was run " + runs.first.run);
             } else if (options.known() != null || options.failOn() != Grade.DEVIATES) {
                 lines.add("found: " + failure.name() + ": in " + runs.count
                         + (runs.count == 1 ? " run, " : " runs, first in ") + "run " + runs.first.run

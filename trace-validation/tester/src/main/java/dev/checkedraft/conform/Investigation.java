@@ -29,7 +29,7 @@ final class Investigation {
     /** Stories lose data in fewer steps than this, so they may replace a longer schedule. */
     private static final int MOST_STEPS_OF_STORY = 40;
 
-    private static final String SEARCHING = "looking for a schedule in which this loses data";
+    private static final String SEARCHING = "searching for a schedule in which this loses data";
 
     /** The findings whose schedules are final. */
     private final List<FailedRun> finished = new CopyOnWriteArrayList<>();
@@ -52,7 +52,7 @@ final class Investigation {
      * Returns the findings to report, the worst first, each with a short schedule.
      *
      * @param unshortened not empty, and the worst first
-     * @param words describes the worst, which is shown before others are shortened
+     * @param words describes a finding in one line, for progress messages
      */
     List<FailedRun> of(List<FailedRun> unshortened, Function<FailedRun, String> words) throws InterruptedException {
         // Starting a process costs budget, and which of them still run depends on how the threads have shared the runs.
@@ -78,9 +78,6 @@ final class Investigation {
         // A finding of the search is short already.
         finished.add(all.size() > shown.size() ? kept.get(0) : byStory(shorten(kept.get(0), budget), showsAll));
         FailedRun first = finished.get(0);
-        if (kept.size() > 1 && first.failure().isAtLeast(Grade.UNSAFE)) {
-            listener.accept(words.apply(first));
-        }
         for (FailedRun failed : kept.subList(1, kept.size())) {
             // These share one budget. Unless all are asked for, they only serve to show a loss in fewer steps.
             FailedRun milder = shorten(failed, budget / kept.size());
@@ -98,7 +95,7 @@ final class Investigation {
             throws InterruptedException {
         List<FailedRun> all = new ArrayList<>(unshortened);
         if (canSearch(unshortened.get(0))) {
-            listener.accept("looking for schedules in which these findings lose data");
+            listener.accept("searching for schedules in which these findings lose data");
             Pursuit pursuit = new Pursuit(cluster, options, unshortened, budgetOfSearch());
             for (FailedRun failed : pursuit.all(found -> show(found, words))) {
                 all.add(failed.withNote(foundBy(pursuit.runs())));
@@ -119,16 +116,13 @@ final class Investigation {
             if (k >= losses || kinds.add(new Account(shortest).kind())) {
                 finished.add(shortest);
             }
-            if (k == 0 && all.size() > 1 && shortest.failure().isAtLeast(Grade.UNSAFE)) {
-                listener.accept(words.apply(shortest));
-            }
         }
         return finished();
     }
 
     private void show(FailedRun found, Function<FailedRun, String> words) {
         searched.add(0, found);
-        listener.accept("the search has found: " + words.apply(found));
+        listener.accept("the search found: " + words.apply(found));
     }
 
     /** What the search of a test that goes on has found so far. Another thread may call this. */
@@ -151,7 +145,7 @@ final class Investigation {
         if (loss.failure().grade() != Grade.LOSES_DATA || steps <= MOST_STEPS_OF_STORY || budget == 0) {
             return loss;
         }
-        listener.accept("looking for a story that loses data in fewer than " + steps + " steps");
+        listener.accept("searching for a scenario that loses data in fewer than " + steps + " steps");
         RunResult story = new HarmSearch(cluster, options).search(Grade.UNSAFE, Grade.LOSES_DATA, budgetOfSearch());
         Failure found = story == null ? null : story.failure();
         if (story == null || found == null || (keepsName && !found.isSameFinding(loss.failure()))) {
@@ -159,7 +153,7 @@ final class Investigation {
         }
         FailedRun other = shorten(new FailedRun(loss.run(), found, story), budget);
         return other.result().steps().size() < steps
-                ? other.withNote("A search found this, after a loss that took " + steps + " steps.")
+                ? other.withNote("Found by searching for a shorter failure; the original took " + steps + " steps.")
                 : loss;
     }
 
@@ -201,8 +195,8 @@ final class Investigation {
         FailedRun worse = pursuit.ofSchedule(failed -> shorten(failed, budget));
         List<FailedRun> all = withResult(findings, worse, pursuit.runs());
         if (!pursuit.unrelated().isEmpty()) {
-            String note = "The search has also met harm that does not seem to follow from this schedule's findings ("
-                    + String.join("; ", pursuit.unrelated()) + "). A test with --go-on looks for its cause.";
+            String note = "The search also found safety violations that seem unrelated to this schedule's findings ("
+                    + String.join("; ", pursuit.unrelated()) + "). Run with --go-on to investigate them.";
             all.set(0, all.get(0).withNote(note));
         }
         return all;
@@ -228,7 +222,7 @@ final class Investigation {
     }
 
     private static String foundBy(int runs) {
-        return "A search of " + Plurals.of(runs, "runs") + " found this, after a milder finding.";
+        return "Found by a search of " + Plurals.of(runs, "runs") + ", after a less severe finding.";
     }
 
     /** Adds to the worst finding what the search has not found. */
@@ -238,9 +232,9 @@ final class Investigation {
         }
         boolean isKnownBug =
                 worst.failure().isAtLeast(Grade.UNSAFE) || worst.failure().kind() == Failure.Kind.DIED;
-        String missing = isKnownBug ? "lost no data" : "broke no rule and lost no data";
+        String missing = isKnownBug ? "found no data loss" : "found no safety violation or data loss";
         return worst.withNote("A search of " + Plurals.of(runs, "runs") + " " + missing
-                + ". It does not find all harm, so this may still be a serious bug.");
+                + ". The search is not exhaustive, so this may still be a serious bug.");
     }
 
     /** Shrinks the schedule of one finding, without a search for a worse one. */
@@ -253,8 +247,7 @@ final class Investigation {
         if (failure.kind().isUndecided()) {
             return failed;
         } else if (failure.step() > 0) {
-            listener.accept("run " + failed.run() + " failed at step " + failure.step() + ": " + failure.text()
-                    + "; looking for a shorter schedule");
+            listener.accept("run " + failed.run() + " failed at step " + failure.step() + "; shrinking its schedule");
         }
         Shrinker shrinker = new Shrinker(cluster, failed, inputs);
         RunResult shortest = shrinker.shrink();

@@ -19,7 +19,6 @@ import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -50,9 +49,8 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         for (FailedRun failed : accepted) {
             Failure failure = failed.failure();
             if (options.acceptance().failsAt(failure.unlimitedGrade())) {
-                String advice =
-                        "The test has composed a message of this run, which your leader may never send. To accept"
-                                + " that, add --known " + failure.name() + ".";
+                String advice = "This run includes a synthesized message that your leader may never send. To"
+                        + " accept that, add --known " + failure.name() + ".";
                 Failure open = new Failure(Failure.Kind.UNDECIDED, failure.step(), failure.text(), List.of(advice));
                 all.add(new FailedRun(failed.run(), open, failed.result()));
             }
@@ -92,7 +90,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         ConformReport report = account == null ? passed.get() : failed(account, doubt);
         List<String> details = new ArrayList<>(report.details());
         details.addAll(notes.on(Occasion.ALWAYS));
-        return report.with(details, described, report.listing());
+        return report.with(details, described, report.listing(), report.eventSteps());
     }
 
     /** The report of a test that could not be carried out. */
@@ -164,7 +162,11 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     }
 
     private static ConformReport withSteps(ConformReport report, RunResult result) {
-        return report.with(report.details(), report.findings(), result.lines());
+        return report.with(
+                report.details(),
+                report.findings(),
+                result.lines(),
+                result.checker().eventSteps());
     }
 
     /** The report of a replay in which nothing fails the test. */
@@ -198,12 +200,6 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 schedule(failed.result()),
                 failed.result().lines(),
                 place);
-    }
-
-    /** A finding without its schedule, for the user who waits for the report. */
-    String summary(FailedRun failed) {
-        return Stream.concat(Stream.of(headline(failed)), new Account(failed).lines().stream())
-                .collect(Collectors.joining("\n  "));
     }
 
     String headline(FailedRun failed) {
@@ -246,7 +242,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         List<String> ours = NodeIds.names(setup.nodes());
         return setup.names().equals(ours)
                 ? List.of()
-                : List.of("In this run, the nodes " + String.join(", ", ours) + " had the names "
+                : List.of("In this run, the nodes " + String.join(", ", ours) + " were named "
                         + String.join(", ", setup.names()) + ".");
     }
 }

@@ -151,7 +151,7 @@ final class RunTotals {
                         + " in total, in %.1f s",
                 cover.edges(), cover.states(), runs, steps, seconds());
         return missing == 0
-                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": takes " + paths)
+                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": covers " + paths)
                 : report(
                         ConformReport.Verdict.UNDECIDED,
                         "undecided: the port never sent " + missing + " messages that were needed to test " + paths);
@@ -201,12 +201,12 @@ final class RunTotals {
     /** Describes one use of an option. */
     private static String useOf(Extra extra) {
         return switch (extra) {
-            case MEMBERS -> "change of the voters";
+            case MEMBERS -> "membership change";
             case PRE_VOTE -> "election after a PreVote";
             case CHECK_QUORUM -> "leader that stepped down without a quorum";
-            case TRANSFER -> "transfer of leadership";
-            case READS -> "read that was answered";
-            case SNAPSHOTS -> "snapshot that was installed";
+            case TRANSFER -> "leadership transfer";
+            case READS -> "completed read";
+            case SNAPSHOTS -> "installed snapshot";
         };
     }
 
@@ -222,7 +222,7 @@ final class RunTotals {
                 : optionRuns.containsKey(PortCapabilities.MEMBERS) ? "RaftMembership.tla" : "Raft.tla";
         List<String> lines = new ArrayList<>();
         lines.add(format(
-                "checked against spec/%s: %,d events of %,d steps (%,.0f events a second)",
+                "checked against spec/%s: %,d events of %,d steps (%,.0f events per second)",
                 spec, evidence.events(), steps, evidence.events() / seconds()));
         add(
                 lines,
@@ -261,13 +261,12 @@ final class RunTotals {
                     (hasFixedVoters ? Stream.of("votedFor", "matchIndex") : Stream.of("votedFor"))
                             .filter(field -> evidence.checked().getOrDefault(field, 0L) == 0));
             if (!options.extras().isEmpty()) {
-                lines.add("not tested: any other options of your port; without --with and --members, runs use all"
-                        + " that it lists");
+                lines.add("not tested: your port's other options; omit --with and --members to test all"
+                        + " that it declares");
             }
             if (!optionRuns.containsKey(PortCapabilities.SLICES)) {
-                lines.add("not tested: messages that your own leader never sends, but another correct one might;"
-                        + " they need the option \"" + PortCapabilities.SLICES
-                        + "\" of your port, and runs in which no members change");
+                lines.add("not tested: valid messages that your leader never sends; this needs the port option \""
+                        + PortCapabilities.SLICES + "\" and runs without membership changes");
             }
         } else {
             addEvidenceOfPort(lines, spec);
@@ -286,7 +285,7 @@ final class RunTotals {
         }
         return untested.isEmpty()
                 ? List.of()
-                : List.of("not tested, since no run has switched them on: " + String.join(", ", untested));
+                : List.of("not tested, since no run enabled them: " + String.join(", ", untested));
     }
 
     private String faults() {
@@ -299,7 +298,7 @@ final class RunTotals {
     synchronized List<String> uncheckedSteps() {
         return counts.partlyReplayed == 0
                 ? List.of()
-                : List.of("not checked: the single steps after a finding, in " + format("%,d", counts.partlyReplayed)
+                : List.of("not checked: individual steps after a finding, in " + format("%,d", counts.partlyReplayed)
                         + " of " + Plurals.of(runs, "runs"));
     }
 
@@ -315,14 +314,14 @@ final class RunTotals {
             return lines;
         }
         if (counts.describedMessages == 0) {
-            lines.add(
-                    "checked: only what clients see. Describe messages and writes with \"is\" to check the rules of safety, which find rarer bugs");
+            lines.add("checked: only client-visible behavior. Describe messages and writes with \"is\" to"
+                    + " check the safety rules, which find rarer bugs");
         } else if (counts.describedLogs == 0) {
-            lines.add(
-                    "checked: what clients see, and the rules on votes and leaders. Describe the log in the \"is\" of writes to check the other three rules");
+            lines.add("checked: client-visible behavior, and the vote and leader rules. Describe log writes"
+                    + " with \"is\" to check the other three rules");
         }
-        lines.add(
-                "not checked: single steps, which show where a bug begins. They need \"is\", and a \"state\" with currentTerm, role and commitIndex");
+        lines.add("not checked: individual steps, which show where a bug begins. They need \"is\", and a"
+                + " \"state\" with currentTerm, role and commitIndex");
         return lines;
     }
 
@@ -336,7 +335,7 @@ final class RunTotals {
                                 .map(branch -> branch.operator() + " at " + branch.location())
                                 .collect(Collectors.joining(", ", "; not ", ""))));
         lines.add(format(
-                "driven by ticks alone: %,d elections and %,d heartbeats in time; %s repeated, with the same answers",
+                "timer-driven runs: %,d elections and %,d heartbeats on time; %s repeated, with identical output",
                 elections, counts.heartbeats, Plurals.of(repeated, "runs")));
         add(
                 lines,
@@ -353,7 +352,7 @@ final class RunTotals {
                 + (unchecked.isEmpty() ? "nothing" : String.join(", ", unchecked)));
         if (counts.protocol == 1) {
             lines.add("terms above " + Answer.GREATEST_IN_1
-                    + " were not tested; if the port supports them, add \"protocol\":2 to its answer to start");
+                    + " were not tested; if the port supports them, add \"protocol\":2 to its start response");
         }
     }
 

@@ -73,8 +73,7 @@ final class ScheduleReplay {
     Failure incomplete() {
         int done = result.counts().lastDecision;
         if (result.findings().isOver() && done < schedule.size()) {
-            String text =
-                    "an accepted finding has ended the run after " + done + " of " + schedule.size() + " decisions";
+            String text = "an accepted finding ended the run after " + done + " of " + schedule.size() + " decisions";
             return undecided(result, text);
         }
         return needsAll ? firstMissing(result) : null;
@@ -89,7 +88,7 @@ final class ScheduleReplay {
         String outcome = result.failure() == null
                 ? replays + " replays gave " + traces.size() + " different traces, and none failed."
                 : "the schedule failed only in replay " + replays + ".";
-        return isRandom() ? List.of("The implementation makes random choices of its own: " + outcome) : List.of();
+        return isRandom() ? List.of("The implementation is nondeterministic: " + outcome) : List.of();
     }
 
     /** A line that counts the decisions that did not apply and names the first; empty if all applied. */
@@ -133,9 +132,10 @@ final class ScheduleReplay {
                         && decision instanceof Decision.ChangeVoters change
                         && change.names().size() == 1
                         && !schedule.setup().options().contains(PortCapabilities.ONE_VOTER)) {
-                    why = ", because a single voter needs the line \"with one-voter\", and that option of the port";
+                    why = ", because a single voter needs the line \"with one-voter\", and a port"
+                            + " that supports it";
                 }
-                String text = "the schedule cannot be carried out: \"" + decision.text() + "\", decision " + item.id()
+                String text = "the schedule cannot be replayed: \"" + decision.text() + "\", decision " + item.id()
                         + " of " + schedule.size() + ", has no effect" + why;
                 return undecided(run, text);
             }

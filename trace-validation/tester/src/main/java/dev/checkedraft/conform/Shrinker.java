@@ -58,7 +58,7 @@ final class Shrinker {
         int before = original.steps().size();
         int after = shortest.steps().size();
         if (before > after) {
-            notes.add("The run failed at step " + before + "; its schedule was shortened to " + after
+            notes.add("The run failed at step " + before + "; its schedule was shrunk to " + after
                     + (after == 1 ? " step." : " steps."));
         }
         return shortest;
@@ -78,8 +78,7 @@ final class Shrinker {
         RunResult confirmed = replayUntilFailure(shortest.schedule(), true, cluster.tries());
         if (fails(confirmed)) {
             if (isRandom) {
-                notes.add(
-                        "This schedule does not fail every time: the implementation makes random choices of its own.");
+                notes.add("This schedule does not fail every time: the implementation is nondeterministic.");
             }
             return confirmed;
         }
@@ -88,9 +87,8 @@ final class Shrinker {
             notes.clear();
             return search(confirmed, schedule -> replayUntilFailure(schedule, true, tries));
         }
-        notes.add("In new processes, this schedule does not fail: the port keeps state from one start to the"
-                + " next, which it must clear in start"
-                + (cluster.tries() == 1 ? "." : ", or the implementation makes random choices of its own."));
+        notes.add("This schedule does not fail in fresh processes: the port carries over state that start must reset"
+                + (cluster.tries() == 1 ? "." : ", or the implementation is nondeterministic."));
         return shortest;
     }
 
@@ -128,7 +126,7 @@ final class Shrinker {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         } else if (isOver()) {
-            notes.add("The search for a shorter schedule stopped at its limit; --shorten raises that.");
+            notes.add("Shrinking stopped at its limit; raise it with --shorten.");
         }
         return best;
     }

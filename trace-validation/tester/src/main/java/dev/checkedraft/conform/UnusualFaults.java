@@ -25,11 +25,12 @@ final class UnusualFaults {
                     .mapToInt(Moment::step)
                     .filter(its -> its <= step)
                     .min()
-                    .ifPresent(its -> lines.add("Step " + its + " repeats a message. " + note));
+                    .ifPresent(its -> lines.add("Step " + its + " duplicates a message. " + note));
         }
         for (String note : notes.on(Occasion.DELAY)) {
             firstLateRequest(run.history().upTo(step))
-                    .ifPresent(its -> lines.add("The request of step " + its + " was delayed for long. " + note));
+                    .ifPresent(its ->
+                            lines.add("The request in step " + its + " was delivered after a long delay. " + note));
         }
         for (String note : run.setup().nodes() % 2 == 0 ? notes.on(Occasion.EVEN) : List.<String>of()) {
             lines.add("This cluster has " + run.setup().nodes() + " servers. " + note);

@@ -119,7 +119,7 @@ public final class ClusterRun implements Cluster {
                 throw e;
             }
             String text =
-                    "the test itself failed, perhaps at an impossible state of " + checker.activeNode() + ": " + e;
+                    "internal tester error, perhaps caused by an invalid state of " + checker.activeNode() + ": " + e;
             findings.end(checker.failed(Failure.Kind.UNDECIDED, text).failure().named(Failure.INCOMPLETE));
         } finally {
             nodes.forEach(DrivenNode::stop);
@@ -470,8 +470,8 @@ public final class ClusterRun implements Cluster {
             throw new NonConformance(
                     neverLeadsAlone
                             ? failure.named(STUCK_ALONE)
-                                    .with(List.of("If your Raft is not meant for a cluster of one, add --known "
-                                            + STUCK_ALONE + "."))
+                                    .with(List.of("If your implementation does not support single-node clusters,"
+                                            + " add --known " + STUCK_ALONE + "."))
                             : failure);
         }
         // The leader may have stepped down while the last messages arrived.

@@ -35,14 +35,15 @@ final class CommittedLog {
     record Differs(String committed) implements Comparison {}
 
     private static final String ONLY_AGREE = ", so the servers were only compared with each other";
-    private static final Unknown NOT_DESCRIBED = new Unknown("no described log shows their entries" + ONLY_AGREE);
+    private static final Unknown NOT_DESCRIBED =
+            new Unknown("the adapter does not describe the corresponding log writes" + ONLY_AGREE);
     private static final Unknown NOT_PROPOSED =
-            new Unknown("their entries have no value that the test proposed" + ONLY_AGREE);
+            new Unknown("the log entries contain none of the proposed values" + ONLY_AGREE);
 
     static final Unknown IN_BATCH = new Unknown("a server has skipped an entry that may contain a client's value");
 
-    private static final Unknown ENCODED =
-            new Unknown("they are not reported as they were proposed, so a value that all servers replace may pass");
+    private static final Unknown ENCODED = new Unknown(
+            "applied values are not reported verbatim, so the same wrong value on all servers may" + " go undetected");
 
     private static final Comparator<DrivenNode> UP_TO_DATE = Comparator.comparingLong(CommittedLog::lastTerm)
             .thenComparingInt(node -> node.log().size());

@@ -22,7 +22,7 @@ public final class PortMistakes {
     private static final String CHECK = "check your port: ";
 
     private static final String HANDLES = CHECK
-            + "if the server handles messages later than they arrive, report {\"handles\":X} before the effects of each";
+            + "if the server queues messages before handling them, report {\"handles\":X} before the effects of each";
 
     private final SpecChecker checker;
     private final TraceEvent event;
@@ -41,7 +41,7 @@ public final class PortMistakes {
             return new Advice(null, List.of(), mistakes.hints());
         }
         String likely = "likely: " + divergence.event().node()
-                + " changes the log on its disk while it starts, before any message has arrived";
+                + " changes the log on disk while it starts, before any message has arrived";
         return new Advice(null, List.of(likely), List.of());
     }
 
@@ -69,7 +69,8 @@ public final class PortMistakes {
         boolean isIgnore = event.action() == TraceAction.IGNORE;
         List<String> hints = new ArrayList<>();
         if (isIgnore && differsIn("votedFor") && hasUnanswered(event.node(), this::isOfVotedCandidate)) {
-            hints.add(CHECK + "a vote must be in the step that handles the request. If that arrived earlier, report"
+            hints.add(CHECK
+                    + "a vote must be in the step that handles the request. If the request arrived earlier, report"
                     + " {\"handles\":X} before the vote");
         }
         boolean takesEntriesLate = isIgnore

@@ -102,7 +102,7 @@ final class RecoveryCheck {
                 Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
         List<String> lines = new ArrayList<>(isExact || !isOpaque ? steps.why(leader()) : List.of());
         if (!isExact && highestTerm() > firstTerm + 1) {
-            lines.add("since the last fault, the highest term has risen from " + firstTerm + " to " + highestTerm());
+            lines.add("since the last fault, the highest term increased from " + firstTerm + " to " + highestTerm());
         }
         for (int node = 1; !isExact && node <= run.setup().nodes(); node++) {
             lines.add(
@@ -126,7 +126,7 @@ final class RecoveryCheck {
                 .sorted(Comparator.comparingLong(
                         last -> Math.min(run.commitIndex(last.from()), run.commitIndex(last.to()))))
                 .limit(MOST_SHOWN)
-                .map(last -> "again and again: " + NodeIds.name(last.to()) + " gets " + last)
+                .map(last -> "repeatedly: " + NodeIds.name(last.to()) + " receives " + last)
                 .toList();
     }
 
@@ -138,7 +138,7 @@ final class RecoveryCheck {
     }
 
     private String state(DrivenNode node) {
-        return (node.leads() ? "leads term " : "term ") + node.currentTerm() + ", commitIndex " + node.commitIndex()
+        return (node.leads() ? "leader of term " : "term ") + node.currentTerm() + ", commitIndex " + node.commitIndex()
                 + ", log of " + Plurals.of(node.lastIndex(), "entries")
                 + (run.hasOption(Extra.MEMBERS) ? ", voters " + node.voters() : "");
     }
@@ -154,7 +154,7 @@ final class RecoveryCheck {
         // An existing Raft may take its time with a proposal; a port accepts or refuses it at once.
         int patience = isExact ? 1 : run.setup().maxElectionTimeout();
         int next = 0;
-        String missing = "no server leads";
+        String missing = "there is no leader";
         for (int tick = 0; goesOn(tick, ticks); tick++) {
             int leader = leader();
             if (leader > 0 && tick >= next && acceptedIndex(run.node(leader)) == 0) {
@@ -164,7 +164,7 @@ final class RecoveryCheck {
                 next = tick + patience;
                 steps.accept(new Propose(leader, VALUE));
             }
-            missing = leader() == 0 ? "no server leads" : missingCommit(run.node(leader()));
+            missing = leader() == 0 ? "there is no leader" : missingCommit(run.node(leader()));
             if (missing == null) {
                 return null;
             }
@@ -270,8 +270,8 @@ final class RecoveryCheck {
                     .stream()
                     .map(message -> message.is)
                     .anyMatch(is -> is != null && is.entries().contains(new Entry(leader.currentTerm(), VALUE)));
-            return leader.name + " leads, but has "
-                    + (hasSent ? "only sent, and not written, its " : "accepted none of ") + proposals + " proposals";
+            return leader.name + " is leader, but has "
+                    + (hasSent ? "sent but not persisted its " : "accepted none of ") + proposals + " proposals";
         }
         for (int node = 1; node <= run.setup().nodes(); node++) {
             String name = NodeIds.name(node);
@@ -296,7 +296,7 @@ final class RecoveryCheck {
             progress.round();
         }
         return leader.owesRead()
-                ? leader.name + " leads, but has not answered a read within " + ticks + " ticks"
+                ? leader.name + " is leader, but has not answered a read within " + ticks + " ticks"
                 : null;
     }
 }

@@ -35,7 +35,7 @@ public final class RunFindings {
             isOver |= isUnknownLoss(failure);
             failure = failure.graded(worstPossible)
                     .named(failure.name() + Failure.AFTER_SEND)
-                    .with(List.of("The test has composed a message of this run, which limits the grade."));
+                    .with(List.of("The grade is capped because this run includes a synthesized message."));
         }
         isOver |= isUnknownLoss(failure) || isWanted.test(failure);
         if (all.stream().noneMatch(failure::isSameFinding)) {
@@ -59,7 +59,8 @@ public final class RunFindings {
         all.clear();
         end(cause);
         if (cause.isAmong(known) && !doubtful.isEmpty()) {
-            String text = "a line that answers no input leaves these findings in doubt: " + String.join(", ", doubtful);
+            String text = "these findings may be unreliable because of an unsolicited output line: "
+                    + String.join(", ", doubtful);
             end(new Failure(Failure.Kind.UNDECIDED, null, cause.step(), null, Failure.INCOMPLETE, text, List.of()));
         }
     }

@@ -131,7 +131,7 @@ final class RunRules implements Promises {
         this.contradictions = contradictions;
         changesVoters = quorums == null;
         monitor = new RuleMonitor(
-                quorums, changesVoters ? "the voters may change" : "the votes are not described", violations);
+                quorums, changesVoters ? "membership may change" : "the adapter does not describe votes", violations);
         @SuppressWarnings("nullness:methodref.receiver.bound") // a new server reads only its node
         List<Server> all = nodes.stream().map(Server::new).toList();
         servers = all;
@@ -164,7 +164,7 @@ final class RunRules implements Promises {
         claimed.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
         Checked all = new Checked();
         all.add(monitor.checked());
-        all.count(Checked.Subject.ELECTIONS, unseen.size(), "no described message shows their leaders");
+        all.count(Checked.Subject.ELECTIONS, unseen.size(), "no described message identifies the leader");
         return all;
     }
 

@@ -226,6 +226,11 @@ public final class SpecChecker implements TraceSink {
         return events;
     }
 
+    /** For each event, the number of its step. */
+    public List<Integer> eventSteps() {
+        return steps;
+    }
+
     /** The step to which an event belongs. */
     public int stepOf(int event) {
         return steps.get(event);
@@ -287,8 +292,7 @@ public final class SpecChecker implements TraceSink {
             Explanation explanation = Explanation.ofCompleteTrace(divergence);
             Advice advice = isStrict() && event.action().raft() == null
                     ? Advice.instead(
-                            "Raft.tla has no such step; to check against AnyRaft.tla instead, leave out --strict",
-                            List.of())
+                            "Raft.tla has no such step; to check against AnyRaft.tla instead, omit --strict", List.of())
                     : advisor.apply(divergence, explanation);
             Deviation deviation = new Deviation(event, explanation, advice, history.arriving());
             deviations.add(deviation);
@@ -304,7 +308,7 @@ public final class SpecChecker implements TraceSink {
                     List.of());
         }
         String text = event.node() + " " + event.action().label()
-                + ": too many states of the spec explain the run up to here, so this cannot be checked";
+                + ": too many spec states are consistent with the run so far, so this cannot be checked";
         return new Failure(Failure.Kind.UNDECIDED, step, text, List.of());
     }
 

@@ -94,7 +94,7 @@ final class StallDiagnosis implements Consumer<Decision> {
                 int has = cluster.lastIndex(node);
                 return before > has
                         ? pair + " entries after index " + before + ", but its log ends at " + has
-                                + ": a refusal must lower nextIndex"
+                                + ": a rejection must lower nextIndex"
                         : last <= has
                                 ? pair + " only entries that it already has, up to index " + last
                                         + ": a success must raise matchIndex and nextIndex"

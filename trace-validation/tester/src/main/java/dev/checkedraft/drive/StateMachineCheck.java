@@ -25,9 +25,9 @@ public final class StateMachineCheck {
     /** The name of a finding in which a node goes past a value that another has applied, or that is committed. */
     public static final String SKIPPED_VALUE = "SkippedValue";
 
-    private static final String HIDDEN = "a message without a description may have brought a snapshot";
-    private static final String OFFERED = "a server may have loaded a snapshot that arrived, but no write shows that";
-    private static final String KEPT = "a state machine may have kept its values over a restart";
+    private static final String HIDDEN = "an undescribed message may have carried a snapshot";
+    private static final String OFFERED = "a server may have installed a snapshot without reporting a write";
+    private static final String KEPT = "a state machine may have kept its values across a restart";
 
     private static final Read NO_READ = new Read(0, 0);
 
@@ -245,7 +245,7 @@ public final class StateMachineCheck {
         // A node that applies a value of a snapshot shows that it has not loaded that one.
         long offered = offeredBefore(node, index);
         boolean isFar = index - MOST_SKIPPED > Math.max(had, Math.max(snapshotEnds[node], offered)) + 1;
-        String whyNot = isFar ? "a server has gone past more than " + MOST_SKIPPED + " indexes at once" : Checked.FULLY;
+        String whyNot = isFar ? "a server advanced by more than " + MOST_SKIPPED + " indexes at once" : Checked.FULLY;
         if (first != null && !(first.isNoOp() ? own.isNoOp() : Objects.equals(value, first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
             String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
@@ -352,7 +352,7 @@ public final class StateMachineCheck {
         long has = Math.max(Math.max(index, snapshotEnds[node]), Math.max(last[node], highestValue[node]));
         long needed = reads.getOrDefault(read, NO_READ).needed;
         FirstApplied missed = has >= needed ? null : applied.get(needed);
-        String whyNot = reads.containsKey(read) ? Checked.FULLY : "the test has asked for no read of that name";
+        String whyNot = reads.containsKey(read) ? Checked.FULLY : "the test did not request a read with that ID";
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
         boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
         boolean isOffered = needed <= offeredBefore(node, Long.MAX_VALUE);

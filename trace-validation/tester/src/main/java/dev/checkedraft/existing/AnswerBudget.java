@@ -46,7 +46,7 @@ final class AnswerBudget {
     private static ProtocolException exceeded(int first, String what, int perInput) {
         return new ProtocolException(String.format(
                 Locale.ROOT,
-                "it writes or sends without end: its answers may have %,d %s in all, and %,d more for each input",
+                "too many writes or sends: the limit is %,d %s in total, plus %,d per input",
                 first,
                 what,
                 perInput));

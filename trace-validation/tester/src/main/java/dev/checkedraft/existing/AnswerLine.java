@@ -81,7 +81,7 @@ final class AnswerLine {
         boolean acts = false;
         try (JsonParser json = PortJson.parser(line)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new ProtocolException("an answer must be a JSON object with the fields did and state");
+                throw new ProtocolException("an answer must be a JSON object with the fields \"did\" and \"state\"");
             }
             boolean saysState = false;
             while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -97,15 +97,15 @@ final class AnswerLine {
                     }
                     case "again" -> {
                         PortCapabilities.lookAt(PortJson.text(json, line));
-                        throw new ProtocolException("again must be a first answer, with \"protocol\":3");
+                        throw new ProtocolException("\"again\" must contain a handshake response with \"protocol\":3");
                     }
                     default ->
                         throw new ProtocolException("unknown field " + JsonFields.shorten(field)
-                                + "; an answer has the fields did and state");
+                                + "; an answer has the fields \"did\" and \"state\"");
                 }
             }
             if (!saysState && !stateText.isEmpty()) {
-                throw new ProtocolException("the answer has no field state, unlike the one before");
+                throw new ProtocolException("the response has no \"state\" field, but the previous one did");
             }
             if (json.nextToken() != null) {
                 throw new ProtocolException("unexpected text after the JSON value");
@@ -168,7 +168,7 @@ final class AnswerLine {
     /** Reads the field did, and returns whether it has any elements. */
     private boolean readActions(JsonParser json, String line, Deeds actions) throws IOException, ProtocolException {
         if (json.currentToken() != JsonToken.START_ARRAY) {
-            throw new ProtocolException("did must be an array");
+            throw new ProtocolException("\"did\" must be an array");
         }
         int k = 0;
         int messages = 0;
@@ -197,7 +197,7 @@ final class AnswerLine {
             MessageFields is = deed.has("is") ? Descriptions.message(deed.object("is"), node, to) : null;
             Deeds.Sent sent = new Deeds.Sent(deed.string("send"), to, is, deed.isTrue("tell"));
             if (deed.has("requestTerm") && (sent.is == null || !sent.is.isResponse())) {
-                throw new ProtocolException(path + " has requestTerm, so its field is must describe a response");
+                throw new ProtocolException(path + " has requestTerm, so its \"is\" field must describe a response");
             }
             sent.requestTerm = deed.has("requestTerm") ? deed.number("requestTerm", 0) : 0;
             sent.text = deed.has("text") ? deed.string("text") : "";

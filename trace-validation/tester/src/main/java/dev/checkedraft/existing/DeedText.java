@@ -60,7 +60,7 @@ final class DeedText {
                             ? PortText.own(written.record, written.text)
                             : changes + PortText.remark(written.text));
         } else if (deed instanceof Deeds.Changed changed) {
-            return "has in memory log " + PortText.value(changed.log());
+            return "has in-memory log " + PortText.value(changed.log());
         } else if (deed instanceof Sent sent) {
             return "sends " + sent;
         } else if (deed instanceof Applied applied) {
@@ -77,6 +77,6 @@ final class DeedText {
             String file = synced.file();
             return file == null ? "syncs" : "syncs " + JsonFields.shorten(file);
         }
-        return deed instanceof Deeds.Ended ? "stops by itself" : "";
+        return deed instanceof Deeds.Ended ? "shuts itself down" : "";
     }
 }

@@ -245,8 +245,8 @@ public final class Deeds {
      */
     public void read(TraceAction event, String read) {
         if (!event.isRead()) {
-            throw new IllegalArgumentException(event.label() + " is not an event of a read: use START_READ,"
-                    + " CONFIRM_READ, ANSWER_READ or LEASE_READ");
+            throw new IllegalArgumentException(
+                    event.label() + " is not a read event: use START_READ, CONFIRM_READ, ANSWER_READ or LEASE_READ");
         }
         deeds.add(new Told(event, read, null));
     }

@@ -25,7 +25,7 @@ final class Descriptions {
                 MessageFields.appendEntriesResponse(term, from, to, is.flag("success"), is.number("matchIndex", 0));
             case "Heartbeat" -> MessageFields.heartbeat(term, from, to, is.number("leaderCommit", 0));
             default ->
-                throw new ProtocolException("a message's type must be RequestVote, RequestVoteResponse, AppendEntries,"
+                throw new ProtocolException("a message type must be RequestVote, RequestVoteResponse, AppendEntries,"
                         + " AppendEntriesResponse or Heartbeat, not " + JsonFields.shorten(type)
                         + "; for other messages, omit \"is\"");
         };

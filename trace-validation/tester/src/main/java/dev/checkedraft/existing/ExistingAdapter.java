@@ -91,14 +91,14 @@ public final class ExistingAdapter implements Adapter {
             if (!capabilities.with().contains(option)) {
                 throw run.checker.failed(
                         Failure.Kind.UNDECIDED,
-                        "the port does not support " + option + ": its answer to start does not list this in \"with\"");
+                        "the port does not support " + option + ": its start response does not list it in \"with\"");
             }
         }
         if (run.checker.isStrict() && setup.voters() > 0 && !capabilities.onAppend()) {
             throw run.checker.failed(
                     Failure.Kind.UNDECIDED,
-                    "this Raft uses new voters only once they are committed, unlike Raft.tla: leave out --strict or"
-                            + " --members");
+                    "this implementation applies membership changes only once they are committed, unlike"
+                            + " Raft.tla: omit --strict or --members");
         } else if (fresh) {
             processes.forEach(DrivenProcess::kill);
         }
@@ -141,8 +141,8 @@ public final class ExistingAdapter implements Adapter {
     private static NonConformance needsStates(ClusterRun run, String what) {
         return run.checker.failed(
                 Failure.Kind.UNDECIDED,
-                what
-                        + " needs a state with currentTerm, role and commitIndex in each answer: add it, or leave that out");
+                what + " needs a state with currentTerm, role and commitIndex in each answer: add it, or"
+                        + " drop that option");
     }
 
     /** Creates the header of a run's trace, from what the servers have reported at their first start. */

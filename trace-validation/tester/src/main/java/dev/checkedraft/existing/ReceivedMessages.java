@@ -29,7 +29,7 @@ final class ReceivedMessages {
     ReportedMessage find(Handles handles) {
         Sent sent = meant(handles);
         if (sent == null) {
-            throw RunAborted.misbehaved("handles a message that it has not received since its start: "
+            throw RunAborted.misbehaved("handles a message that it has not received since it started: "
                     + JsonFields.shorten(String.valueOf(handles.message())));
         }
         return sent.is;

@@ -274,8 +274,8 @@ final class StepEvents {
             long commit = ReportedState.of(lastState).commitIndex();
             throw specChecker.staleRead(
                     read.event(),
-                    "the answer to the read " + read.read() + " is out of date: " + name + " has commitIndex " + commit
-                            + ", but had " + (commit + forgotten) + " before it restarted");
+                    "the read " + read.read() + " is stale: " + name + " has commitIndex " + commit + ", but had "
+                            + (commit + forgotten) + " before it restarted");
         }
     }
 

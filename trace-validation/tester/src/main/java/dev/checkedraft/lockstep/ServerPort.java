@@ -162,7 +162,8 @@ public final class ServerPort implements AutoCloseable {
             throw new PortException(
                     Failure.Kind.MALFORMED,
                     "answered " + JsonFields.shorten(input) + " with \"" + JsonFields.shorten(answer)
-                            + "\": an answer begins with ok, invalid or broken, and all else belongs on stderr");
+                            + "\": an answer begins with ok, invalid or broken, and all other output"
+                            + " belongs on stderr");
         }
     }
 

@@ -15,7 +15,7 @@ public final class AnswerLimits {
     /** Refuses an answer that has sent this many messages. */
     public static void checkMessages(int count) throws ProtocolException {
         if (count > MESSAGES) {
-            throw new ProtocolException("it sends messages without end: an answer may have at most " + MESSAGES);
+            throw new ProtocolException("too many messages: one response may contain at most " + MESSAGES);
         }
     }
 }

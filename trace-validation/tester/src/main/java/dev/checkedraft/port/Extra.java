@@ -47,7 +47,7 @@ public enum Extra {
             int ordinal = NAMES.indexOf(name);
             if (ordinal < 0) {
                 throw new IllegalArgumentException(
-                        "expected some of " + String.join(", ", NAMES) + ", not \"" + name + "\"");
+                        "expected one or more of " + String.join(", ", NAMES) + ", not \"" + name + "\"");
             }
             extras.add(values()[ordinal]);
         }

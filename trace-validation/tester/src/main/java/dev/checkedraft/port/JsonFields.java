@@ -113,12 +113,12 @@ public final class JsonFields {
         if (value(name) instanceof Long number && number >= least && number <= most) {
             return number;
         }
-        throw wrong(name, "a whole number from " + least + " to " + most);
+        throw wrong(name, "an integer from " + least + " to " + most);
     }
 
     /** A 64-bit integer. */
     public long integer(String name) throws ProtocolException {
-        return value(name, Long.class, "a whole number");
+        return value(name, Long.class, "an integer");
     }
 
     public boolean flag(String name) throws ProtocolException {
@@ -169,7 +169,7 @@ public final class JsonFields {
     }
 
     List<Long> numbers(String name) throws ProtocolException {
-        return list(name, Long.class, "an array of whole numbers");
+        return list(name, Long.class, "an array of integers");
     }
 
     List<?> list(String name) throws ProtocolException {

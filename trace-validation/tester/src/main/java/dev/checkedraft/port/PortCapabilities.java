@@ -57,7 +57,7 @@ public record PortCapabilities(
         for (String name : with) {
             if (!NAMES.contains(name)) {
                 throw new IllegalArgumentException(
-                        "with: expected some of " + String.join(", ", NAMES) + ", not \"" + name + "\"");
+                        "with: expected one or more of " + String.join(", ", NAMES) + ", not \"" + name + "\"");
             }
         }
         with = NAMES.stream().filter(with::contains).toList();

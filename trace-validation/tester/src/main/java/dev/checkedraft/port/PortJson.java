@@ -79,7 +79,7 @@ public final class PortJson {
     public static ProtocolException notJson(IOException e) {
         if (e instanceof StreamConstraintsException) {
             return new ProtocolException("the JSON exceeds a limit: a nesting depth of " + MAX_DEPTH + ", or "
-                    + MAX_TOKEN + " characters in a number or the name of a field");
+                    + MAX_TOKEN + " characters in a number or a field name");
         }
         String where = "";
         String problem = e.getMessage();

@@ -175,7 +175,7 @@ public final class PortLines {
                         .toList();
                 throw new PortException(
                         Failure.Kind.DIED,
-                        "threw " + JsonFields.shorten(e.toString(), 200) + " instead of an answer to "
+                        "threw " + JsonFields.shorten(e.toString(), 200) + " instead of responding to "
                                 + JsonFields.shorten(input));
             }
         }

@@ -29,7 +29,7 @@ final class FaultInjector {
         network = run.network;
         timeout = run.timeout;
         if (run.faults == Faults.FIRST_ENTRY) {
-            run.decisions.add("the first leader is cut off before it sends any message");
+            run.decisions.add("the first leader is partitioned before it sends any message");
         }
     }
 
@@ -100,7 +100,7 @@ final class FaultInjector {
                     case 0 -> " receives no messages";
                     case 1 -> " can send no messages";
                     case 2 -> " sends with a delay";
-                    default -> " is cut off";
+                    default -> " is partitioned";
                 });
         for (String other : run.servers()) {
             if (!other.equals(name)) {
@@ -136,7 +136,7 @@ final class FaultInjector {
             }
         }
         if (how < 2) {
-            run.decisions.add(victim.name() + " crashes at write " + write + " from now");
+            run.decisions.add(victim.name() + " is set to crash within its next " + write + " writes");
             victim.crashAt(write);
         } else {
             run.decisions.add(victim.name() + " crashes");

@@ -81,7 +81,7 @@ public record ThreadedReport(
         if (trace.outcome() == Acceptance.Outcome.FAILED || !wrong.isEmpty()) {
             lines.add("does not conform to AnyRaft.tla");
         } else if (trace.outcome() == Acceptance.Outcome.UNDECIDED) {
-            lines.add("undecided: the trace could not be checked to its end");
+            lines.add("undecided: the trace could not be fully checked");
         } else {
             lines.add(acknowledged == 0 ? "undecided: no write was acknowledged" : "conforms to AnyRaft.tla");
         }

@@ -195,7 +195,7 @@ public final class ThreadedRun {
     Surroundings server(String name) {
         Surroundings server = servers.get(name);
         if (server == null) {
-            throw new IllegalArgumentException("there is no server " + name + ", only " + servers.keySet());
+            throw new IllegalArgumentException("unknown server " + name + ", expected one of " + servers.keySet());
         }
         return server;
     }

@@ -85,11 +85,11 @@ class AnswerTest {
         {"state":{},"state":{}}                   | not JSON at column 20: Duplicate field 'state'
         {"stat":{}}                               | unknown field stat; expected one of action, persist, send, apply
         {"state":{"leader":"n1"}}                 | unknown field state.leader; expected one of currentTerm
-        {"state":{"currentTerm":"2"}}             | state.currentTerm must be a whole number from 0 to 9007199254740991, not "2"
-        {"state":{"currentTerm":1.5}}             | state.currentTerm must be a whole number from 0 to 9007199254740991, not 1.5
-        {"state":{"currentTerm":1.5e0}}           | state.currentTerm must be a whole number from 0 to 9007199254740991, not 1.5e0
-        {"state":{"currentTerm":-1}}              | state.currentTerm must be a whole number from 0 to 9007199254740991, not -1
-        {"state":{"currentTerm":9007199254740992}}| state.currentTerm must be a whole number from 0 to 9007199254740991
+        {"state":{"currentTerm":"2"}}             | state.currentTerm must be an integer from 0 to 9007199254740991, not "2"
+        {"state":{"currentTerm":1.5}}             | state.currentTerm must be an integer from 0 to 9007199254740991, not 1.5
+        {"state":{"currentTerm":1.5e0}}           | state.currentTerm must be an integer from 0 to 9007199254740991, not 1.5e0
+        {"state":{"currentTerm":-1}}              | state.currentTerm must be an integer from 0 to 9007199254740991, not -1
+        {"state":{"currentTerm":9007199254740992}}| state.currentTerm must be an integer from 0 to 9007199254740991
         {"state":{"currentTerm":99999999999999999999999}} | to 9007199254740991, not 99999999999999999999999
         {"state":{"currentTerm":NaN}}             | not JSON at column
         {"state":{"role":"Boss"}}                 | state.role must be one of Follower, Candidate, Leader, not "Boss"
@@ -99,7 +99,7 @@ class AnswerTest {
         {"state":{"votesGranted":[1]}}            | state.votesGranted must be an array of strings
         {"state":{"matchIndex":3}}                | state.matchIndex must be an object, not 3
         {"state":{"matchIndex":{"n9":3}}}         | unknown field state.matchIndex.n9
-        {"persist":{"log":{"from":0,"entries":[]}}} | persist.log.from must be a whole number from 1
+        {"persist":{"log":{"from":0,"entries":[]}}} | persist.log.from must be an integer from 1
         {"persist":{"log":{"from":1}}}            | persist.log has no field entries
         {"persist":{"log":{"from":1,"entries":[{"term":0,"value":"x"}]}}} | persist.log.entries[0].term must be
         {"persist":{"log":{"from":1,"entries":[{"term":1,"value":null}]}}} | persist.log.entries[0].value must not be null

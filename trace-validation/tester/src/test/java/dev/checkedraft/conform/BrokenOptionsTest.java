@@ -29,25 +29,25 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** For a port with a broken option, the report names the rule that it broke. */
 class BrokenOptionsTest {
     enum Broken {
-        REFUSES_VOTERS(Extra.MEMBERS, "refuses the configuration", () -> new Server() {
+        REFUSES_VOTERS(Extra.MEMBERS, "rejects the configuration", () -> new Server() {
             @Override
             Answer changedVoters(Voters next, Answer answer) {
                 return Answer.refused("not now");
             }
         }),
-        REFUSES_TRANSFER(Extra.TRANSFER, "leads, but refuses to transfer leadership to", () -> new Server() {
+        REFUSES_TRANSFER(Extra.TRANSFER, "is leader, but refuses to transfer leadership to", () -> new Server() {
             @Override
             Answer transferred(Answer answer) {
                 return Answer.refused("not now");
             }
         }),
-        ACCEPTS_ANY_TRANSFER(Extra.TRANSFER, "which it must refuse", () -> new Server() {
+        ACCEPTS_ANY_TRANSFER(Extra.TRANSFER, "which it must reject", () -> new Server() {
             @Override
             Answer transferred(Answer answer) {
                 return answer.error() == null ? answer : Answer.did(null);
             }
         }),
-        SENDS_NO_TIMEOUT_NOW(Extra.TRANSFER, "which has all entries, but sends it no TimeoutNow", () -> new Server() {
+        SENDS_NO_TIMEOUT_NOW(Extra.TRANSFER, "which is caught up, but does not send TimeoutNow", () -> new Server() {
             @Override
             Answer ticked(Answer answer) {
                 return sending(answer, message -> Map.of());
@@ -61,7 +61,7 @@ class BrokenOptionsTest {
         }),
         REFUSES_EVERY_PRE_VOTE(
                 Extra.PRE_VOTE,
-                "though it hears from no leader and its own log is not more up-to-date",
+                "although it has no active leader and its own log is not more up-to-date",
                 () -> new Server() {
                     @Override
                     Answer sentOptionMessages(Answer answer) {
@@ -74,7 +74,7 @@ class BrokenOptionsTest {
                 return sending(answer, message -> Map.of());
             }
         }),
-        GRANTS_PRE_VOTE_AS_LEADER(Extra.PRE_VOTE, "though it leads", () -> new Server() {
+        GRANTS_PRE_VOTE_AS_LEADER(Extra.PRE_VOTE, "though it is the leader", () -> new Server() {
             @Override
             Answer sentOptionMessages(Answer answer) {
                 return "Leader".equals(answer.state().get("role"))
@@ -82,7 +82,7 @@ class BrokenOptionsTest {
                         : answer;
             }
         }),
-        SENDS_PRE_VOTE_OF_OLD_TERM(Extra.PRE_VOTE, "sent a PreVote that is not of its next term", () -> new Server() {
+        SENDS_PRE_VOTE_OF_OLD_TERM(Extra.PRE_VOTE, "sent a PreVote that is not for its next term", () -> new Server() {
             @Override
             Answer ticked(Answer answer) {
                 return sending(answer, message -> with(message, "term", 0L));

@@ -52,7 +52,7 @@ class CauseWordsTest {
                 + "timeout n1\ntimeout n2\ndeliver n1 n3 RequestVote\ndeliver n2 n3 RequestVote";
         ConformReport report = ofPlantedBug("vote-twice", schedule);
         assertTrue(
-                report.details().stream().anyMatch(line -> line.startsWith("no cause was looked for")),
+                report.details().stream().anyMatch(line -> line.startsWith("root-cause analysis was skipped")),
                 report.details()::toString);
     }
 

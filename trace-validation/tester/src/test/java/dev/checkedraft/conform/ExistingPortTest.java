@@ -136,7 +136,7 @@ class ExistingPortTest {
     void findsCrashOfSharedProcess() throws InterruptedException {
         ConformReport report = test("mortal").check(totals -> {});
         assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
-        assertTrue(report.text().contains("exited with code 7 instead of an answer to {"), report.text());
+        assertTrue(report.text().contains("exited with code 7 instead of responding to {"), report.text());
         String asked = report.conversations().get(0).inputs().toString();
         assertFalse(asked.contains("\"server\":"), asked);
     }

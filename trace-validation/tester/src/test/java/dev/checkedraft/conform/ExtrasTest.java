@@ -101,8 +101,7 @@ class ExtrasTest {
         assertEquals(ConformReport.Verdict.UNDECIDED, report.verdict());
         assertEquals(
                 List.of("undecided: seed 1, run 1, with 3 nodes, before the first step: n1 does not support"
-                        + " members: its"
-                        + " answer to start does not list this in \"with\""),
+                        + " members: its start response does not list it in \"with\""),
                 report.lines());
     }
 
@@ -125,7 +124,7 @@ class ExtrasTest {
         report.mustConform();
         assertEquals(1, report.totals().events().get(Action.CHANGE_VOTERS));
         assertTrue(
-                report.schedule().get(3).contains("refuses: "),
+                report.schedule().get(3).contains("rejects: "),
                 report.schedule().get(3));
         assertTrue(
                 report.schedule().get(6).contains("[{n1,n2,n3}@1]"),
@@ -150,7 +149,8 @@ class ExtrasTest {
             report.mustConform();
             String step = report.schedule().get(5);
             assertTrue(
-                    step.contains("n" + successor + " gets TimeoutNow from n1 (term 1): persists currentTerm 2"), step);
+                    step.contains("n" + successor + " receives TimeoutNow from n1 (term 1): persists currentTerm 2"),
+                    step);
         }
     }
 }

@@ -97,7 +97,7 @@ final class Interpreter implements AutoCloseable {
         public void checkQuiet() throws PortException {
             try {
                 if (answers.ready()) {
-                    throw new PortException(Failure.Kind.UNASKED, "wrote a line that answers no input");
+                    throw new PortException(Failure.Kind.UNASKED, "wrote an unsolicited output line");
                 }
             } catch (IOException e) {
                 // The node has ended, which is noticed at the next input.

@@ -91,7 +91,7 @@ class MisbehavingPortTest {
     void reportsFieldOfWrongType() throws IOException, InterruptedException {
         assertOneLine(
                 check("answer['state']['currentTerm'] = '2'; text = json.dumps(answer)"),
-                ": state.currentTerm must be a whole number from 0 to 9007199254740991, not \"2\"");
+                ": state.currentTerm must be an integer from 0 to 9007199254740991, not \"2\"");
     }
 
     @Test
@@ -123,7 +123,7 @@ class MisbehavingPortTest {
     void findsLeaderThatAcceptsInvalidInput(String refusal, String what) throws IOException, InterruptedException {
         assertOneLine(
                 check(false, "text = '{}' if '" + refusal + "' in answer.get('error', '') else text"),
-                "accepted " + what + ", which it must refuse with an error");
+                "accepted " + what + ", which it must reject with an error");
     }
 
     @Test
@@ -131,7 +131,7 @@ class MisbehavingPortTest {
         ConformReport report = check(
                 false,
                 "if count == 1: raft.random.Random = lambda seed: type('', (), {'randint': lambda self, a, b: b})()");
-        assertTrue(report.text().contains("no node leads"), report.text());
+        assertTrue(report.text().contains("there is no leader"), report.text());
         assertTrue(
                 report.details().get(0).contains("n1, n2, n3 started elections at the same tick"),
                 report.details().toString());
@@ -140,7 +140,7 @@ class MisbehavingPortTest {
     @Test
     void reportsExitCodeAndStderr() throws IOException, InterruptedException {
         ConformReport report = check("print('out of luck', file=sys.stderr); sys.exit(3)");
-        assertOneLine(report, "exited with code 3 instead of an answer to {");
+        assertOneLine(report, "exited with code 3 instead of responding to {");
         assertTrue(
                 report.details().contains("stderr: out of luck"),
                 report.details().toString());
@@ -148,7 +148,7 @@ class MisbehavingPortTest {
 
     @Test
     void reportsSignal() throws IOException, InterruptedException {
-        assertOneLine(check("os.kill(os.getpid(), 9)"), "was ended by signal 9");
+        assertOneLine(check("os.kill(os.getpid(), 9)"), "was killed by signal 9");
     }
 
     @Test
@@ -160,7 +160,7 @@ class MisbehavingPortTest {
     @ValueSource(booleans = {true, false})
     void reportsExtraLine(boolean numbered) throws IOException, InterruptedException {
         assertOneLine(
-                check(numbered, "if count == 7: text = text + chr(10) + text"), "wrote a line that answers no input");
+                check(numbered, "if count == 7: text = text + chr(10) + text"), "wrote an unsolicited output line");
     }
 
     /** Here the line arrives after the next input was sent. */
@@ -171,9 +171,9 @@ class MisbehavingPortTest {
                 numbered,
                 "extra = text if count == 7 else extra + chr(10) + text if count == 8 else 0;"
                         + " text = extra if count == 8 else text");
-        assertOneLine(report, "wrote a line that answers no input");
+        assertOneLine(report, "wrote an unsolicited output line");
         assertTrue(
-                report.text().contains("answers no input: {\"action\"")
+                report.text().contains("unsolicited output line: {\"action\"")
                         || (!numbered && report.text().contains("now or earlier; the last two lines were {\"action\"")),
                 report.text());
     }
@@ -184,7 +184,7 @@ class MisbehavingPortTest {
     void reportsDebugOutput(boolean numbered) throws IOException, InterruptedException {
         assertOneLine(
                 check(numbered, "if count > 6: print('term is now', node.raft.currentTerm)"),
-                "wrote a line that answers no input: term is now ");
+                "wrote an unsolicited output line: term is now ");
     }
 
     /** The port wrote as many lines as it had inputs, so the report must not say that there was an extra line. */
@@ -200,7 +200,7 @@ class MisbehavingPortTest {
         String twice = "if answer.get('action') == 'StartElection':"
                 + " answer['send'][1] = answer['send'][0]; text = json.dumps(answer)";
         ConformReport report = check(false, twice);
-        assertOneLine(report, "did StartElection and sent a RequestVote twice to n");
+        assertOneLine(report, "performed StartElection and sent a RequestVote twice to n");
         assertTrue(report.text().matches(".* twice to n\\d and none to n\\d.*"), report.text());
     }
 
@@ -219,14 +219,14 @@ class MisbehavingPortTest {
     @ValueSource(booleans = {true, false})
     void reportsExtraLineAtTheEnd(boolean numbered) throws IOException, InterruptedException {
         String atTheEnd = "import atexit; atexit.register(print, 'good-bye') if count == 7 else None";
-        assertOneLine(check(numbered, atTheEnd), "wrote a line that answers no input: good-bye");
+        assertOneLine(check(numbered, atTheEnd), "wrote an unsolicited output line: good-bye");
     }
 
     @Test
     void endlessOutputDoesNotFillMemory() throws IOException, InterruptedException {
         long before = usedMemory();
         ConformReport report = check("[sys.stdout.write('[]' + chr(10)) for _ in range(10**9)]");
-        assertOneLine(report, "wrote a line that answers no input: []");
+        assertOneLine(report, "wrote an unsolicited output line: []");
         assertTrue(usedMemory() - before < 200_000_000L, "memory grew");
     }
 
@@ -258,7 +258,7 @@ class MisbehavingPortTest {
                 false,
                 "if count == 7 and not os.path.exists(" + flag + "):" + " open(" + flag
                         + ", 'w'); del answer['state']; text = json.dumps(answer)");
-        assertOneLine(report, "the same inputs with the same seed gave different answers");
+        assertOneLine(report, "the same inputs with the same seed produced different output");
         assertTrue(
                 report.details().get(0).startsWith("first:  action "),
                 report.details().toString());

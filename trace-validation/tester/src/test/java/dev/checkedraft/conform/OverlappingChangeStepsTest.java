@@ -35,7 +35,7 @@ class OverlappingChangeStepsTest {
                                 + "                self.raft.send(\"Confirm\", peer, round=self.round)"))),
         CHECKS_QUORUM_OF_EITHER_SET(
                 Extra.CHECK_QUORUM,
-                "though no quorum has answered it",
+                "although no quorum has answered it",
                 List.of(new PortingKit.Edit(
                         "not self.raft.is_majority(recent)",
                         "not any(is_quorum([voters], recent) for voters in self.raft.voters()[0])"))),

@@ -73,7 +73,7 @@ class PortProcessTest {
     void reportsMissingAnswerWithDeadline() throws Exception {
         PortException e = fails("time.sleep(600)", 0.2);
         assertEquals(Failure.Kind.LATE, e.kind());
-        assertEquals("gave no answer to input in 0.2 s", e.getMessage());
+        assertEquals("did not respond to input within 0.2 s", e.getMessage());
     }
 
     @Test
@@ -89,7 +89,7 @@ class PortProcessTest {
     void reportsClosedStdout() throws Exception {
         PortException e = fails("os.close(1); time.sleep(600)", 30);
         assertEquals(Failure.Kind.DIED, e.kind());
-        assertEquals("closed its stdout instead of an answer to input", e.getMessage());
+        assertEquals("closed its stdout instead of responding to input", e.getMessage());
     }
 
     /** This must be noticed long before the deadline. */

@@ -154,7 +154,7 @@ class ReportsTest {
                         : answer);
         assertTrue(
                 polite.details()
-                        .contains("likely: it accepted a message from an unknown server, which it must refuse"
+                        .contains("likely: it accepted a message from an unknown server, which it must reject"
                                 + " with an error"),
                 polite.details()::toString);
     }
@@ -194,7 +194,8 @@ class ReportsTest {
                     : answer.substring(0, first) + answer.substring(second + 2, end + 1) + ","
                             + answer.substring(first, second + 1) + answer.substring(end + 1);
         });
-        assertTrue(report.text().contains("the same inputs with the same seed gave different answers"), report.text());
+        assertTrue(
+                report.text().contains("the same inputs with the same seed produced different output"), report.text());
         assertTrue(
                 report.details().contains("Only the order of \"send\" differs: does it come from a hash map?"),
                 report.details()::toString);
@@ -219,12 +220,10 @@ class ReportsTest {
         Conformance hurried = new Conformance(votesTwice, options.withPatience(PortingKit.PATIENCE, Duration.ZERO));
         hurried.listen(news::add);
         ConformReport report = hurried.check(totals -> {});
-        String note = "The search for a shorter schedule stopped at its limit; --shorten raises that.";
+        String note = "Shrinking stopped at its limit; raise it with --shorten.";
         assertTrue(report.details().contains(note), report.details()::toString);
         assertTrue(news.get(0).startsWith("first finding: "), news::toString);
-        assertTrue(
-                news.get(1).matches("run \\d+ failed at step \\d+: n. .*; looking for a shorter schedule"),
-                news::toString);
+        assertTrue(news.get(1).matches("run \\d+ failed at step \\d+; shrinking its schedule"), news::toString);
 
         ConformReport whole = new Conformance(votesTwice, options).check(totals -> {});
         assertFalse(whole.details().contains(note), whole.details()::toString);
@@ -265,7 +264,7 @@ class ReportsTest {
                     new Conformance(() -> interpreter.launch(port), ConformOptions.DEFAULT.withWorkers(1));
             conformance.listen(line -> {
                 progress.add(line);
-                if (line.contains("shorter schedule")) {
+                if (line.contains("shrinking its schedule")) {
                     reports.add(conformance.stop());
                     throw new CancellationException();
                 }

@@ -84,7 +84,7 @@ class ScheduleReplayTest {
         ScheduleReplay replay = replay(number -> inTerm(1 + number % 2).commitIndex(number == 30 ? 1 : 0));
         assertNotNull(replay.result().failure());
         assertEquals(
-                List.of("The implementation makes random choices of its own: the schedule failed only in replay 30."),
+                List.of("The implementation is nondeterministic: the schedule failed only in replay 30."),
                 replay.notes());
     }
 
@@ -93,7 +93,7 @@ class ScheduleReplayTest {
         ScheduleReplay replay = replay(number -> inTerm(1 + number % 2));
         assertNull(replay.result().failure());
         assertEquals(
-                List.of("The implementation makes random choices of its own: 50 replays gave 2 different traces, and"
+                List.of("The implementation is nondeterministic: 50 replays gave 2 different traces, and"
                         + " none failed."),
                 replay.notes());
     }

@@ -26,9 +26,9 @@ class SeveralBugsTest {
     private static final ConformOptions OPTIONS =
             ConformOptions.DEFAULT.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(5));
 
-    private static final String OF_READ = "answers the read";
+    private static final String OF_READ = "serves the read";
     private static final String OF_VOTE = ", although its own ends with";
-    private static final String OF_SNAPSHOT = "is elected by its voters";
+    private static final String OF_SNAPSHOT = "is elected under configuration ";
 
     @Test
     @Tag("planted") // a test that makes all its runs, and a search

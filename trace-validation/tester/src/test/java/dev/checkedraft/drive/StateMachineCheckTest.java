@@ -124,7 +124,7 @@ class StateMachineCheckTest {
         three.isOffered(2, 2);
         assertNull(three.applies(2, 3, "z", 9));
         String lines = String.join("\n", three.checked().lines());
-        assertTrue(lines.contains("1 of 3 applied values, because a server may have loaded a snapshot"), lines);
+        assertTrue(lines.contains("1 of 3 applied values, because a server may have installed a snapshot"), lines);
     }
 
     @Test

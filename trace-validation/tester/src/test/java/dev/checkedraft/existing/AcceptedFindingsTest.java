@@ -143,7 +143,7 @@ class AcceptedFindingsTest {
             }
         };
         ConformReport report = replay(servers, FEW.withKnown(Set.of("misbehaved")), "propose n1 x\n");
-        assertTrue(report.mustConform().details().toString().contains("single steps"), report.details()::toString);
+        assertTrue(report.mustConform().details().toString().contains("individual steps"), report.details()::toString);
     }
 
     @Test
@@ -182,7 +182,7 @@ class AcceptedFindingsTest {
     private static void assertTesterFails(Supplier<RaftServer> servers, ConformOptions options) {
         ConformReport report = Conformance.drive(servers, options);
         assertEquals(Verdict.UNDECIDED, report.verdict(), report::text);
-        assertTrue(report.text().contains("the test itself failed"), report::text);
+        assertTrue(report.text().contains("internal tester error"), report::text);
     }
 
     /** The tester compares messages outside of the calls whose exceptions count as those of a server. */

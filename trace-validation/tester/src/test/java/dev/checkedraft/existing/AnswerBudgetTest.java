@@ -20,7 +20,7 @@ class AnswerBudgetTest {
             try {
                 budget.spend("{}", answer, Collections.nCopies(actions, deed));
             } catch (ProtocolException e) {
-                assertTrue(String.valueOf(e.getMessage()).contains("without end"), e.getMessage());
+                assertTrue(String.valueOf(e.getMessage()).contains("too many writes or sends"), e.getMessage());
                 return k;
             }
         }

@@ -102,7 +102,9 @@ class AnswerLineTest {
 
     @Test
     void onlyResponseHasRequestTerm() {
-        refused(sends("1,\"requestTerm\":1", 1), "did[0] has requestTerm, so its field is must describe a response");
+        refused(
+                sends("1,\"requestTerm\":1", 1),
+                "did[0] has requestTerm, so its \"is\" field must describe a response");
     }
 
     private static String unquoted(Sent sent) {
@@ -143,7 +145,7 @@ class AnswerLineTest {
                 "did[0].is has no field currentTerm");
         refused(
                 "{\"state\":{\"currentTerm\":1.5,\"role\":\"Follower\",\"commitIndex\":0}}",
-                "currentTerm must be a whole number");
+                "currentTerm must be an integer");
         refused("{" + STATE + "} x", "not JSON");
     }
 
@@ -162,7 +164,7 @@ class AnswerLineTest {
     @Test
     void rejectsMessagesWithoutEnd() throws ProtocolException {
         assertEquals(2_000, read(sends("1", 2_000)).size());
-        refused(sends("1", 2_001), "messages without end");
+        refused(sends("1", 2_001), "too many messages");
     }
 
     @Test
@@ -171,9 +173,9 @@ class AnswerLineTest {
             String write = "{\"write\":1,\"is\":{\"snapshot\":{\"index\":" + index + ",\"term\":1}}}";
             refused(
                     "{\"did\":[" + write + "]," + STATE + "}",
-                    "did[0].is.snapshot.index must be a whole number from 1 to 400000");
+                    "did[0].is.snapshot.index must be an integer from 1 to 400000");
             String is = "{\"type\":\"AppendEntries\",\"term\":1,\"entries\":{\"length\":" + index + ",\"lastTerm\":1}}";
-            refused(sends("1,\"is\":" + is, 1), "did[0].is.entries.length must be a whole number from 1 to 400000");
+            refused(sends("1,\"is\":" + is, 1), "did[0].is.entries.length must be an integer from 1 to 400000");
         }
     }
 

@@ -225,7 +225,7 @@ class AppliedValuesTest {
         for (Encoding encoding : List.of(Encoding.WRAPPED, Encoding.HASHED)) {
             ConformReport report = Conformance.drive(() -> new Server(style, encoding::of), OPTIONS.withRuns(3, 150))
                     .mustConform();
-            assertTrue(report.lines().toString().contains("not reported as they were"), report.lines()::toString);
+            assertTrue(report.lines().toString().contains("not reported verbatim"), report.lines()::toString);
         }
     }
 

@@ -129,7 +129,7 @@ class ExistingRunTest {
             did.sent(other, other);
         });
         assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
-        assertTrue(report.text().contains("messages multiply after"), report.text());
+        assertTrue(report.text().contains("message storm after"), report.text());
     }
 
     /** Each tick starts an endless exchange, as if a follower refused every request and the leader repeated it at once. */
@@ -156,7 +156,7 @@ class ExistingRunTest {
                 did.sent(other, other);
             }
         });
-        assertTrue(report.text().contains("messages multiply after"), report.text());
+        assertTrue(report.text().contains("message storm after"), report.text());
         assertTrue(inputs[0] < 2_000, inputs[0] + " inputs");
     }
 

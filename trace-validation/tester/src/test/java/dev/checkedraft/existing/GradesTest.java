@@ -86,7 +86,9 @@ class GradesTest {
                                 habit != Habit.KEEPS_VOTE_IN_NEWER_TERM && habit != Habit.ADVERTISES_NEXT_INDEX)
                         .toArray(Habit[]::new));
         assertEquals(Grade.DEVIATES, report.grade(), report::text);
-        assertTrue(report.details().toString().contains("broke no rule and lost no data"), report.details()::toString);
+        assertTrue(
+                report.details().toString().contains("found no safety violation or data loss"),
+                report.details()::toString);
     }
 
     @ParameterizedTest
@@ -319,7 +321,7 @@ class GradesTest {
         assertEquals(Grade.STALLS, report.grade(), report::text);
         assertTrue(
                 report.details().stream()
-                        .anyMatch(line -> line.matches("again and again: n. gets AppendEntries from n. .*")),
+                        .anyMatch(line -> line.matches("repeatedly: n. receives AppendEntries from n. .*")),
                 report.details()::toString);
     }
 }

@@ -133,14 +133,16 @@ class UndescribedTest {
     void requestThatContradictsTheWritesOnlyDeviates() {
         ConformReport report = Conformance.drive(with(Described.MESSAGES_AND_WRITES, Habit.ADVERTISES_NEXT_INDEX), FEW);
         assertEquals(Grade.DEVIATES, report.grade(), report::text);
-        assertTrue(report.text().endsWith("the Raft or its description is wrong"), report::text);
+        assertTrue(report.text().endsWith("the implementation or its reported data is wrong"), report::text);
     }
 
     @Test
     void lossIsFoundAndReplayedWithoutAnyDescription() {
         ConformReport report = Conformance.drive(with(Described.NOTHING, Habit.NEVER_SYNCS), FEW);
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
-        assertTrue(report.details().toString().contains("checked: only what clients see"), report.details()::toString);
+        assertTrue(
+                report.details().toString().contains("checked: only client-visible behavior"),
+                report.details()::toString);
         Schedule saved = Schedule.parse(String.valueOf(report.replayable()));
         assertEquals(
                 Grade.LOSES_DATA,
@@ -167,10 +169,10 @@ class UndescribedTest {
     @Test
     void verdictSaysWhatTheNextDescriptionWouldAdd() {
         String messages = details(Described.MESSAGES);
-        assertTrue(details(Described.NOTHING).contains("to check the rules of safety"));
+        assertTrue(details(Described.NOTHING).contains("to check the safety rules"));
         assertTrue(messages.contains("to check the other three rules"), messages);
         String both = details(Described.MESSAGES_AND_WRITES);
-        assertTrue(both.contains("not checked: single steps"), both);
+        assertTrue(both.contains("not checked: individual steps"), both);
         assertFalse(both.contains("rules"), both);
     }
 

@@ -35,15 +35,15 @@ final class CommitHints extends Hints {
         } else if (commit == commitIndex()) {
             return;
         } else if (event.action() == TraceAction.IGNORE) {
-            cause("an Ignore event cannot raise commitIndex: a follower raises it when it handles a message of the"
-                    + " leader that covers the entry, and a leader when a quorum holds the entry");
+            cause("an Ignore event cannot raise commitIndex: a follower raises it when it handles a message"
+                    + " from the leader that covers the entry, and a leader when a quorum holds the entry");
         } else if (actsAsLeader) {
             leaderCommits(commit);
         } else if (isFromLeader()) {
             followerCommits(commit);
         } else if (event.action() == TraceAction.FLUSH) {
             fact(node + " raises its commitIndex to " + commit
-                    + " when its disk is flushed, but only a leader commits by what is on disks");
+                    + " when its disk is flushed, but only a leader may commit as a result of a flush");
         }
     }
 
@@ -60,8 +60,8 @@ final class CommitHints extends Hints {
             return;
         } else if (Long.valueOf(commit).equals(handled().get("leaderCommit"))) {
             cause(
-                    fact + ", the leaderCommit of the message. A new leader may know of fewer commits; that must not"
-                            + " lower the commitIndex of a follower",
+                    fact + ", the leaderCommit of the message. A new leader may have a lower commit index; that"
+                            + " must not lower the commitIndex of a follower",
                     advice);
         } else if (event.action().is(Action.HANDLE_APPEND_ENTRIES) && spec.isFixed()) {
             cause(
@@ -128,7 +128,7 @@ final class CommitHints extends Hints {
             cause(missed + ". So these are not enough to commit index " + commit);
         } else if (holders.remove(node) && !isQuorum(Quorums::commit, holders) && stored() < commit) {
             cause(node + " counts itself among the servers that hold index " + commit
-                    + ", but its disk has the log only up to index " + stored());
+                    + ", but it has persisted the log only up to index " + stored());
         }
     }
 

@@ -41,15 +41,17 @@ public final class Explanation {
 
     private static final String NOT_ALLOWED = "the spec does not allow this event in this state";
 
-    private static final String READ_RULE = "A leader answers a read once it has committed an entry of its term, and a"
-            + " quorum has confirmed since the read arrived that it leads, or by a lease (Reads.tla).";
+    private static final String READ_RULE =
+            "A leader serves a read once it has committed an entry in its term, and either holds a lease or has"
+                    + " confirmed its leadership with a quorum since the read arrived (Reads.tla).";
 
-    private static final String REJOIN_RULE = "A server that has lost its disk first installs a snapshot with an entry"
-            + " that a leader has committed without it. Then it counts only votes for its present request (Rejoin.tla).";
+    private static final String REJOIN_RULE =
+            "A server that lost its disk must first install a snapshot containing an entry committed without it."
+                    + " After that, it counts only votes for its current RequestVote (Rejoin.tla).";
 
     private static final Hint UNREPORTED_CONFIRMATIONS = new Hint(
             "the trace has too few ConfirmRead events for this read",
-            ". If it never has any, list ConfirmRead under \"omits\" in its header",
+            ". If it never records them, list ConfirmRead under \"omits\" in its header",
             false);
 
     private final Divergence divergence;
@@ -222,7 +224,7 @@ public final class Explanation {
         if (neverSent) {
             // In a complete trace, the network has delivered it.
             return (isComplete
-                            ? "its sender sent this message, although no step of the spec does"
+                            ? "this message was sent, but the spec does not allow sending it"
                             : "no such message was sent")
                     + (event.msg() == null ? "" : ": " + ValueText.of(event.msg()));
         }
@@ -287,13 +289,12 @@ public final class Explanation {
         String from = msg != null && msg.get("from") instanceof String name ? name : null;
         if (from != null && divergence.silent().contains(from)) {
             boolean mayBeEarlier = event.action().sends() != null && missing().isEmpty();
-            return List.of(
-                    "the trace has no earlier event of " + from + ". If each server has a file, --merge combines them"
-                            + (mayBeEarlier
-                                    ? ". If " + from
-                                            + " sent this request before the trace begins, or has no trace, give the state"
-                                            + " in which it did under \"initial\" in the header"
-                                    : ""));
+            return List.of("the trace has no earlier event of " + from
+                    + ". If each server has a file, --merge combines them"
+                    + (mayBeEarlier
+                            ? ". If " + from + " sent this request before the trace begins, or has no trace, give"
+                                    + " its state at that time under \"initial\" in the header"
+                            : ""));
         } else if (nearest == null || msg == null) {
             String sender = from == null ? "" : " by " + from;
             return nearest == null
@@ -393,7 +394,7 @@ public final class Explanation {
                 .toList();
         List<String> lines = new ArrayList<>(others.subList(0, Math.max(0, Math.min(most, others.size()))));
         if (lines.size() < others.size()) {
-            lines.add("and " + (others.size() - lines.size()) + " more attempts to explain the event"
+            lines.add("and " + (others.size() - lines.size()) + " more candidate spec steps for the event"
                     + (isComplete ? "" : " (shown with --verbose)"));
         }
         return lines;

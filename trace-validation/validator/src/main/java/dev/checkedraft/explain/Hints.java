@@ -232,9 +232,9 @@ abstract class Hints {
     String lacksVoters() {
         return spec.isFixed() || !votersInUse().isEmpty()
                 ? null
-                : node + " has two changes of voters in its log, but its commitIndex " + commitIndex()
-                        + " covers neither, so it may go by voters that are out of date. The commit index that covers"
-                        + " one change must be durable before the next change is";
+                : node + " has two membership changes in its log, but its commitIndex " + commitIndex()
+                        + " covers neither, so it may use a stale configuration. The commit index that covers one"
+                        + " change must be durable before the next change is";
     }
 
     boolean isQuorum(ToIntFunction<Quorums> quorum, Collection<String> servers) {
@@ -254,7 +254,7 @@ abstract class Hints {
         Voters former = spec.isFixed() ? null : spec.formerVoters(attempt.before(), values.node);
         return former == null || !spec.membership().isQuorum(former, quorum, server -> !servers.contains(server))
                 ? null
-                : node + " does not know that its last change of voters is committed, and the former voters " + former
+                : node + " does not know that its last membership change is committed, and the former voters " + former
                         + " can " + verb + " without " + String.join(", ", servers);
     }
 

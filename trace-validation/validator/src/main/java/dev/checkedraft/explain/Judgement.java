@@ -44,7 +44,7 @@ public record Judgement(
             reasons.add(open.where() + ": undecided: " + open.limit());
         }
         if (stopped != null) {
-            reasons.add("not validated to its end: " + stopped);
+            reasons.add("validation stopped early: " + stopped);
         }
         violations().stream()
                 .filter(acceptance::fails)

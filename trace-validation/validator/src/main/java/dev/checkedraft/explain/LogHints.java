@@ -53,12 +53,13 @@ final class LogHints extends Hints {
         if (losesCommitted()) {
             removesCommitted();
         } else if (after("role").equals(Variables.LEADER) && !"Follower".equals(reportedRole())) {
-            cause(node + " leads term " + ValueText.of(after("currentTerm")) + " and removes " + which
-                    + " from its log: a leader only appends (5.3), because followers may have the entries and commit"
-                    + " them later");
+            cause(node + " is leader of term " + ValueText.of(after("currentTerm")) + " and removes " + which
+                    + " from its log: a leader only appends (5.3), because followers may have the entries and"
+                    + " commit them later");
         } else if (specKeeps && event.action().is(Action.HANDLE_APPEND_ENTRIES)) {
-            fact(node + " removes " + which + ", although the message has no other entry there. A late or repeated"
-                    + " message must not cut off later entries (5.3)");
+            fact(node + " removes " + which
+                    + ", although the message has no conflicting entry there. A delayed or duplicated message must"
+                    + " not truncate later entries (5.3)");
         } else if (specKeeps) {
             fact(node + " removes " + which + " from its log, without an AppendEntries that conflicts with them (5.3)");
         }
@@ -93,7 +94,7 @@ final class LogHints extends Hints {
                 .toList();
         if (withoutValues.equals(reported) && !entries.equals(reported)) {
             cause(
-                    follower + " gets these entries without their values, as only a witness may",
+                    follower + " receives these entries without their values, which is only allowed for a witness",
                     ifOnly(field, ". If " + follower + " is one, name it under \"witnesses\" in the header"));
         }
     }
@@ -149,8 +150,8 @@ final class LogHints extends Hints {
             fact(node + " acknowledges index " + acknowledged + ", but its log ends at index " + length
                     + ". After a snapshot, the log ends at least where the snapshot does (7)");
         } else if (event.state().get(TraceEvent.STORED) instanceof Long stored && stored < acknowledged) {
-            cause(node + " acknowledged the log up to index " + acknowledged + ", but its disk has it only up to index "
-                    + stored);
+            cause(node + " acknowledged the log up to index " + acknowledged
+                    + ", but it has persisted it only up to index " + stored);
         }
     }
 }

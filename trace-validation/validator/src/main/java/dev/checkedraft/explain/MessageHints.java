@@ -79,7 +79,7 @@ final class MessageHints extends Hints {
             long count =
                     entries instanceof LogSize size ? size.length() : entries instanceof List<?> all ? all.size() : 0;
             long last = previous + count;
-            String rule = "a leader sends only what its log has (5.3), but ";
+            String rule = "a leader sends only entries from its log (5.3), but ";
             if (last > LogValue.length(log)) {
                 return rule + "this message goes up to index " + last + ", and the log of " + leader + " ends at index "
                         + LogValue.length(log);
@@ -122,8 +122,9 @@ final class MessageHints extends Hints {
                 + (term > own
                         ? ""
                         : agrees
-                                ? ": a receiver that goes by this term may count it for the wrong one"
-                                : ". In a refusal, this only keeps the receiver from learning of the newer term"));
+                                ? ": the receiver may count the response in the wrong term"
+                                : ". In a rejection, this only keeps the receiver from learning of"
+                                        + " the newer term"));
     }
 
     /** The meaning of {@code matchIndex} in a response, which figure 2 of the paper does not have. */
@@ -142,7 +143,7 @@ final class MessageHints extends Hints {
                 && handled().get("term") instanceof Long term
                 && term < term()
                 && (reason.differsIn("matchIndex") || reason.differsIn("commitIndex"))) {
-            fact("the response is of term " + term + ", and must not count in term " + term()
+            fact("the response is from term " + term + ", and must not count in term " + term()
                     + ": the entries that it acknowledges may have been replaced since");
         }
     }

@@ -63,7 +63,9 @@ final class RoleHints extends Hints {
     private void notLeader(String is) {
         String deed = event.action().isSend()
                 ? "sends entries and heartbeats"
-                : event.action() == TraceAction.ADVANCE_COMMIT_INDEX ? "commits by itself" : "appends new entries";
+                : event.action() == TraceAction.ADVANCE_COMMIT_INDEX
+                        ? "advances the commit index on its own"
+                        : "appends new entries";
         String fact = "only a leader " + deed + " (figure 2), but " + is;
         TLCState before = attempt.before();
         for (String other : spec.cluster().servers()) {
@@ -75,9 +77,9 @@ final class RoleHints extends Hints {
                         && !other.equals(msg.get("to"))
                         && MessageHints.whyUnsendable(other, name, before, msg) == null;
                 String advice =
-                        ". If it passes on the entries of " + other + ", which is safe, write this as an event of "
+                        ". If it forwards the entries of " + other + ", which is safe, write this as an event of "
                                 + other + ", and " + other + " as the sender wherever the message is handled";
-                cause(fact + ", which " + other + " leads", mayPassOn ? advice : "");
+                cause(fact + ", whose leader is " + other, mayPassOn ? advice : "");
                 return;
             }
         }
@@ -138,10 +140,11 @@ final class RoleHints extends Hints {
             cause(lacksVoters);
         } else if ("Leader".equals(reportedRole()) && !isElected) {
             cause(
-                    node + " needs the votes of " + needed(Quorums::election) + " to lead; it has those of " + names,
+                    node + " needs the votes of " + needed(Quorums::election) + " to become leader; it has votes from "
+                            + names,
                     mayListOthers(votes.size()) ? ". The header may list servers that do not vote" : "");
         } else if ("Leader".equals(reportedRole()) && missed != null) {
-            cause(missed + ". So their votes are not enough to lead");
+            cause(missed + ". So their votes are not enough to win the election");
         } else if (isElected && reason.differsIn("role") && after("role").equals(Variables.LEADER) && !starts) {
             cause(node + " has the votes of " + names + ", and needs " + needed(Quorums::election)
                     + ", so it becomes leader (5.2)");
@@ -170,7 +173,7 @@ final class RoleHints extends Hints {
             return;
         } else if (handled().get("term") instanceof Long newer && newer > term()) {
             cause(
-                    node + " leads term " + term() + " and gets a message of term " + newer
+                    node + " is leader of term " + term() + " and receives a message of term " + newer
                             + ", so it must become a follower (5.1)",
                     ifOnly(
                             "role",
@@ -206,7 +209,7 @@ final class RoleHints extends Hints {
 
     private void termGoesBack() {
         if (event.state().get("currentTerm") instanceof Long term && term < term()) {
-            fact("a server's term never goes back (5.1), but " + node + " goes from term " + term() + " to " + term
+            fact("a server's term never decreases (5.1), but " + node + " goes from term " + term() + " to " + term
                     + ", in which it could vote again");
         }
     }
@@ -219,7 +222,7 @@ final class RoleHints extends Hints {
                 && staysInTerm
                 && vote.spec().equals(ValueText.of(at("votedFor")))) {
             fact(node + " forgets its vote for " + vote.spec() + ", and could vote again in term " + term()
-                    + ": votedFor is only reset when the term rises, not when the role changes (5.2)");
+                    + ": votedFor is only reset when the term increases, not when the role changes (5.2)");
         }
     }
 
@@ -232,8 +235,8 @@ final class RoleHints extends Hints {
             fact(node + " lost its " + (lostTerm ? "term" : "vote") + " in the restart: term and vote must be synced to"
                     + " disk before a server sends a message or commits an entry that depends on them (figure 2)");
         } else if (vote != null) {
-            fact(node + " restarts with a vote that it did not give in term " + term
-                    + ": a crash must not leave the term of one write with the vote of another");
+            fact(node + " restarts with a vote that it did not cast in term " + term
+                    + ": term and vote must be persisted atomically");
         }
     }
 }

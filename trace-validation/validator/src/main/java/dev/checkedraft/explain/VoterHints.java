@@ -20,14 +20,14 @@ final class VoterHints extends Hints {
         if (appended != null && isDisabled() && leads()) {
             change(appended);
         } else if (voters != null && event.action().is(Action.RESTART)) {
-            cause("a server takes the voters from its snapshot and its log (6), which give " + voters.spec() + ", but "
-                    + node + " restarts with " + voters.trace());
+            cause("a server restores its configuration from its snapshot and log (6), which give " + voters.spec()
+                    + ", but " + node + " restarts with " + voters.trace());
         } else if (voters != null
                 && event.state().get(TraceEvent.VOTERS) instanceof Voters reported
                 && votersBefore().contains(reported)
                 && LogValue.commonPrefix(at("log"), after("log")) < logLength()) {
-            cause("this event removes the entry with the voters " + reported + " from the log of " + node
-                    + ", which must go back to " + voters.spec());
+            cause("this event removes the configuration entry " + reported + " from the log of " + node
+                    + ", which must revert to " + voters.spec());
         }
     }
 
@@ -45,13 +45,14 @@ final class VoterHints extends Hints {
         if (pending > commitIndex()
                 ? Objects.equals(appended, Entries.get(at("log"), pending).voters())
                 : votersBefore().contains(appended)) {
-            cause(node + " only repeats its voters, which is safe: write this entry as a no-op, with Propose");
+            cause(node
+                    + " appends an unchanged configuration, which is safe: write this entry as a no-op, with Propose");
         } else if (pending > commitIndex()) {
-            cause("a leader changes the voters only once the previous change is committed, but that is at index "
-                    + pending + ", and the commitIndex of " + node + " is " + commitIndex());
+            cause("a leader starts a membership change only once the previous change is committed, but that"
+                    + " is at index " + pending + ", and the commitIndex of " + node + " is " + commitIndex());
         } else if (spec.membership().onAppend() && !hasCommitted) {
-            cause(node + " changes the voters before it has committed an entry of its term, so a change by an earlier"
-                    + " leader may still take effect"
+            cause(node + " starts a membership change before it has committed an entry of its term, so a change by an"
+                    + " earlier leader may still take effect"
                     + (appended.sets().size() > 1
                             ? ". The paper allows that for entering joint consensus, but the proof of AnyRaft.tla does"
                                     + " not cover it"

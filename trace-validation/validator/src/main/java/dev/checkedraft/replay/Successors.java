@@ -119,7 +119,7 @@ final class Successors {
             return;
         }
         if (states.size() > maxStates) {
-            exceeded = "more than " + maxStates + " spec states explain the trace up to here (--frontier)";
+            exceeded = "more than " + maxStates + " spec states are consistent with the trace so far (--frontier)";
             hasTooManyStates = true;
             return;
         }
@@ -136,7 +136,7 @@ final class Successors {
             bytes = bytes(states, cluster);
             // Stop at half the limit. Otherwise almost every further state would repeat this expensive measurement.
             if (bytes > maxBytes / 2) {
-                exceeded = outOfMemory("the spec states that explain the trace up to here", maxBytes);
+                exceeded = outOfMemory("the spec states consistent with the trace so far", maxBytes);
             }
         }
     }
@@ -144,7 +144,7 @@ final class Successors {
     /** The message for an exceeded memory limit, with advice. */
     static String outOfMemory(String what, long bytes) {
         return what + " take more than " + (bytes >> 20)
-                + " MB, their share of the heap: give the JVM more, as in RAFT_JAVA_OPTS=-Xmx4g";
+                + " MB, their share of the heap: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g";
     }
 
     /** The memory taken by states, with shared logs and past states counted once. */

@@ -32,7 +32,7 @@ public sealed interface Verdict {
         /** The verdict without its location. */
         public String text() {
             if (evidence.events() == 0 && !event.action().isRead()) {
-                return "in the state before it, given by \"initial\" in the header, " + property + " does not hold: "
+                return "in the preceding state, given by \"initial\" in the header, " + property + " does not hold: "
                         + what;
             }
             return event.node() + " " + event.action().label() + ": "

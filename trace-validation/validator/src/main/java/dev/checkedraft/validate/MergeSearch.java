@@ -513,7 +513,7 @@ final class MergeSearch {
     private void decide() {
         Verdict.Diverged diverged = furthest;
         if (diverged == null) {
-            throw new IllegalStateException("no event was found to be unexplained");
+            throw new IllegalStateException("the merge failed without a diverging event");
         }
         TraceLocation where = diverged.divergence().where();
         String untriedReason = replay.untriedReason();
@@ -542,7 +542,7 @@ final class MergeSearch {
 
     private static String tooMany(LocatedEvent postponed) {
         TraceEvent event = postponed.values().event;
-        return "there are too many orders of the merged traces to try all: report all of msg in "
+        return "the merged traces have too many possible interleavings: report all fields of msg in "
                 + event.action().label() + " at " + postponed.where();
     }
 

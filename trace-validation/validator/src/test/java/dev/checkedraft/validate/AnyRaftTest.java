@@ -284,9 +284,9 @@ class AnyRaftTest {
             """;
         Verdict.Unsafe unsafe = assertInstanceOf(Verdict.Unsafe.class, validate(header, lines, false));
         assertEquals(
-                "n1 and n3 both hold an entry of term 1 at index 2, but differ there or before. The trace contradicts"
-                        + " itself: by \"initial\" in its header, n3 began with 2 entries, the last of term 1,"
-                        + " before any server led that term",
+                "n1 and n3 both hold an entry of term 1 at index 2, but their logs differ at or before"
+                        + " it. The trace contradicts itself: according to \"initial\" in its header, n3 began with"
+                        + " 2 entries, the last of term 1, before any server led that term",
                 unsafe.what());
     }
 }

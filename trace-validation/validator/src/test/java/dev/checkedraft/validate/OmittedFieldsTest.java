@@ -168,7 +168,7 @@ class OmittedFieldsTest {
         List<TraceEvent> events = without(TestRuns.events(6, 3, EVENTS), Set.of(field));
         Verdict.Undecided verdict =
                 assertInstanceOf(Verdict.Undecided.class, validate(header(3, Set.of(), Set.of()), events));
-        String expected = field + (field.equals("entries") ? " (or how many they are)" : "") + " of SendAppendEntries";
+        String expected = field + (field.equals("entries") ? " (or their count)" : "") + " of SendAppendEntries";
         assertTrue(verdict.limit().endsWith("; to decide, the trace must report " + expected), verdict.limit());
     }
 
@@ -245,9 +245,9 @@ class OmittedFieldsTest {
             limit = verdict instanceof Verdict.Undecided open ? open.limit() : verdict.toString();
         }
         assertEquals(
-                "more than 2 spec states explain the trace up to here (--frontier); to decide, the trace must report"
-                        + " currentTerm, sent.voteGranted of HandleRequestVote; currentTerm, sent.matchIndex, log of"
-                        + " HandleAppendEntries",
+                "more than 2 spec states are consistent with the trace so far (--frontier); to decide,"
+                        + " the trace must report currentTerm, sent.voteGranted of HandleRequestVote; currentTerm,"
+                        + " sent.matchIndex, log of HandleAppendEntries",
                 limit);
     }
 }

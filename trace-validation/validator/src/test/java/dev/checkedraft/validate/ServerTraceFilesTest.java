@@ -67,7 +67,7 @@ class ServerTraceFilesTest {
 
     @Test
     void rejoinWithoutBarrierIsRejected() throws IOException {
-        assertRejectedWithout("HandleRejoin", "no leader has noted a barrier");
+        assertRejectedWithout("HandleRejoin", "no leader has recorded a rejoin barrier");
     }
 
     @Test

@@ -277,8 +277,8 @@ public class TraceValidatorTest {
         assertFalse(validator.feed(event(Action.HANDLE_REQUEST_VOTE_RESPONSE, "c", "d")));
         Verdict.Unsafe unsafe = assertInstanceOf(Verdict.Unsafe.class, validator.verdict());
         assertEquals(
-                "trace:7: c HandleRequestVoteResponse: a step of Raft.tla after which ElectionSafety does not hold:"
-                        + " c leads term 1, which a led",
+                "trace:7: c HandleRequestVoteResponse: a step of Raft.tla after which ElectionSafety does"
+                        + " not hold: c is leader of term 1, but a was already its leader",
                 unsafe.headline());
         assertEquals(6, unsafe.evidence().events());
         assertEquals(5, unsafe.evidence().safe());

@@ -47,13 +47,14 @@ public record FaultProfile(
         check("slice", slice);
         if (fastClock < 0 || fastClock > NodeIds.MOST) {
             throw new IllegalArgumentException(
-                    "the node with the fast clock is 1 to " + NodeIds.MOST + ", or 0 for none, not " + fastClock);
+                    "the node with the fast clock must be 1 to " + NodeIds.MOST + ", or 0 for none, not " + fastClock);
         }
     }
 
     private static void check(String name, double probability) {
         if (!(probability >= 0 && probability <= 1)) {
-            throw new IllegalArgumentException("the probability \"" + name + "\" is from 0 to 1, not " + probability);
+            throw new IllegalArgumentException(
+                    "the probability \"" + name + "\" must be from 0 to 1, not " + probability);
         }
     }
 

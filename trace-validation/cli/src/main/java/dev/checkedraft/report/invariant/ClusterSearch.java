@@ -104,7 +104,7 @@ public final class ClusterSearch {
         return untested.containsKey(name)
                 ? List.of()
                 : search(name).premisesNeverMet().stream()
-                        .map(premise -> "but " + premise.neverMet() + where + ": check that it says what you mean")
+                        .map(premise -> "but " + premise.neverMet() + where + ": the formula may be vacuously true")
                         .toList();
     }
 
@@ -121,7 +121,7 @@ public final class ClusterSearch {
                         + " with up to 5 servers, using " + WalkModel.NUMBERS + " in place of Nat in \\A."));
         lines.addAll(premisesNeverMet(name));
         if (search.made() > 0 && !search.actionsNeverTaken().isEmpty()) {
-            lines.add("No walk took " + String.join(", ", search.actionsNeverTaken()) + ".");
+            lines.add("No walk executed " + String.join(", ", search.actionsNeverTaken()) + ".");
         }
         return lines;
     }
@@ -136,7 +136,7 @@ public final class ClusterSearch {
         }
         List<String> facts = proof.relatedFacts(name);
         if (!facts.isEmpty()) {
-            lines.add("These proved facts about its variables do not suffice: " + String.join(", ", facts) + ".");
+            lines.add("These proved invariants are not sufficient: " + String.join(", ", facts) + ".");
         }
         lines.add("If these actions cannot violate it, add a supporting invariant to the same file. If they"
                 + " can, raise --runs.");

@@ -36,7 +36,7 @@ final class FormulaAnswers {
             Literal literal = formulas.literals().get(0);
             throw new IllegalArgumentException(formulas.located(literal.place().toString()) + ": the spec has no \""
                     + literal.string() + "\": its " + (literal.isServer() ? "servers" : "values")
-                    + " have no names, except on a trace. Quantify over " + (literal.isServer() ? "Server" : "Value")
+                    + " are anonymous, except in a trace. Quantify over " + (literal.isServer() ? "Server" : "Value")
                     + ", or write " + (literal.isServer() ? "Nil" : "NoOp") + " without quotation marks");
         }
         this.formulas = formulas;

@@ -109,7 +109,7 @@ final class FormulaRuns {
         }
         String where = " in " + Plurals.of(Math.min(made, FIRST_RUNS), "random runs");
         return core.premisesBesides(name, met).stream()
-                .map(premise -> "but " + premise + where + ": check that it says what you mean")
+                .map(premise -> "but " + premise + where + ": the formula may be vacuously true")
                 .toList();
     }
 }

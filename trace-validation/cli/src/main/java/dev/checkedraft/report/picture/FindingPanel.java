@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** Formats the verdict and its explanation, which the page shows next to the event that decided the verdict. */
 final class FindingPanel {
-    private static final Pattern LINE = Pattern.compile("\\bline \\d+");
+    private static final Pattern LINE = Pattern.compile("(\\bline |^run:)\\d+");
 
     private final Picture picture;
     private final StringBuilder html = new StringBuilder();
@@ -37,19 +37,19 @@ final class FindingPanel {
     }
 
     private void verdict() {
-        String event = "event " + (picture.decisive + 1);
+        String event = picture.label(picture.decisive);
         if (picture.verdict instanceof Verdict.Diverged diverged) {
             diverged(diverged.divergence());
         } else if (picture.verdict instanceof Verdict.Unsafe unsafe) {
-            title("wrong", "The cluster is not safe after " + event);
+            title("wrong", "Safety is violated after " + event);
             add("<p><b>%s</b> does not hold: %s</p>\n", unsafe.property(), unsafe.what());
         } else if (picture.verdict instanceof Verdict.Undecided undecided) {
             title("other", "Undecided from " + event + " on");
             add("<p>%s</p>\n", undecided.limit());
         } else if (picture.findings.isEmpty()) {
-            title("right", "Accepted: every event is a step of Raft");
+            title("right", "Accepted: every event matches the spec");
         } else {
-            add("<p>Every event is a step of Raft.</p>\n");
+            add("<p>Every event matches the spec.</p>\n");
             if (picture.isStalled) {
                 add("<p>From %s on, no leader is elected, and no more entries are committed.</p>\n", event);
             }
@@ -73,7 +73,11 @@ final class FindingPanel {
     private void addKnown() {
         boolean diverges = picture.verdict instanceof Verdict.Diverged;
         for (int k = 0; k < picture.findings.size() && !(diverges && k > 0); k++) {
-            add(k == 0 ? "<h2 class=\"other\">%s</h2>\n" : "<p>%s</p>\n", picture.findings.get(k));
+            if (k == 0) {
+                title(picture.isSevere() ? "failure" : "other", picture.findings.get(k));
+            } else {
+                add("<p>%s</p>\n", picture.findings.get(k));
+            }
         }
     }
 
@@ -90,7 +94,7 @@ final class FindingPanel {
         String action = divergence.event().action().label();
         Reason reason = explanation.reasons().get(0);
         FalseGuard guard = reason.falseGuard();
-        title("wrong", "Event " + (picture.decisive + 1) + " is not a step of Raft");
+        title("wrong", "The spec does not allow " + picture.label(picture.decisive));
         if (!reason.differences().isEmpty()) {
             head(node + " " + action, "trace", "spec");
             for (Difference difference : reason.differences()) {
@@ -124,8 +128,8 @@ final class FindingPanel {
             }
         }
         add(
-                "<details><summary>The explanation in full</summary><pre tabindex=\"0\">%s</pre></details>\n",
-                explanation.text(true));
+                "<details><summary>Full explanation</summary><pre tabindex=\"0\">%s</pre></details>\n",
+                picture.findings.isEmpty() ? explanation.text(true) : events(explanation.text(true)));
     }
 
     private void head(String... titles) {
@@ -139,10 +143,10 @@ final class FindingPanel {
     /** Replaces line numbers in a text by event numbers, which the page shows. */
     private String events(String text) {
         return LINE.matcher(text).replaceAll(found -> {
-            long line = Long.parseLong(found.group().substring("line ".length()));
+            long line = Long.parseLong(found.group().replaceAll("\\D", ""));
             int number = Collections.binarySearch(
                     picture.rows.stream().map(Row::line).toList(), line);
-            return number < 0 ? found.group() : "event " + (number + 1);
+            return number < 0 ? found.group() : picture.label(number);
         });
     }
 

@@ -3,6 +3,7 @@ package dev.checkedraft.report.picture;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A run found by a command, which can be drawn like a trace file.
@@ -22,8 +24,26 @@ import java.util.List;
  * @param findings the command's findings, one per line: first the failure, then its reasons
  * @param trace the trace of the run
  * @param focus where the page opens, if every event is a step of Raft
+ * @param steps how the findings number the run
  */
-public record FoundRun(String title, List<String> findings, AtomicFile.Content trace, Focus focus) {
+public record FoundRun(String title, List<String> findings, AtomicFile.Content trace, Focus focus, Steps steps) {
+
+    /**
+     * The schedule steps of a text report, which the page shows instead of event numbers.
+     *
+     * @param ofEvents the step of each event; empty to number the events
+     * @param last the last step of the report
+     * @param grade the grade of the failure in that step; null if there is none
+     */
+    public record Steps(
+            List<Integer> ofEvents, int last, @Nullable Grade grade) {
+        static final Steps NONE = new Steps(List.of(), 0, null);
+
+        public Steps {
+            ofEvents = List.copyOf(ofEvents);
+        }
+    }
+
     /** The event at which the page opens. */
     public enum Focus {
         START,
@@ -38,7 +58,7 @@ public record FoundRun(String title, List<String> findings, AtomicFile.Content t
 
     /** A run whose page opens at the start. */
     public FoundRun(String title, List<String> findings, AtomicFile.Content trace) {
-        this(title, findings, trace, Focus.START);
+        this(title, findings, trace, Focus.START, Steps.NONE);
     }
 
     public FoundRun {

@@ -16,6 +16,7 @@ record Mark(Kind kind, String words) {
         CUT,
         CRASH,
         CHOICE,
+        FAILURE,
         DECISIVE;
 
         String label() {

@@ -63,6 +63,7 @@ final class Page {
             case "TITLE" -> Html.escape(picture.title);
             case "STYLE" -> Html.resource("report/picture/palette.css") + Html.resource("report/picture/picture.css");
             case "FINDING" -> FindingPanel.of(picture);
+            case "SEVERITY" -> picture.isDeviation() ? "deviation" : "";
             case "WIDTH" -> String.valueOf(GUTTER + servers.size() * lane);
             case "SERVERS" -> String.valueOf(servers.size());
             case "STRETCH" -> events(from, to);
@@ -83,7 +84,7 @@ final class Page {
                 html.append(row.has(Mark.Kind.DECISIVE) ? " class=\"wrong\"" : " class=\"other\"");
             }
             String what = servers.get(row.lane()) + " " + row.action();
-            html.append("><b>").append(number + 1).append("</b> ").append(Html.escape(what));
+            html.append("><b>").append(picture.number(number)).append("</b> ").append(Html.escape(what));
             html.append(" <i>").append(Html.escape(row.words())).append("</i>");
             for (Mark mark : row.marks()) {
                 html.append(" <em class=\"").append(mark.kind().label()).append("\">");
@@ -124,6 +125,7 @@ final class Page {
         }
         Map<String, Object> data = new LinkedHashMap<>();
         data.put("decisive", picture.decisive);
+        data.put("steps", picture.steps.ofEvents());
         data.put("from", from);
         data.put("lane", lane);
         data.put("rows", picture.rows);
@@ -138,7 +140,7 @@ final class Page {
             for (int number = 0; number < picture.rows.size(); number++) {
                 @Nullable TraceEvent event = reader.next();
                 if (event == null) {
-                    throw new IOException(picture.trace + ": became shorter while it was drawn");
+                    throw new IOException(picture.trace + ": the file was truncated during rendering");
                 }
                 writer.accept(event);
             }

@@ -3,6 +3,7 @@ package dev.checkedraft.report.picture;
 import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
@@ -31,6 +32,7 @@ public final class Picture {
     /** The findings of the command that found the run, one per line; empty for a trace file. */
     final List<String> findings;
 
+    final FoundRun.Steps steps;
     final TraceHeader header;
     final List<Row> rows;
     final List<Arrow> arrows;
@@ -61,10 +63,11 @@ public final class Picture {
     Picture(Path trace, Verdict verdict, String name, @Nullable FoundRun found) throws IOException {
         findings = found == null ? List.of() : found.findings();
         FoundRun.Focus focus = found == null ? FoundRun.Focus.START : found.focus();
+        steps = found == null ? FoundRun.Steps.NONE : found.steps();
         this.trace = trace;
         this.verdict = verdict;
         TraceLocation where = where(verdict);
-        Map<Long, List<Mark>> marks = marks(verdict, where);
+        Map<Long, List<Mark>> marks = marks(verdict, where, steps.ofEvents().isEmpty() ? "diverges" : "deviates");
         int decides = Arrow.NONE;
         String left = "";
         try (TraceReader reader = TraceReader.open(trace)) {
@@ -75,7 +78,7 @@ public final class Picture {
                 for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
                     int number = drawn.all().size();
                     if (number == MAX_EVENTS) {
-                        left = "Only the first " + MAX_EVENTS + " events are drawn.";
+                        left = "Only the first " + MAX_EVENTS + " events are shown.";
                         break;
                     }
                     if (where != null && where.line() == reader.line()) {
@@ -99,9 +102,36 @@ public final class Picture {
             String words = isStalled ? "no progress from here on" : "the run failed here";
             rows.set(decides, rows.get(decides).with(new Mark(Mark.Kind.DECISIVE, words)));
         }
+        Grade grade = steps.grade();
+        int failed = steps.ofEvents().lastIndexOf(steps.last());
+        if (where != null && grade != null && grade != Grade.DEVIATES && failed >= 0 && failed < rows.size()) {
+            rows.set(failed, rows.get(failed).with(new Mark(Mark.Kind.FAILURE, grade.label())));
+        }
         decisive = decides;
         title = found != null || decides == Arrow.NONE ? name : name + " at event " + (decides + 1);
         leftOut = left;
+    }
+
+    /** The number shown beside an event, which is counted from 0. */
+    int number(int event) {
+        return event >= 0 && event < steps.ofEvents().size() ? steps.ofEvents().get(event) : event + 1;
+    }
+
+    /** Names an event as the text report does: "step 6" or "event 9". */
+    String label(int event) {
+        return (steps.ofEvents().isEmpty() ? "event " : "step ") + number(event);
+    }
+
+    /** Whether the decisive event is graded as a deviation, which is shown in amber instead of red. */
+    boolean isDeviation() {
+        return steps.grade() == Grade.DEVIATES || (steps.grade() != null && where(verdict) != null);
+    }
+
+    /** Whether the command's own finding is shown in red. */
+    boolean isSevere() {
+        return steps.grade() == null
+                ? verdict instanceof Verdict.Diverged || verdict instanceof Verdict.Unsafe
+                : steps.grade() != Grade.DEVIATES;
     }
 
     private static int afterLastSuccess(List<Row> rows) {
@@ -125,7 +155,7 @@ public final class Picture {
     }
 
     /** Returns the marks of single events that follow from the verdict, by line. */
-    private static Map<Long, List<Mark>> marks(Verdict verdict, @Nullable TraceLocation where) {
+    private static Map<Long, List<Mark>> marks(Verdict verdict, @Nullable TraceLocation where, String divergence) {
         Map<Long, List<Mark>> marks = new LinkedHashMap<>();
         for (Map.Entry<String, Choice> choice : verdict.evidence().choices().entrySet()) {
             long count = choice.getValue().count();
@@ -136,7 +166,7 @@ public final class Picture {
         }
         if (where != null) {
             String word = verdict instanceof Verdict.Diverged
-                    ? "diverges"
+                    ? divergence
                     : verdict instanceof Verdict.Unsafe ? "unsafe" : "undecided from here";
             marks.computeIfAbsent(where.line(), line -> new ArrayList<>()).add(new Mark(Mark.Kind.DECISIVE, word));
         }

@@ -32,7 +32,7 @@ record Row(long line, int lane, String action, String words, String role, long t
     /** The same row with one more highlight. */
     Row with(Mark mark) {
         List<Mark> more = new ArrayList<>(marks);
-        more.add(mark);
+        more.add(0, mark);
         return new Row(line, lane, action, words, role, term, List.copyOf(more));
     }
 }

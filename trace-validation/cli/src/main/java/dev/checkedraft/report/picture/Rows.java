@@ -87,12 +87,12 @@ final class Rows {
         }
         if (state.get("log") instanceof LogChange log) {
             if (log.from() <= server.length) {
-                marks.add(new Mark(Mark.Kind.CUT, "log cut from " + log.from()));
+                marks.add(new Mark(Mark.Kind.CUT, "log truncated from " + log.from()));
             }
             server.length = log.from() - 1 + log.entries().size();
         } else if (state.get("log") instanceof LogSize log) {
             if (log.length() < server.length) {
-                marks.add(new Mark(Mark.Kind.CUT, "log cut to " + log.length()));
+                marks.add(new Mark(Mark.Kind.CUT, "log truncated to " + log.length()));
             }
             server.length = log.length();
         }

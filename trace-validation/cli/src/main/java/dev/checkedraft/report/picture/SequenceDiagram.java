@@ -128,8 +128,8 @@ public final class SequenceDiagram {
             note(number, arrow == null && !events.get(number - first).action().isSend());
             for (Arrow other : unhandled.getOrDefault(number, List.of())) {
                 boolean lost = other.to() == Arrow.NONE;
-                String what = number + " " + other.type()
-                        + (lost ? ", handled by no event" : ", handled in " + (other.to() + 1));
+                String what =
+                        number + " " + other.type() + (lost ? ", never handled" : ", handled in " + (other.to() + 1));
                 arrow(other, lost ? syntax.lost : syntax.late, what, "");
             }
         }

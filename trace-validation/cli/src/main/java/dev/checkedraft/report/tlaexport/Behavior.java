@@ -103,8 +103,8 @@ public final class Behavior {
                     next.add(before.then(after, cluster.packets(after)));
                 }
                 if (next.size() > MAX_STATES) {
-                    return new TlcVerdict.NoVerdict("more than " + MAX_STATES + " states of the spec explain event "
-                            + (k + 1) + ": the trace has too few fields");
+                    return new TlcVerdict.NoVerdict("more than " + MAX_STATES
+                            + " spec states are consistent with event " + (k + 1) + ": the trace has too few fields");
                 }
             }
             if (next.isEmpty()) {

@@ -50,7 +50,7 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
         try (TraceReader reader = TraceReader.open(trace)) {
             if (reader.header().version() != TraceHeader.VERSION) {
                 throw new IllegalArgumentException(
-                        trace + ": expected version " + TraceHeader.VERSION + " of the format, the one for Raft.tla");
+                        trace + ": expected trace format version " + TraceHeader.VERSION + ", which targets Raft.tla");
             }
             TraceEvent event = last == 0 ? null : reader.next();
             while (event != null) {

@@ -75,7 +75,7 @@ public record CheckedRun(
             Divergence at = diverged.divergence();
             String action = at.event().action().label();
             return new Failure(
-                    "no step of the spec: " + action,
+                    "not allowed by the spec: " + action,
                     "event " + (at.where().line() - 1) + " of the trace is not a step of the spec: " + action + " of "
                             + at.event().node());
         } else if (verdict instanceof Verdict.Unsafe unsafe) {

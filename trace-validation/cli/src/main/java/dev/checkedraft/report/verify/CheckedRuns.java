@@ -107,7 +107,7 @@ public record CheckedRuns(
     public String summary() {
         return String.format(
                 Locale.ROOT,
-                "%-8s %,6d with seeds from %d on: %,9d events replayed, %,d runs diverged or unsafe (%.1f s)",
+                "%-8s %,6d runs from seed %d: %,9d events replayed, %,d runs diverged or unsafe (%.1f s)",
                 part.label(),
                 runs,
                 seed,

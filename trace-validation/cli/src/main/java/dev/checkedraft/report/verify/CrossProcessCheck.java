@@ -55,7 +55,7 @@ public final class CrossProcessCheck {
                 String line = lines.readLine();
                 if (line == null && other.waitFor() != ExitCode.FAILED) {
                     throw new IOException(
-                            "the second process ended with " + other.exitValue() + " before its last run");
+                            "the second process exited with " + other.exitValue() + " before its last run");
                 }
                 if (!checksum.equals(line)) {
                     differing.add(run);

@@ -58,7 +58,10 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
         CheckedRun again = repeats ? CheckedRun.of(minimal) : run;
         Failure minimalFailure = again.failure() == null ? failure : again.failure();
         String what = minimalFailure.what()
-                + (repeats ? "" : "; it does not fail again, so the core depends on more than its inputs and its seed");
+                + (repeats
+                        ? ""
+                        : "; the failure does not reproduce, so the core depends on more than its inputs"
+                                + " and its seed");
         Path file = folder.resolve(String.format(
                 Locale.ROOT, "failure-%08x.schedule", minimal.text().hashCode()));
         minimal.save(file, what + "\nFound by " + foundBy + "\n" + RunChecksum.comment(minimal));
@@ -86,11 +89,11 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
     public String text(String command) {
         return String.format(
                 Locale.ROOT,
-                "FAILED: %s%nA schedule of %d decisions, reduced to %d%s, saved as %s (run it with %s):%n%s%n%s",
+                "FAILED: %s%nA schedule of %d decisions, shrunk to %d%s, saved as %s (run it with %s):%n%s%n%s",
                 what,
                 decisions,
                 minimal.size(),
-                isCutShort ? " (a shorter one may exist: minimization reached its limit)" : "",
+                isCutShort ? " (a shorter one may exist: shrinking reached its limit)" : "",
                 file,
                 command,
                 Transcript.of(minimal),

@@ -22,7 +22,7 @@ public final class HangReport {
 
     private static void report(Call call, String position) {
         System.err.println("\nFAILED: the core hangs on an input: " + call.what());
-        System.err.println("After " + MAX_SECONDS + " s of processor time it is at " + position);
+        System.err.println("After " + MAX_SECONDS + " s of CPU time it is at " + position);
         Schedule run = call.run();
         if (run != null) {
             Path file = Path.of(String.format(

@@ -42,7 +42,7 @@ public final class Summary {
             "Restarts",
             "States",
             "Transitions",
-            "Steps of a server",
+            "Distinct server steps",
             "Seconds",
             "Result");
     private final TextTable parts = new TextTable(
@@ -80,7 +80,7 @@ public final class Summary {
     /** Adds the reason why there was no proof. */
     public void notProved(String why) {
         isPartMissing = true;
-        proofs.append("<p>Not tried: ").append(Html.escape(why)).append("</p>\n");
+        proofs.append("<p>Not proved: ").append(Html.escape(why)).append("</p>\n");
     }
 
     /**
@@ -108,7 +108,7 @@ public final class Summary {
             if (!verdict.isProved()) {
                 failure(
                         "The proof of " + spec + ": " + verdict.obligation(),
-                        verdict.reason() + "\nraft prove --module " + spec + " says why",
+                        verdict.reason() + "\nrun raft prove --module " + spec + " for details",
                         "");
             }
         }
@@ -161,10 +161,7 @@ public final class Summary {
                 runs.seconds(),
                 link);
         if (!runs.missing().isEmpty()) {
-            failure(
-                    "Runs: " + part + " did not reach some situations often enough",
-                    String.join("\n", runs.missing()),
-                    "");
+            failure("Runs: " + part + " missed its coverage targets", String.join("\n", runs.missing()), "");
         }
     }
 
@@ -219,24 +216,23 @@ public final class Summary {
                 + Html.escape(command) + "</code> on " + date + ", with Java " + java + " and "
                 + Runtime.getRuntime().availableProcessors() + " processors.</p></header>\n<main>\n");
         if (models.html("").isEmpty()) {
-            body.append(
-                    "<p>Only runs were requested: the spec was neither model-checked nor proved, and the core was not"
-                            + " explored.</p>\n");
+            body.append("<p>Only simulation was requested: the spec was neither model-checked nor proved, and"
+                    + " the core was not explored.</p>\n");
         }
         section(body, "Failures", String.join("", failures));
         section(body, "The spec, model-checked", models.html("Every state within a model's bounds"));
-        section(body, "The spec, proved for any servers, terms and logs", proofs.toString());
+        section(body, "The spec, proved for any number of servers, terms and entries", proofs.toString());
         section(
                 body,
                 "The core, under every schedule within bounds",
                 explorations.html("Every step is a step of Raft.tla"));
-        section(body, "The core under faults, every run replayed against the spec", parts.html("Runs by part"));
-        section(body, "Situations that the runs reached", milestones.html("All runs together"));
+        section(body, "The core under faults, every run replayed against the spec", parts.html("Runs by workload"));
+        section(body, "Coverage counters", milestones.html("All runs together"));
         if (evidence != null) {
-            section(body, "Branches of the spec that the runs took", new SpecCoverage(evidence).html());
+            section(body, "Spec branch coverage", new SpecCoverage(evidence).html());
         }
-        section(body, "The slowest run of each part", String.join("", pictures));
-        body.append("<p>The build also measures how many planted bugs these checks find: see");
+        section(body, "The slowest run of each workload", String.join("", pictures));
+        body.append("<p>The build also measures how many injected bugs these checks find: see");
         body.append(" <code>docs/CLAIMS.md</code>.</p>\n</main>\n");
         String style = Html.resource("report/picture/palette.css") + Html.resource("report/verify/summary.css");
         String page = Html.resource("report/verify/summary.html")

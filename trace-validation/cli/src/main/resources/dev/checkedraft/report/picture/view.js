@@ -8,8 +8,11 @@
   const find = id => document.getElementById(id);
 
   const [first, head, ...lines] = (await unpacked(find("data").textContent)).trim().split("\n");
-  /** @type {{ rows: Row[], arrows: Arrow[], decisive: number, from: number, lane: number, spec: Record<string, [string, string]> }} */
-  const { rows, arrows, decisive, from: opensAt, lane: LANE, spec } = JSON.parse(first);
+  /** @type {{ rows: Row[], arrows: Arrow[], decisive: number, steps: number[], from: number, lane: number, spec: Record<string, [string, string]> }} */
+  const { rows, arrows, decisive, steps, from: opensAt, lane: LANE, spec } = JSON.parse(first);
+  /** @type {(event: number) => number} The step in the text report, if there is one, or else the event's own number. */
+  const numberOf = event => steps[event] ?? event + 1;
+  const unit = steps.length > 0 ? "step" : "event";
   /** @type {Header} */
   const header = JSON.parse(head);
   const { servers } = header;
@@ -153,7 +156,7 @@
   function drawRow(number) {
     const [lane, action, words, , , ...marks] = rows[number];
     const row = made("li", { id: `e${number + 1}`, role: "option", "aria-selected": String(number === chosen) });
-    row.append(made("b", {}, String(number + 1)), ` ${servers[lane]} ${action} `, made("i", {}, words));
+    row.append(made("b", {}, String(numberOf(number))), ` ${servers[lane]} ${action} `, made("i", {}, words));
     for (let k = 0; k < marks.length; k += 2) {
       row.append(" ", made("em", { class: marks[k] }, marks[k + 1]));
     }
@@ -172,9 +175,9 @@
   function messageText([from, to, fromLane, toLane, type]) {
     const event = eventAt(from < 0 ? to : from);
     const fields = to >= 0 ? eventAt(to).msg : type.endsWith("Response") || type === "RequestVote" ? event.sent : event.msg;
-    const sent = from < 0 ? "no event sent it" : `sent at event ${from + 1}`;
+    const sent = from < 0 ? "no event sent it" : `sent at ${unit} ${numberOf(from)}`;
     const others = from < 0 ? [to] : arrows.filter(each => each[0] === from && each[3] === toLane && each[1] >= 0).map(each => each[1]);
-    const handled = others.length === 0 ? "never handled" : `handled at event ${others.map(each => each + 1).join(" and ")}`;
+    const handled = others.length === 0 ? "never handled" : `handled at ${unit} ${others.map(numberOf).join(" and ")}`;
     return `${type} from ${servers[fromLane]} to ${servers[toLane]}\n${sent}, ${handled}\n${fieldsText(fields ?? {})}`;
   }
 
@@ -189,7 +192,7 @@
   const specLine = line => made("span", { style: `--in:${line.length - line.trimStart().length + 4}ch` }, line);
 
   /** @param {number} number */
-  const link = number => made("a", { href: `#e${number + 1}` }, `event ${number + 1}`);
+  const link = number => made("a", { href: `#e${number + 1}` }, `${unit} ${numberOf(number)}`);
 
   function showDetails() {
     find("finding").hidden = decisive >= 0 ? chosen !== decisive : chosen !== 0;
@@ -279,7 +282,7 @@
       return made("tr", name === node ? { class: "me" } : {}, made("th", { scope: "row" }, name), ...values, ...cells);
     });
     find("cluster").replaceChildren(
-      made("h3", {}, `The servers after event ${chosen + 1} `, made("small", {}, "entries by term, solid once committed")),
+      made("h3", {}, `The servers after ${unit} ${numberOf(chosen)} `, made("small", {}, "entries by term, solid once committed")),
       made("table", {}, made("thead", {}, made("tr", {}, made("td", {}), ...heads, ...numbers)), made("tbody", {}, ...body)));
   }
 
@@ -313,7 +316,7 @@
     }
     const { fields, length } = states.at(servers[lane], number, 0);
     const mine = rows[number][0] === lane ? changesOf(states, eventAt(number), number).map(([name, was, now]) => `${name}: ${was} → ${now}`) : [];
-    return [`${servers[lane]} after event ${number + 1}`, fieldsText(fields), `log: ${entriesText(length)}`, ...mine.map(each => "changed " + each)].join("\n");
+    return [`${servers[lane]} after ${unit} ${numberOf(number)}`, fieldsText(fields), `log: ${entriesText(length)}`, ...mine.map(each => "changed " + each)].join("\n");
   }
 
   /** @param {PointerEvent} event */
@@ -342,8 +345,8 @@
       scroll.scrollTop = Math.max(0, y - scroll.clientHeight / 2);
     }
     find("slider").value = String(at + 1);
-    find("at").textContent = `${number + 1} of ${rows.length}`;
-    find("slider").setAttribute("aria-valuetext", `event ${number + 1} of ${rows.length}`);
+    find("at").textContent = `${numberOf(number)} of ${numberOf(rows.length - 1)}`;
+    find("slider").setAttribute("aria-valuetext", `${unit} ${numberOf(number)} of ${numberOf(rows.length - 1)}`);
     // Delayed, because browsers limit how often the address can change: Safari to 100 times in 10 seconds.
     clearTimeout(addressing);
     if (!keepAddress) {

@@ -299,8 +299,10 @@ const Play = (() => {
 
   // ---- text -------------------------------------------------------------------------------------------------------------
 
+  /** @param {string} value */
+  const valueText = (value) => (/^[\p{L}\p{Nd}_.:/=-]*$/u.test(value) ? value || "no-op" : `"${value}"`);
   /** @param {PortEntry} entry */
-  const entryText = (entry) => `${entry.term}:${entry.voters ? votersText(entry.voters) : entry.value || "no-op"}`;
+  const entryText = (entry) => `${entry.voters ? votersText(entry.voters) : valueText(entry.value ?? "")}@${entry.term}`;
 
   // The entries of a server's log after its snapshot.
   /** @param {PortRaft} raft */
@@ -310,7 +312,7 @@ const Play = (() => {
   function stateText(cluster, k) {
     if (!cluster.host(k).up) return `${name(k)} is down`;
     const raft = cluster.raft(k);
-    const log = entries(raft).map(entryText).join(" ");
+    const log = entries(raft).map(entryText).join(", ");
     return `${name(k)} ${raft.role.name}, term ${raft.currentTerm}, vote ${raft.votedFor ?? "none"}, log [${log}], commit index ${raft.commitIndex}`;
   }
 
@@ -331,7 +333,7 @@ const Play = (() => {
     if (m.type === "RequestVoteResponse") return `${term}, ${m.voteGranted ? "granted" : "refused"}`;
     if (m.type === "AppendEntriesResponse") return `${term}, ${m.success ? "matches up to" : "refused after"} ${m.matchIndex}`;
     if (m.type === "InstallSnapshot") return `${term}, a snapshot up to ${m.snapshot?.index}`;
-    return `${term}, after ${m.prevLogIndex}/${m.prevLogTerm} [${(m.entries ?? []).map(entryText).join(" ")}], commit index ${m.leaderCommit}`;
+    return `${term}, after ${m.prevLogIndex}/${m.prevLogTerm} [${(m.entries ?? []).map(entryText).join(", ")}], commit index ${m.leaderCommit}`;
   }
 
   return { Cluster, peersText, votersText, stateText, messageText, entryText, entries, name };

@@ -20,6 +20,7 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
 import dev.checkedraft.sim.Transcript;
+import dev.checkedraft.text.EntryText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -183,10 +184,7 @@ class PlayPageTest {
     }
 
     private static String describe(RaftNode node) {
-        String log = node.log().stream()
-                .map(entry -> entry.term() + ":"
-                        + (entry.voters() != null ? entry.voters() : entry.isNoOp() ? "no-op" : entry.value()))
-                .collect(Collectors.joining(" "));
+        String log = node.log().stream().map(EntryText::whole).collect(Collectors.joining(", "));
         return node.id() + " " + node.role() + ", term " + node.currentTerm() + ", vote "
                 + (node.votedFor() == null ? "none" : node.votedFor()) + ", log [" + log + "], commit index "
                 + node.commitIndex() + ", voters " + node.voters();

@@ -25,7 +25,8 @@ public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int vo
                     "the bounds must be 1 to 5 nodes, at least 1 term and 1 entry, and at least 0 restarts");
         }
         if (voters < 0 || voters > nodes) {
-            throw new IllegalArgumentException("the number of initial voters is 0 to " + nodes + ", not " + voters);
+            throw new IllegalArgumentException(
+                    "the number of initial voters must be 0 to " + nodes + ", not " + voters);
         }
     }
 
@@ -40,7 +41,8 @@ public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int vo
                 + ", " + Plurals.of(maxRestarts, "restarts")
                 + (voters == 0
                         ? ""
-                        : ", " + Plurals.of(voters, "voters") + " at first and " + MOST_CHANGES + " change");
+                        : ", " + Plurals.of(voters, "voters") + " initially and " + MOST_CHANGES
+                                + " membership change");
     }
 
     /** The cluster that is explored. */

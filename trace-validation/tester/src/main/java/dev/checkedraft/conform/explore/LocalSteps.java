@@ -168,7 +168,7 @@ final class LocalSteps {
     }
 
     private LocalStep takeWatched(int state, int input) {
-        HangDetector.begin(() -> describe(states.get(state).id(), input) + " in the state " + states.get(state));
+        HangDetector.begin(() -> describe(states.get(state).id(), input) + " in state " + states.get(state));
         try {
             return take(state, input);
         } finally {
@@ -225,7 +225,7 @@ final class LocalSteps {
             if (failure == null && !isEquivalent(coreStep, other, names.shifted(shift))) {
                 String change = shift == 0
                         ? "renamed from " + names.servers() + " to " + names.renamed()
-                        : "in terms that are higher by " + shift;
+                        : "shifted to terms higher by " + shift;
                 return new LocalStep(-1, "the behavior changes if the servers are " + change);
             }
             RaftNode next = other.after();
@@ -351,7 +351,7 @@ final class LocalSteps {
         for (int tick = 0; tick < node.config().maxElectionTimeout(); tick++) {
             Ready ready = tested.tick();
             if (!ready.equals(control.tick()) || !NodeState.of(tested).equals(NodeState.of(control))) {
-                return "an input that " + node.id() + " refuses changes its behavior at tick " + (tick + 1);
+                return "an input that " + node.id() + " rejects changes its behavior at tick " + (tick + 1);
             }
             if (!ready.messages().isEmpty()) {
                 break;

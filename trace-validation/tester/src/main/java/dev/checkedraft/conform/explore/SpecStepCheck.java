@@ -80,7 +80,7 @@ final class SpecStepCheck implements StepCheck {
                 .toList();
         List<String> actual = sent.stream().map(Message::to).sorted().toList();
         if (!actual.equals(expected)) {
-            return before.id() + " sends to " + actual + ", but the spec to " + expected;
+            return before.id() + " sends to " + actual + ", but the spec sends to " + expected;
         }
         long contents = sent.stream()
                 .map(m -> NamedFields.keepCommon(m.fields()))
@@ -151,7 +151,7 @@ final class SpecStepCheck implements StepCheck {
         List<TLCState> allowed = spec.enumeratedSteps(event.action().label(), bound);
         return allowed.isEmpty()
                 ? "the spec does not allow " + event.action().label() + " in this state"
-                : "the spec's " + event.action().label() + " leads to another state: " + allowed.get(0);
+                : "the spec's " + event.action().label() + " leads to a different state: " + allowed.get(0);
     }
 
     /**

@@ -57,8 +57,9 @@ final class AnswerChecks {
         if (!missing.isEmpty()) {
             throw new RunAborted(
                     Failure.Kind.UNDECIDED,
-                    "does not support " + String.join(", ", missing) + ": its answer to start does not list this in"
-                            + " \"with\"" + (error == null ? "" : "; it refused to start" + why));
+                    "does not support " + String.join(", ", missing)
+                            + ": its start response does not list it in \"with\""
+                            + (error == null ? "" : "; it refused to start" + why));
         } else if (error != null && state.currentTerm() > Answer.GREATEST_IN_1 && protocol < 2) {
             throw new RunAborted(
                     Failure.Kind.UNDECIDED,
@@ -69,7 +70,8 @@ final class AnswerChecks {
         } else if (action != null && action != Action.RESTART) {
             throw misbehaved("answered start with the action " + action.label() + "; only Restart or none is allowed");
         } else if (hasEffects(answer)) {
-            throw misbehaved("answered start with \"persist\", \"send\" or \"apply\"; only its state is allowed there");
+            throw misbehaved("answered start with \"persist\", \"send\" or \"apply\"; a start response may"
+                    + " contain only state");
         }
     }
 
@@ -84,10 +86,10 @@ final class AnswerChecks {
                 || input instanceof Heartbeat
                 || input instanceof Compact
                 || !exchange.received().isNone()) {
-            throw misbehaved("refused an input that it must handle: "
+            throw misbehaved("rejected an input that it must handle: "
                     + PortText.value(exchange.answer().error()));
         }
-        checkNothingDone(exchange.answer(), "refused an input");
+        checkNothingDone(exchange.answer(), "rejected an input");
     }
 
     /** Checks that a node did nothing. {@code what} says why, and follows the node's name in a message. */
@@ -164,7 +166,7 @@ final class AnswerChecks {
                     + PortText.value(snapshot));
         } else if (state.isChangedBy(
                 new Answer.Persist(persist.currentTerm(), persist.saysVote(), persist.votedFor(), persist.log()))) {
-            throw misbehaved("was asked to compact its log, but did more than that");
+            throw misbehaved("was asked to compact its log, but also had other effects");
         }
     }
 
@@ -200,16 +202,16 @@ final class AnswerChecks {
             } else if (kind != MessageKind.APPEND_ENTRIES && !sentBefore.contains(message)) {
                 throw misbehaved(
                         kind == wanted && receivers.contains(to)
-                                ? "did " + did + " and sent a " + kind.label() + " twice to " + to
+                                ? "performed " + did + " and sent a " + kind.label() + " twice to " + to
                                         + missingReceivers(due, kind, exchange.answer())
                                 : "sent a " + kind.label() + " to " + to
                                         + (action == null
                                                 ? ", but took no action"
-                                                : ", which " + did + " does not send there"));
+                                                : ", which " + did + " does not send to that server"));
             }
         }
         if (wanted != null && receivers.size() < due.size()) {
-            throw misbehaved("did " + did + " and sent " + receivers.size() + " " + wanted.label() + ", not "
+            throw misbehaved("performed " + did + " and sent " + receivers.size() + " " + wanted.label() + ", not "
                     + due.size() + missingReceivers(due, wanted, exchange.answer()));
         }
         return common;

@@ -116,7 +116,7 @@ final class OptionChecks {
                 && exchange.input() instanceof Propose
                 && before.leads()
                 && !mayBeTransferring) {
-            throw broken("leads, but refuses a proposal: "
+            throw broken("is leader, but rejects a proposal: "
                     + PortText.value(exchange.answer().error()));
         } else if (!run.hasOptions() && !run.hasOption(Extra.MEMBERS)) {
             return;
@@ -139,7 +139,8 @@ final class OptionChecks {
             checkTimeoutNow(exchange, before, now);
         }
         if (exchange.input() instanceof Read && exchange.isRefused() == before.leads()) {
-            throw broken(before.leads() ? "leads, but refuses a read" : "accepts a read, though it does not lead");
+            throw broken(
+                    before.leads() ? "is leader, but rejects a read" : "accepts a read, although it is not the leader");
         }
         reads.checkConfirmations(exchange, before.currentTerm(), voters(now));
         exchange.answer().reads().forEach(read -> run.counts.used(Extra.READS));
@@ -178,8 +179,8 @@ final class OptionChecks {
             run.counts.used(Extra.MEMBERS);
         } else if (before.votersIndex() <= before.commitIndex()
                 && before.termAt(before.commitIndex()) == before.currentTerm()) {
-            throw broken("refuses the configuration " + exchange.voters()
-                    + ", though it leads, has committed an entry of its term and the last configuration, and "
+            throw broken("rejects the configuration " + exchange.voters()
+                    + ", although it is leader, has committed an entry of its term and the last configuration, and "
                     + voters(before) + " overlaps with the new one");
         }
     }
@@ -207,8 +208,8 @@ final class OptionChecks {
             supporters.add(name);
             run.counts.used(Extra.PRE_VOTE);
             if (!voters(before).isQuorum(supporters)) {
-                throw broken("starts an election in term " + now.currentTerm() + " with a PreVote of only "
-                        + String.join(", ", supporters) + ", which is no quorum");
+                throw broken("starts an election in term " + now.currentTerm() + " with PreVotes only from "
+                        + String.join(", ", supporters) + ", which is not a quorum");
             }
         }
     }
@@ -216,12 +217,12 @@ final class OptionChecks {
     private static void checkPreVoteRequest(PortMessage request, Exchange exchange, ServerView now) {
         long lastTerm = now.termAt(now.lastIndex());
         if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
-            throw broken("sent a PreVote after a TimeoutNow: no node grants it while it hears from the leader, so the"
-                    + " node must start the election at once");
+            throw broken("sent a PreVote after TimeoutNow: peers reject PreVotes while they hear from the leader, so"
+                    + " the transfer target must campaign immediately");
         } else if (!exchange.isTick() || now.leads()) {
-            throw broken("sent a PreVote, though its election timeout has not elapsed");
+            throw broken("sent a PreVote, although its election timeout has not elapsed");
         } else if (request.term() != now.currentTerm() + 1) {
-            throw broken("sent a PreVote that is not of its next term, " + (now.currentTerm() + 1));
+            throw broken("sent a PreVote that is not for its next term, " + (now.currentTerm() + 1));
         } else if (request.number("lastLogIndex") != now.lastIndex() || request.number("lastLogTerm") != lastTerm) {
             throw broken("sent a PreVote whose lastLogIndex and lastLogTerm do not match its log, which ends at index "
                     + now.lastIndex() + " with term " + lastTerm);
@@ -240,14 +241,14 @@ final class OptionChecks {
                 ? exchange.number("lastLogIndex") >= before.lastIndex()
                 : exchange.number("lastLogTerm") > lastTerm;
         long silence = clock - leaderHeard;
-        String grants = "grants a PreVote to " + exchange.from() + ", though ";
+        String grants = "grants a PreVote to " + exchange.from() + ", although ";
         if (!responses.get(0).grantsVote()) {
             if (isUpToDate && !before.leads() && clock - timerReset >= setup.minElectionTimeout()) {
-                throw broken("refuses a PreVote to " + exchange.from()
-                        + ", though it hears from no leader and its own log is not more up-to-date");
+                throw broken("rejects a PreVote from " + exchange.from()
+                        + ", although it has no active leader and its own log is not more up-to-date");
             }
         } else if (!isUpToDate || before.leads()) {
-            throw broken(grants + (isUpToDate ? "it leads" : "its own log is more up-to-date"));
+            throw broken(grants + (isUpToDate ? "it is the leader" : "its own log is more up-to-date"));
         } else if (leaderTerm == before.currentTerm()
                 && silence < setup.minElectionTimeout() - 1
                 // A leader that asks for a PreVote has restarted and no longer leads.
@@ -272,10 +273,11 @@ final class OptionChecks {
             run.counts.used(Extra.CHECK_QUORUM);
             if (clock - leaderSince < least
                     || voters(before).isQuorum(since(name, appendAnswered, clock - least + 1))) {
-                throw broken("steps down before it has been without answers from a quorum for " + least + " ticks");
+                throw broken("steps down too early: CheckQuorum requires " + least
+                        + " ticks without responses from a quorum");
             }
         } else if (clock - leaderSince > most && !voters(before).isQuorum(since(name, answered, clock - most))) {
-            throw broken("still leads, though no quorum has answered it for " + most + " ticks");
+            throw broken("is still leader, although no quorum has answered it for " + most + " ticks");
         }
     }
 
@@ -289,8 +291,8 @@ final class OptionChecks {
             if (isValid == exchange.isRefused()) {
                 throw broken(
                         isValid
-                                ? "leads, but refuses to transfer leadership to " + to
-                                : "accepts a transfer of leadership to " + to + ", which it must refuse");
+                                ? "is leader, but refuses to transfer leadership to " + to
+                                : "accepts a leadership transfer to " + to + ", which it must reject");
             } else if (isValid) {
                 successor = to;
                 transferTerm = before.currentTerm();
@@ -314,8 +316,8 @@ final class OptionChecks {
                 && clock - transferRequested < setup.minElectionTimeout()
                 && voters(now).include(successor)
                 && now.knowsWhole(successor)) {
-            throw broken("is to transfer leadership to " + successor
-                    + ", which has all entries, but sends it no TimeoutNow");
+            throw broken("is transferring leadership to " + successor
+                    + ", which is caught up, but does not send TimeoutNow");
         }
     }
 
@@ -323,7 +325,7 @@ final class OptionChecks {
         long term = exchange.number("term");
         if (now.currentTerm() > before.currentTerm()) {
             if (term < before.currentTerm() || before.leads()) {
-                throw broken("starts an election for a TimeoutNow of term " + term + ", which is outdated");
+                throw broken("starts an election for a TimeoutNow of term " + term + ", which is stale");
             }
             run.counts.used(Extra.TRANSFER);
         } else if (term == before.currentTerm()
@@ -331,7 +333,7 @@ final class OptionChecks {
                 && leader.equals(exchange.from())
                 && !before.leads()
                 && voters(before).include(name)) {
-            throw broken("received a TimeoutNow from its leader, " + leader + ", but starts no election");
+            throw broken("received a TimeoutNow from its leader, " + leader + ", but does not campaign");
         }
     }
 }

@@ -92,6 +92,6 @@ final class PortConnection {
                 ? ": " + JsonFields.shorten(isMalformed ? lastAnswer : more)
                 : ", now or earlier; the last two lines were " + JsonFields.shorten(lastAnswer) + " and "
                         + JsonFields.shorten(more);
-        return new RunAborted(Failure.Kind.UNASKED, "wrote a line that answers no input" + line);
+        return new RunAborted(Failure.Kind.UNASKED, "wrote an unsolicited output line" + line);
     }
 }

@@ -72,7 +72,8 @@ final class PortTrace {
                 "This cluster started in term " + setup.baseTerm() + " with a log of " + setup.baseLog() + " entries.";
         List<Difference> differences = explanation.reasons().get(0).differences();
         if (differences.isEmpty()) {
-            return new Advice(null, likely, List.of(start + " The other lines count from there."));
+            return new Advice(
+                    null, likely, List.of(start + " Terms and indexes in the other lines are relative to that state."));
         }
         String reason = differences.stream()
                 .map(difference -> inPortNumbers(difference, event))

@@ -52,7 +52,7 @@ final class ReadChecks {
                 throw broken("answered the read " + id + ", which is not pending at this node");
             } else if (applied < needed) {
                 throw broken("answered a read after applying " + applied + " entries, but another node had applied "
-                        + needed + " when the read arrived: the answer is out of date");
+                        + needed + " when the read arrived: the read is stale");
             }
         }
     }
@@ -86,9 +86,9 @@ final class ReadChecks {
         for (long read : exchange.answer().reads()) {
             Long arrived = unconfirmed.get(read);
             if (arrived != null) {
-                throw broken("answered a read, but of " + voters + " only "
+                throw broken("served a read without a quorum: of " + voters + ", only "
                         + String.join(", ", OptionChecks.since(name, confirmed, arrived))
-                        + " confirmed after it arrived that there is no newer term");
+                        + " confirmed its leadership after the read arrived");
             }
         }
     }

@@ -59,9 +59,11 @@ public final class TimeoutStatistics {
         if (all.areAllEqual()) {
             return "the election timeout is always " + first + " ticks; it must be random (5.2)";
         } else if (betweenNodes.areAllEqual()) {
-            return "all nodes draw the same election timeouts; they must differ, or votes split again and again (5.2)";
+            return "all nodes choose the same election timeouts; they must differ to avoid repeated"
+                    + " split votes (5.2)";
         } else if (betweenTerms.areAllEqual()) {
-            return "a node's election timeout is the same in every term; it must be drawn anew (5.2)";
+            return "a node's election timeout is the same in every term; it must be randomized for each"
+                    + " election (5.2)";
         }
         return null;
     }

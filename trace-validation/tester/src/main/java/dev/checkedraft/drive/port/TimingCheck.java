@@ -89,7 +89,7 @@ final class TimingCheck {
             throw run.checker.failed(
                     Failure.Kind.CLOCK,
                     NodeIds.name(node)
-                            + (startsElection ? " starts an election " : " starts no election ")
+                            + (startsElection ? " starts an election " : " does not start an election ")
                             + Plurals.of(startsElection ? maxElapsed : minElapsed, "ticks")
                             + " after its election timer was reset; its timeout is " + setup.minElectionTimeout()
                             + " to " + setup.maxElectionTimeout() + " ticks",
@@ -114,7 +114,7 @@ final class TimingCheck {
             if (peer != node && sinceAppendEntries[peer] >= setup.heartbeatInterval()) {
                 throw new RunAborted(
                         Failure.Kind.CLOCK,
-                        "leads, but has sent " + NodeIds.name(peer) + " nothing for " + sinceAppendEntries[peer]
+                        "is leader, but has sent " + NodeIds.name(peer) + " nothing for " + sinceAppendEntries[peer]
                                 + " ticks; a heartbeat is due every " + setup.heartbeatInterval() + " ticks");
             }
         }

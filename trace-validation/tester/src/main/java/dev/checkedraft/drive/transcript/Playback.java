@@ -67,7 +67,7 @@ public final class Playback implements Pipe.Launcher {
                 ? transcript.exchanges().get(server.next)
                 : null;
         if (recorded == null || (recorded.isStart() && !Exchange.isStart(input))) {
-            throw differs("a server gets " + JsonFields.shorten(input) + " after its last recorded input");
+            throw differs("a server receives " + JsonFields.shorten(input) + " after its last recorded input");
         } else if (!recorded.input().equals(input)) {
             throw differs(difference(input, recorded.input()));
         }
@@ -111,7 +111,7 @@ public final class Playback implements Pipe.Launcher {
     private static String difference(String input, String recorded) {
         int from = Math.max(0, commonLength(input, recorded) - CONTEXT);
         String omitted = from > 0 ? "..." : "";
-        return "a server gets " + omitted + JsonFields.shorten(input.substring(from)) + ", but the transcript has "
+        return "a server receives " + omitted + JsonFields.shorten(input.substring(from)) + ", but the transcript has "
                 + omitted + JsonFields.shorten(recorded.substring(from));
     }
 
@@ -119,7 +119,7 @@ public final class Playback implements Pipe.Launcher {
         if (mismatch == null) {
             mismatch = how;
         }
-        return new PortException(Failure.Kind.UNDECIDED, "gets an input that the transcript does not have");
+        return new PortException(Failure.Kind.UNDECIDED, "receives an input that the transcript does not have");
     }
 
     private final class Server implements Pipe {

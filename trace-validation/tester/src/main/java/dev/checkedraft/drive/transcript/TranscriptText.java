@@ -142,8 +142,8 @@ public final class TranscriptText {
     private RunTranscript transcript() {
         String last = lines.get(lines.size() - 1);
         if (isUnfinished(last)) {
-            throw cutShort(
-                    "its last line is unfinished. Copy the whole file; if the Raft did answer so, add the line \"# end\"");
+            throw cutShort("its last line is incomplete. Copy the whole file, or add the line \"# end\" if the"
+                    + " recorded response really ended there");
         }
         String capabilities = after(HEADING + VERSION);
         List<Exchange> distinct = new ArrayList<>();
@@ -163,7 +163,7 @@ public final class TranscriptText {
         // With a further digit, the last number would stand for another answer.
         String number = last.substring(last.lastIndexOf(' ') + 1);
         if (!endsWithNewline && last.startsWith(AGAIN + " ") && 10L * Integer.parseInt(number) <= distinct.size()) {
-            throw cutShort("its last number may lack digits. If it is whole, end the line");
+            throw cutShort("its last number may be incomplete. If it is complete, add a newline");
         }
         return new RunTranscript(capabilities, all);
     }
@@ -178,14 +178,14 @@ public final class TranscriptText {
     private Exchange exchange(int number) {
         String input = after("#" + number + "> ");
         if (number == 1 && !Exchange.isStart(input)) {
-            throw malformed("the input start", input);
+            throw malformed("a start input", input);
         } else if (!nextBeginsWith("#" + number + "! ")) {
             return Exchange.answered(input, after("#" + number + "< "));
         }
         String text = after("#" + number + "! ");
         Matcher failure = FAILURE.matcher(text);
         if (!failure.matches()) {
-            throw malformed("a failure of the process, such as DIED", text);
+            throw malformed("a process failure, such as DIED", text);
         }
         List<String> lastWords = new ArrayList<>();
         while (nextBeginsWith("#" + number + ": ")) {
@@ -225,7 +225,7 @@ public final class TranscriptText {
     }
 
     private IllegalArgumentException cutShort(String how) {
-        return new IllegalArgumentException(lines.size() + ": the transcript is cut short: " + how);
+        return new IllegalArgumentException(lines.size() + ": the transcript is truncated: " + how);
     }
 
     private IllegalArgumentException malformed(String expected, String found) {

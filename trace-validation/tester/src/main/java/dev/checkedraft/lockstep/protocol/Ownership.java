@@ -69,7 +69,7 @@ final class Ownership {
         String first = reply.toString();
         checks.put(name, () -> {
             if (!first.equals(encoder.get().toString())) {
-                throw new IllegalStateException("an earlier " + name + " has changed while the caller held it");
+                throw new IllegalStateException("an earlier " + name + " was modified while the caller held it");
             }
         });
         return reply;

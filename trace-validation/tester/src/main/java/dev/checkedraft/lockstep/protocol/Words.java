@@ -139,7 +139,7 @@ public final class Words {
     public static List<String> parts(String word, int count) {
         List<String> parts = List.of(word.split(":", -1));
         if (parts.size() != count) {
-            throw new BadLineException(count + " values with colons between them", word);
+            throw new BadLineException(count + " colon-separated values", word);
         }
         return parts;
     }

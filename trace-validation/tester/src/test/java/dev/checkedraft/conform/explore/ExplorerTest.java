@@ -148,7 +148,8 @@ class ExplorerTest {
                 1,
                 List.of());
         assertEquals(
-                "n1 sends to [n3], but the spec to [n2]", check.mismatch(before, null, request, after, misaddressed));
+                "n1 sends to [n3], but the spec sends to [n2]",
+                check.mismatch(before, null, request, after, misaddressed));
     }
 
     @Test

@@ -97,7 +97,7 @@ class TimingBugsTest {
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
         assertEquals(
                 isDescribed,
-                report.details().stream().anyMatch(line -> line.contains("before that is on its disk")),
+                report.details().stream().anyMatch(line -> line.contains("before persisting it")),
                 report.details()::toString);
     }
 
@@ -110,7 +110,7 @@ class TimingBugsTest {
         assertEquals("StaleRead", report.findings().get(0).name(), report::text);
         assertEquals(
                 isDescribed,
-                report.details().stream().anyMatch(line -> line.contains("with only the confirmations of")),
+                report.details().stream().anyMatch(line -> line.contains("with confirmations only from ")),
                 report.details()::toString);
     }
 

@@ -227,7 +227,7 @@ public final class Ambiguity {
             fields.add("prevLogIndex");
         }
         if (sent == null || (sent.entries == null && sent.size() == null)) {
-            fields.add("entries (or how many they are)");
+            fields.add("entries (or their count)");
         }
         return fields;
     }

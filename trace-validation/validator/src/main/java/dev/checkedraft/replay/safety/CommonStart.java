@@ -122,15 +122,15 @@ final class CommonStart {
             if (same < committed && Variables.leads(state, server)) {
                 return violation(
                         Property.LEADER_COMPLETENESS,
-                        name + " leads term " + Variables.term(state, server) + " and lacks the entry at index "
+                        name + " is leader of term " + Variables.term(state, server) + " and lacks the entry at index "
                                 + (same + 1) + ", which is committed");
             }
             int commit = Variables.commitIndex(state, server);
             if (same < Math.min(commit, committed)) {
                 return violation(
                         Property.STATE_MACHINE_SAFETY,
-                        name + " knows its entries to be committed up to index " + commit
-                                + ", but they differ from those committed by others at index " + (same + 1));
+                        name + " has commit index " + commit + ", but its log differs from the committed log at index "
+                                + (same + 1));
             }
             Value log = Variables.log(state, server);
             int last = Math.min(LogValue.length(log), length);
@@ -141,7 +141,7 @@ final class CommonStart {
                         Property.LOG_MATCHING,
                         name + " and others hold an entry of term "
                                 + Entries.get(log, last).term() + " at index " + last
-                                + ", but differ there or before");
+                                + ", but their logs differ at or before it");
             }
         }
         for (Value other : behind) {
@@ -167,7 +167,7 @@ final class CommonStart {
                 : violation(
                         Property.MATCH_INDEX_IS_TRUE,
                         Variables.text(leader) + " has matchIndex " + match + " for " + Variables.text(follower)
-                                + ", but their logs differ there or before");
+                                + ", but their logs differ at or before that index");
     }
 
     private static SafetyViolation violation(Property property, String what) {

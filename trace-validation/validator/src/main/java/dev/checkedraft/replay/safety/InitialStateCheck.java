@@ -80,8 +80,8 @@ public final class InitialStateCheck {
                 ? null
                 : violation(
                         Property.MATCH_INDEX_IS_TRUE,
-                        leader + " takes " + other + "'s log to equal its own beyond index " + same
-                                + ", where they differ");
+                        leader + " has a matchIndex for " + other + " beyond index " + same
+                                + ", where their logs differ");
     }
 
     private static SafetyViolation violation(Property property, String what) {

@@ -190,7 +190,7 @@ public final class ReadSafety {
             }
             case ANSWER_READ -> answer(id, values, states);
             case LEASE_READ -> answerByLease(values, states);
-            default -> throw new IllegalArgumentException(values.event.action() + " is not of a read");
+            default -> throw new IllegalArgumentException(values.event.action() + " is not a read event");
         };
     }
 
@@ -277,7 +277,7 @@ public final class ReadSafety {
         String stale = hasOrder ? commits.staleness(values.event, isByLeader, read.committed) : null;
         isOfOtherEntries = lacksCommitted(values, states, read.committed);
         if (stale != null && mayNameIndex(read, values, states.get(0))) {
-            stale += ". If this answer only names an index to wait for, report that as \"index\"";
+            stale += ". If this response only returns a read index to wait for, report it as \"index\"";
         }
         Wrong violation = stale == null ? deviation(whyNotAnswerable(read, values, states)) : new Wrong(true, stale);
         if (isByLeader) {
@@ -352,10 +352,11 @@ public final class ReadSafety {
 
     /** Why the answer of the last event may be stale, and what to do, if {@link #mayBeStale} holds. */
     public String doubt(TraceEvent answer) {
-        return "this answer to a read may be stale: "
+        return "this read may be stale: "
                 + (isOfOtherEntries
                         ? "the log of " + answer.node() + LACKS_COMMITTED
-                        : "report the commitIndex in each event, and the answer's \"index\" if that field is late");
+                        : "report the commitIndex in each event, and the answer's \"index\" if"
+                                + " commitIndex may lag");
     }
 
     /** Whether a {@link #doubt} rests on a sign of a stale answer, and not only on what the trace omits. */
@@ -413,7 +414,7 @@ public final class ReadSafety {
         }
         return later == null
                 ? node + " is not the leader, and no leader has answered a read that began after this one"
-                : "the leader's index for it is " + later + ", but " + node + " has only reached " + index;
+                : "the leader's read index is " + later + ", but " + node + " has only reached " + index;
     }
 
     /** Why {@code MayAnswer(i, read)} of Reads.tla does not hold with this index; null if it does. */
@@ -426,14 +427,14 @@ public final class ReadSafety {
             return null;
         }
         if (!Variables.leads(state, values.node)) {
-            return node + " is not the leader, and lacks confirmations of its term, or a commit";
+            return node + " is not the leader, and lacks either a quorum's confirmation or a commit in its term";
         }
         int term = Variables.term(state, values.node);
         boolean isKept = keepsIndex(read, values, state);
         if (isTold) {
             int least = term == read.term || isKept ? read.index : lastOfEarlierTerms(state, values.node);
             if (index < least) {
-                return "it has the index " + index + ", but the entries up to " + least + " may be committed";
+                return "its read index is " + index + ", but the entries up to " + least + " may be committed";
             }
         } else if (!knowsCommitted(state, values.node)
                 && !isKept

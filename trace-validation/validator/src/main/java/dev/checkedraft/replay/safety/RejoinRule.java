@@ -118,16 +118,18 @@ public final class RejoinRule {
         if (!appliesTo(event)) {
             return null;
         } else if (header.omits().contains(TraceAction.HANDLE_REJOIN.label())) {
-            return "a lost disk cannot be checked while servers are left out";
+            return "disk loss cannot be checked while servers are excluded";
         } else if (mayNameStartBeforeTrace(event)) {
-            return "the disk may have been lost before the initial states: begin the trace while no server rejoins";
+            return "the disk may have been lost before the initial states: begin the trace while no server"
+                    + " is rejoining";
         } else if (!hasQuorumsOfRule()) {
-            return "Rejoin.tla has no lost disks where quorums are not majorities, or voters take effect once committed";
+            return "Rejoin.tla does not model disk loss with non-majority quorums, or with membership changes"
+                    + " that take effect on commit";
         } else if (!header.observes().contains(StateField.COMMIT_INDEX.label())) {
-            return "a lost disk can only be checked if \"observes\" lists commitIndex";
+            return "disk loss can only be checked if \"observes\" lists commitIndex";
         } else if (isUncertain || states > 1 || lacksFields(event)) {
-            return "a lost disk can only be checked before any divergence, and while one state explains the trace: report"
-                    + " all fields of messages and states";
+            return "disk loss can only be checked before any divergence, and while the spec state is"
+                    + " unambiguous: report all message and state fields";
         }
         return null;
     }
@@ -172,16 +174,16 @@ public final class RejoinRule {
         String node = event.node();
         String start = String.valueOf(event.value());
         if (event.action() == TraceAction.LOSE_DISK) {
-            return starts.contains(start) ? "an earlier start had the name " + start + ", too" : null;
+            return starts.contains(start) ? "the start ID " + start + " was already used by an earlier restart" : null;
         } else if (endsRejoining(event)) {
             return whyNotAdmitted(node, ReportedMessage.of(TraceMessage.APPEND_ENTRIES, event.msg()));
         } else if (rejoining.contains(node)) {
-            return node + " has lost its disk, and takes part before it has installed a snapshot";
+            return node + " has lost its disk, and participates before it has installed a snapshot";
         } else if (event.action() == TraceAction.HANDLE_REJOIN) {
             if (!Variables.leads(state, values.node)) {
                 return node + " is not the leader";
             }
-            return starts.contains(start) ? null : "no server has lost its disk in a start named " + start;
+            return starts.contains(start) ? null : "no server restarted with an empty disk under the start ID " + start;
         } else if (event.action() == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE && lastStarts.containsKey(node)) {
             return whyNotCounted(values, state);
         }
@@ -195,7 +197,7 @@ public final class RejoinRule {
                 .filter(barrier -> barrier.start().equals(lastStarts.get(node)))
                 .toList();
         if (noted.isEmpty()) {
-            return "no leader has noted a barrier for this start of " + node;
+            return "no leader has recorded a rejoin barrier for this restart of " + node;
         } else if (snapshot.logIndex() != 0) {
             return node + " has lost its disk, and handles entries before it has installed a snapshot";
         }
@@ -224,7 +226,8 @@ public final class RejoinRule {
         String node = values.event.node();
         return !counts || votes.contains(new Vote(m.from(), node, m.term(), last))
                 ? null
-                : node + " has rejoined, and counts a vote of " + m.from() + " that is not for its present request";
+                : node + " has rejoined, and counts a vote from " + m.from()
+                        + " that is not for its current RequestVote";
     }
 
     /** Records a step that keeps the rule. */

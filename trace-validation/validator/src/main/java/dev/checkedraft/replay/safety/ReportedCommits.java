@@ -110,7 +110,7 @@ public final class ReportedCommits {
         Long length = lengths.get(answer.node());
         String has;
         if (told != null && told < then) {
-            has = "it has the index " + told;
+            has = "its read index is " + told;
         } else if (told != null && isByLeader) {
             return null;
         } else if (commitIndex != null && commitIndex < then) {
@@ -120,7 +120,7 @@ public final class ReportedCommits {
         } else {
             return null;
         }
-        return "the answer to the read " + answer.value() + " is out of date: " + has + ", but " + then
+        return "the read " + answer.value() + " is stale: " + has + ", but " + then
                 + " entries were committed when the read arrived";
     }
 }

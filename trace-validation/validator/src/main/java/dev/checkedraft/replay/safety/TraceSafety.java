@@ -165,8 +165,9 @@ public final class TraceSafety {
      * in the trace.
      */
     private static SafetyViolation withHeaderContradiction(EarlyEntries initial, long term, SafetyViolation violation) {
-        String why = ". The trace contradicts itself: by \"initial\" in its header, " + initial.server + " began with "
-                + initial.length + " entries, the last of term " + term + ", before any server led that term";
+        String why = ". The trace contradicts itself: according to \"initial\" in its header, " + initial.server
+                + " began with " + initial.length + " entries, the last of term " + term
+                + ", before any server led that term";
         return new SafetyViolation(violation.property(), violation.step(), violation.what() + why, violation);
     }
 

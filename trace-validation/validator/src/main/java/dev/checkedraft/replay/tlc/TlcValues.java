@@ -245,7 +245,7 @@ public final class TlcValues {
         if (server instanceof String name) {
             return name(name);
         }
-        throw new IllegalArgumentException("expected a server's name, not " + server);
+        throw new IllegalArgumentException("expected a server name, not " + server);
     }
 
     private static IntValue number(@Nullable Object object) {

@@ -87,18 +87,18 @@ final class AnsweredReads {
         if (!isOrdered) {
             whyNot = Checked.MERGED;
         } else if (read == null) {
-            whyNot = "the trace lacks their arrival";
+            whyNot = "the trace does not show when the reads arrived";
         } else if (why == null && !commits.shows(event)) {
-            whyNot = "the trace lacks their index, and their server's commitIndex";
+            whyNot = "the trace reports neither the read index nor the server's commitIndex";
         } else if (why == null && read.mayLackCommits) {
-            whyNot = "the trace lacks the commitIndex of some server when they arrived";
+            whyNot = "some server's commitIndex is unknown at the time the reads arrived";
         } else if (why == null && read.isDeposed && commits.of(event.node()) < read.committed) {
-            whyNot = "a deposed leader may have other entries up to their index than the committed ones";
+            whyNot = "a deposed leader's log may differ from the committed log at or before the read index";
         }
         checked.count(Subject.READS, 1, whyNot);
 
         if (unchecked == null && !whyNot.equals(Checked.FULLY)) {
-            unchecked = "the answers to reads such as at " + now.source.where() + ", because " + whyNot;
+            unchecked = "reads such as the one at " + now.source.where() + ", because " + whyNot;
         }
     }
 

@@ -110,7 +110,7 @@ final class Citations {
             if (request.candidate().equals(server)) {
                 cited.put(
                         source,
-                        server + " asks for votes in term " + term.term + " with "
+                        server + " requests votes in term " + term.term + " with "
                                 + request.last().asLog());
             }
         });

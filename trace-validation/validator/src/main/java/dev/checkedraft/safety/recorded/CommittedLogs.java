@@ -82,8 +82,7 @@ final class CommittedLogs {
     /** The servers that seem to lack a newly committed entry may have got it in lines that are missing. */
     private void checkHeld(SourceLine source) {
         if (doubt == null && isQuorum(name -> server(name).length != UNKNOWN && server(name).length < committed)) {
-            doubt = "the commit of index " + committed + " at " + source.where()
-                    + ", where a quorum of logs lacks that entry";
+            doubt = "the commit of index " + committed + " at " + source.where() + ", where a quorum lacks that entry";
         }
     }
 
@@ -133,16 +132,16 @@ final class CommittedLogs {
             checkQuorum(name, source);
         }
         if (uncounted == null && hasChangedVoters && log != null && log.length() < server.heldAtStart) {
-            uncounted = "the loss of committed entries at " + source.where() + ", because the voters may have changed";
+            uncounted = "the loss of committed entries at " + source.where() + ", because membership may have changed";
         }
         if (doubt == null && log != null && log.length() < server.heldAtStart) {
             doubt = "the loss of committed entries at " + source.where() + ", which " + name
                     + " may have acknowledged before the trace begins";
         } else if (doubt == null && log != null && log.length() < server.own) {
-            doubt = "the loss of committed entries at " + source.where() + ", before which " + name
-                    + " may have restarted";
+            doubt = "the loss of committed entries at " + source.where() + ", because " + name
+                    + " may have restarted earlier";
         } else if (doubt == null && server.length != UNKNOWN && state.commitIndex() > server.length) {
-            doubt = "the commit at " + source.where() + ", because the log of " + name + " ends before that index";
+            doubt = "the commit at " + source.where() + ", because " + name + "'s log ends before that index";
         }
         if (commitsMore && isOrdered) {
             checkHeld(source);

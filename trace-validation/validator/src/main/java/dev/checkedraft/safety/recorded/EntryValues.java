@@ -125,7 +125,7 @@ final class EntryValues {
         if (file != null && differs) {
             SourceLine earlier = new SourceLine(new TraceLocation(file, page.lines[slot]), page.orders[slot], "");
             String text = (server.isEmpty() ? "a leader" : server) + (server.equals(holder) ? " holds" : " has sent")
-                    + " another value at " + position + " than that entry had before";
+                    + " a different value at " + position + " than that entry had before";
             differences.putIfAbsent(
                     doubtful != null ? doubtful : mayLackValue ? holder : NO_NO_OP,
                     new Violation(Rule.LOG, source.says(text), List.of(earlier.says("the earlier value"))));
@@ -169,7 +169,7 @@ final class EntryValues {
         return line == null
                 ? List.of()
                 : List.of("values such as those at " + line.where() + ", because only about the last "
-                        + MAX_PAGES * PAGE_SIZE + " positions are remembered");
+                        + MAX_PAGES * PAGE_SIZE + " positions are kept in memory");
     }
 
     /** A no-op in the place of a value, if that is the only difference, and a witness would explain it. */

@@ -107,7 +107,7 @@ public final class MessageLogRules {
         return isFull()
                 ? verdictSoFar(false)
                         .without("the messages after the first " + mostTerms
-                                + " terms, which fill this heap: give the JVM more, as in RAFT_JAVA_OPTS=-Xmx4g")
+                                + " terms, which fill the heap: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g")
                 : verdictSoFar(hasEnded);
     }
 
@@ -117,10 +117,10 @@ public final class MessageLogRules {
         RecordingCoverage coverage = coverage(
                 complete,
                 changesVoters
-                        ? "the voters change"
+                        ? "membership changes"
                         : hasEnded
                                 ? "the header does not say that the log is \"complete\""
-                                : "the log was not read to its end");
+                                : "the log was not fully read");
         PromiseReplay replay = replay(coverage, false);
         List<Violation> violations = replay.violations();
         List<String> doubts = new ArrayList<>(replay.contradictions());
@@ -130,8 +130,8 @@ public final class MessageLogRules {
             if (!violations.isEmpty()) {
                 List<Violation> certain = replay(coverage.withGaps(""), false).violations();
                 if (certain.isEmpty() && gap != null) {
-                    doubts.add(PromiseReplay.doubt(violations.get(0), "the log lacks messages"));
-                    doubts.add("the messages that the log lacks, although it is \"complete\": " + gap);
+                    doubts.add(PromiseReplay.doubt(violations.get(0), "messages are missing from the log"));
+                    doubts.add("messages missing from a log marked \"complete\": " + gap);
                     violations = List.of();
                 } else if (certain.isEmpty()) {
                     violations = violations.stream().map(Violation::ifWhole).toList();
@@ -140,7 +140,7 @@ public final class MessageLogRules {
                 }
             } else if (gap != null) {
                 for (Violation violation : replay(coverage, true).violations()) {
-                    doubts.add(PromiseReplay.doubt(violation, "the log lacks messages") + "; " + gap);
+                    doubts.add(PromiseReplay.doubt(violation, "messages are missing from the log") + "; " + gap);
                     break;
                 }
             }
@@ -150,7 +150,7 @@ public final class MessageLogRules {
         if (lines == 0) {
             doubts.add("anything, because the log has no messages");
         } else if (complete == Completeness.UNKNOWN) {
-            doubts.add("whether leaders and commits have quorums, and votes are for logs that are up to date, because "
+            doubts.add("election quorums, commit quorums and the up-to-date rule for votes, because "
                     + coverage.whyNoQuorums());
         } else if (complete == Completeness.TAIL) {
             List<String> missing = new ArrayList<>();
@@ -158,9 +158,9 @@ public final class MessageLogRules {
                 Long first = coverage.firstTerms().get(server);
                 missing.add(server + (first == null ? " in any term" : " up to term " + first));
             }
-            doubts.add(
-                    "the votes and acknowledgements of " + String.join(", ", missing)
-                            + ", which may have been sent before the log begins; an election while you record leads to a term that is checked in full");
+            doubts.add("the votes and acknowledgements of " + String.join(", ", missing)
+                    + ", which may have been sent before the log begins; record an election to get a fully"
+                    + " checked term");
         }
         doubts.addAll(values.unchecked());
         return new RuleVerdict(violations, doubts, isUndecided, checked);
@@ -199,7 +199,7 @@ public final class MessageLogRules {
                 complete == Completeness.UNKNOWN ? null : header.quorums(),
                 complete == Completeness.UNKNOWN
                         ? whyUnknown
-                        : "the log has no quorum for them, but may have begun after it",
+                        : "no quorum is recorded, but recording may have started too late",
                 firstTerms,
                 RecordingCoverage.Kind.MESSAGES,
                 beginsLate ? lowestCommit : promises.firstLength());

@@ -31,10 +31,10 @@ public final class Checked {
     public static final String FULLY = "";
 
     /** The reason for all reads of several files. */
-    public static final String MERGED = "merged traces do not show what was committed when they arrived";
+    public static final String MERGED = "merged traces do not show what was committed when the reads arrived";
 
-    private static final String NOT_FOUND_SAFE = "safety was not found to hold after their events";
-    private static final String NOT_SHOWN = "the trace does not show when they arrived or what their answers include";
+    private static final String NOT_FOUND_SAFE = "safety could not be confirmed after those events";
+    private static final String NOT_SHOWN = "the trace does not show when the reads arrived or which entries they saw";
 
     /** The counts by reason. */
     private final Map<Subject, Map<String, Long>> counts = new EnumMap<>(Subject.class);

@@ -2,20 +2,21 @@ package dev.checkedraft.safety.rules;
 
 /** The five rules of RaftMessages.tla, and the one for reads. */
 public enum Rule {
-    VOTE("VoteRule", "A server votes for one candidate in a term, also across restarts (5.2)."),
+    VOTE("VoteRule", "A server votes for at most one candidate per term, even across restarts (5.2)."),
     LEADER("LeaderRule", "A server sends entries in a term only if a quorum has voted for it in that term (5.2)."),
     LOG(
             "LogRule",
-            "A leader has the log with which it asked for votes, and only appends entries of its term to it (5.3)."),
+            "A leader keeps the log that it advertised as a candidate, and only appends entries from its"
+                    + " own term (5.3)."),
     UP_TO_DATE(
             "UpToDateRule",
-            "A server keeps the entries that it acknowledges, also across restarts, and votes only for a log that is"
-                    + " as up to date, unless a leader in between lacked them (5.4.1)."),
+            "A server retains acknowledged entries, even across restarts, and votes only for logs that"
+                    + " are at least as up to date, unless an intervening leader lacked those entries (5.4.1)."),
     COMMIT(
             "CommitRule",
             "An entry is committed only once a quorum has acknowledged it, or a later entry, in that entry's own"
                     + " term. Every later leader then has it (5.4.2)."),
-    READ("StaleRead", "The answer to a read includes every entry that was committed when the read arrived (8).");
+    READ("StaleRead", "A read reflects every entry that was committed when it arrived (8).");
 
     private final String label;
     private final String statement;

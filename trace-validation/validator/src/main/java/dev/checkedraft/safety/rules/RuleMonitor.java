@@ -294,7 +294,7 @@ public final class RuleMonitor {
                     Rule.LEADER,
                     server + " acts as leader of term " + term + " with the votes of "
                             + names(votersWithOwn(server, term))
-                            + (mayVoteForItself(server, term) ? "" : " (it gave its own to another)") + ", but needs "
+                            + (mayVoteForItself(server, term) ? "" : " (it voted for another server)") + ", but needs "
                             + sizes.election(),
                     Promise.of(Kind.ELECTION, server, term));
         } else if (sizes != null && votersOf(server, term).size() < sizes.election()) {
@@ -327,7 +327,7 @@ public final class RuleMonitor {
 
     /** The leader of a term has an entry with another value than the one at that position before. */
     public void sendOtherValue(long term, Position position) {
-        broken(Rule.LOG, leaderOf(term) + " has sent another value at " + position + " than was sent before");
+        broken(Rule.LOG, leaderOf(term) + " has sent a different value at " + position + " than was sent before");
     }
 
     /** The leader of a term reports that its log ends at a position. */
@@ -393,7 +393,7 @@ public final class RuleMonitor {
             // The voter may have answered that request, so only the candidate is certainly at fault.
             broken(
                     Rule.LOG,
-                    candidate + " asks for votes in term " + term + " with " + best.asLog() + ", but is elected with "
+                    candidate + " requests votes in term " + term + " with " + best.asLog() + ", but is elected with "
                             + last.asLog() + ", for which " + server + " must not vote",
                     Promise.of(Kind.REQUEST, candidate, term),
                     Promise.of(Kind.ACKNOWLEDGEMENT, server, acknowledged.term()),
@@ -453,7 +453,7 @@ public final class RuleMonitor {
     public void commit(String server, Position position, boolean needsQuorum) {
         boolean isKnown = knowsLogs && logs.isWritten(position) && position.index() > 0;
         String whyNot = knowsLogs
-                ? "nothing shows the terms of these entries"
+                ? "the terms of these entries are unknown"
                 : "the logs are not described, or messages disagree with them";
         whyNot = isKnown ? checkCommit(server, position, needsQuorum) : whyNot;
         checked.count(Subject.COMMITS, position.index() - counted, whyNot);
@@ -468,7 +468,8 @@ public final class RuleMonitor {
         if (logs.lacks(laterTerm, earlier)) {
             broken(
                     Rule.COMMIT,
-                    server + " treats " + position + " as committed, but another log is committed up to " + committed,
+                    server + " treats " + position + " as committed, but a conflicting log is committed up to "
+                            + committed,
                     Promise.commit(committed),
                     Promise.base(laterTerm));
             return Checked.FULLY;
@@ -503,8 +504,8 @@ public final class RuleMonitor {
         if (knowsLogs && leaders.containsKey(term) && lacks) {
             broken(
                     Rule.COMMIT,
-                    position + " is committed by term " + committedIn + ", but " + leaders.get(term) + " leads term "
-                            + term + " without that entry",
+                    position + " is committed in term " + committedIn + ", but " + leaders.get(term)
+                            + " is leader of term " + term + " without that entry",
                     Promise.commit(position),
                     Promise.base(term));
         }

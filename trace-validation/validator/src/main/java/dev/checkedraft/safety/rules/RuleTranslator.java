@@ -123,7 +123,7 @@ public final class RuleTranslator {
 
     /** Words a request for votes that contradicts the reported log. */
     public static String misdescribed(String candidate, Position told, Position own) {
-        return candidate + " asks for votes with " + told.asLog() + ", but is reported to have " + own.asLog();
+        return candidate + " requests votes with " + told.asLog() + ", but is reported to have " + own.asLog();
     }
 
     private void answersCandidate(ServerFacts server, ReportedMessage response, long term, long requestTerm) {

@@ -62,7 +62,7 @@ class WitnessTracesTest {
                             TraceFormatException.class,
                             () -> TraceText.of(header).open())
                     .getMessage();
-            assertTrue(error.contains("these alone are a commit quorum"), error);
+            assertTrue(error.contains("they form a commit quorum"), error);
         }
     }
 

@@ -61,17 +61,17 @@ class FollowerReadsTest {
     void newLeaderMayNameAnIndexThatIsNotCommittedYet() throws IOException {
         TraceText trace = TraceText.reported("103-openraft-read-index-is-no-op.ok");
         trace.with(INDEX, "")
-                .assertRefusedAt(20, "If this answer only names an index to wait for, report that as \"index\"");
+                .assertRefusedAt(20, "If this response only returns a read index to wait for, report it as \"index\"");
         trace.assertAccepted();
         trace.with(INDEX, ",'index':2").assertAccepted();
-        trace.with(INDEX, ",'index':1").assertRefusedAt(20, "out of date: it has the index 1, but 2 entries");
+        trace.with(INDEX, ",'index':1").assertRefusedAt(20, "stale: its read index is 1, but 2 entries");
     }
 
     @Test
     void leaderThatIsCurrentMustNotNameAnOlderIndex() throws IOException {
         TraceText trace = TraceText.reported("125-tikv-follower-is-told-the-index.ok");
         trace.assertAccepted();
-        trace.with(INDEX, ",'index':2").assertRefusedAtEnd("out of date");
+        trace.with(INDEX, ",'index':2").assertRefusedAtEnd("stale");
     }
 
     /** No server has committed the entry of a, but b cannot know that. */
@@ -100,11 +100,11 @@ class FollowerReadsTest {
         TraceText.reported("125b-tikv-follower-read.ok").assertAccepted();
         TraceText told = getsIndex(asked(), "r", 1);
         followerAnswers(followerCommits(told)).assertAccepted();
-        followerAnswers(told).assertRefusedAtEnd("out of date: c has commitIndex 0");
-        told.event("AnswerRead", "c", "'value':'r','index':1").assertRefusedAtEnd("out of date: c has commitIndex 0");
+        followerAnswers(told).assertRefusedAtEnd("stale: c has commitIndex 0");
+        told.event("AnswerRead", "c", "'value':'r','index':1").assertRefusedAtEnd("stale: c has commitIndex 0");
         followerCommits(told)
                 .event("AnswerRead", "c", "'value':'r','index':0")
-                .assertRefusedAtEnd("it has the index 0");
+                .assertRefusedAtEnd("its read index is 0");
     }
 
     /** Each of these answers is correct, but only by chance. */
@@ -116,7 +116,7 @@ class FollowerReadsTest {
         followerAnswers(getsIndex(arrives(arrives(current, "a", "s"), "c", "r"), "s", 1))
                 .assertRefusedAtEnd(none);
         TraceText longer = arrives(arrives(current, "c", "r"), "a", "s").event("Propose", "a", "");
-        followerAnswers(getsIndex(longer, "s", 2)).assertRefusedAtEnd("index for it is 2, but c has only reached 1");
+        followerAnswers(getsIndex(longer, "s", 2)).assertRefusedAtEnd("index is 2, but c has only reached 1");
     }
 
     @Test
@@ -124,7 +124,7 @@ class FollowerReadsTest {
         TraceText arrived = arrives(START, "c", "r");
         followerAnswers(followerCommits(arrived.event("LeaseRead", "a", "'value':'r'")))
                 .assertAccepted();
-        arrived.event("LeaseRead", "a", "'value':'r','index':0").assertRefusedAtEnd("it has the index 0");
+        arrived.event("LeaseRead", "a", "'value':'r','index':0").assertRefusedAtEnd("its read index is 0");
     }
 
     @Test

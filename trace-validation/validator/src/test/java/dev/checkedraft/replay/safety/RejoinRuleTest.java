@@ -118,12 +118,12 @@ class RejoinRuleTest {
         String why = Explanation.of(
                         assertInstanceOf(Verdict.Diverged.class, verdict).divergence())
                 .why();
-        assertTrue(why.contains("takes part before it has installed a snapshot"), why);
+        assertTrue(why.contains("participates before it has installed a snapshot"), why);
     }
 
     @Test
     void snapshotNeedsBarrier() throws IOException {
-        assertRefused(installs(commits(proposes(LOST), 2, "d", "e"), 2), "no leader has noted a barrier");
+        assertRefused(installs(commits(proposes(LOST), 2, "d", "e"), 2), "no leader has recorded a rejoin barrier");
     }
 
     @Test
@@ -144,27 +144,27 @@ class RejoinRuleTest {
     @Test
     void barrierOfEarlierStartDoesNotCount() throws IOException {
         TraceText again = losesDisk(ADMITTED, "second");
-        assertRefused(installs(again, 2), "no leader has noted a barrier");
-        assertRefused(installs(commits(proposes(notes(again, "first")), 3, "d", "e"), 3), "no leader has noted");
+        assertRefused(installs(again, 2), "no leader has recorded a rejoin barrier");
+        assertRefused(installs(commits(proposes(notes(again, "first")), 3, "d", "e"), 3), "no leader has recorded");
         assertAccepted(installs(commits(proposes(notes(again, "second")), 3, "d", "e"), 3));
     }
 
     @Test
     void eachStartHasItsOwnName() throws IOException {
-        assertRefused(losesDisk(NOTED, "first"), "an earlier start had the name first, too");
+        assertRefused(losesDisk(NOTED, "first"), "the start ID first was already used by an earlier restart");
     }
 
     @Test
     void onlyLeaderNotesBarrierAndOnlyAfterTheLoss() throws IOException {
         assertRefused(LOST.event("HandleRejoin", "d", "'value':'first'"), "d is not the leader");
-        assertRefused(notes(START, "first"), "no server has lost its disk in a start named first");
+        assertRefused(notes(START, "first"), "no server restarted with an empty disk under the start ID first");
     }
 
     @Test
     void rejoiningServerTakesNoPart() throws IOException {
-        assertRefused(ADMITTED.event("StartElection", "b", ""), "takes part before it has installed a snapshot");
-        assertRefused(votes(ADMITTED, "b", "a", 1, 0), "takes part before");
-        assertRefused(ADMITTED.event("ConfirmRead", "b", "'value':'r'"), "takes part before");
+        assertRefused(ADMITTED.event("StartElection", "b", ""), "participates before it has installed a snapshot");
+        assertRefused(votes(ADMITTED, "b", "a", 1, 0), "participates before");
+        assertRefused(ADMITTED.event("ConfirmRead", "b", "'value':'r'"), "participates before");
         assertRefused(gets(ADMITTED, "b", 2, 0), "handles entries before it has installed a snapshot");
     }
 
@@ -176,7 +176,7 @@ class RejoinRuleTest {
     @Test
     void voteForRequestOfLostDiskDoesNotCount() throws IOException {
         TraceText stands = stands(REJOINED);
-        assertRefused(counts(stands, "b", "c", 2), "counts a vote of c that is not for its present request");
+        assertRefused(counts(stands, "b", "c", 2), "counts a vote from c that is not for its current RequestVote");
         assertAccepted(counts(votes(stands, "c", "b", 2, 2), "b", "c", 2));
     }
 
@@ -190,14 +190,16 @@ class RejoinRuleTest {
         String request = "'msg':{'term':2,'from':'d','to':'c','prevLogIndex':0,'prevLogTerm':0,"
                 + "'entries':{'length':3,'lastTerm':2},'leaderCommit':0}";
         trace = trace.event("SendAppendEntries", "d", request).event("HandleAppendEntries", "c", request);
-        counts(votes(stands(trace), "c", "b", 2, 2), "b", "c", 2).assertRefusedAtEnd("counts a vote of c");
+        counts(votes(stands(trace), "c", "b", 2, 2), "b", "c", 2).assertRefusedAtEnd("counts a vote from c");
     }
 
     @Test
     void whatCannotBeCheckedIsUndecided() throws IOException {
         assertUndecided(REJOINED.with(OBSERVES, "'observes':[]"), "\"observes\" lists commitIndex");
-        assertUndecided(REJOINED.with(OBSERVES, OBSERVES + ",'quorums':{'election':4,'commit':3}"), "not majorities");
-        assertUndecided(ADMITTED.event("HandleAppendEntries", "b", ""), "report all fields");
+        assertUndecided(
+                REJOINED.with(OBSERVES, OBSERVES + ",'quorums':{'election':4,'commit':3}"),
+                "not model disk loss with non-majority quorums");
+        assertUndecided(ADMITTED.event("HandleAppendEntries", "b", ""), "report all message");
         assertUndecided(REJOINED.with(OBSERVES, OBSERVES + ",'initial':{'e':{'currentTerm':1}}"), "the initial states");
     }
 
@@ -216,7 +218,7 @@ class RejoinRuleTest {
         assertInstanceOf(Verdict.Accepted.class, without("b", noted));
         String limit = assertInstanceOf(Verdict.Undecided.class, without("c", losesDisk(alone, "first")))
                 .limit();
-        assertTrue(limit.contains("while servers are left out"), limit);
+        assertTrue(limit.contains("while servers are excluded"), limit);
     }
 
     @Test
@@ -227,7 +229,7 @@ class RejoinRuleTest {
             assertEquals(Acceptance.Outcome.FAILED, judgement.outcome());
             assertEquals(List.of(), judgement.violations());
             String unchecked = judgement.rules().unchecked().toString();
-            assertTrue(unchecked.contains("the rules after the loss of a disk"), unchecked);
+            assertTrue(unchecked.contains("the safety rules after the loss of a disk"), unchecked);
         }
     }
 

@@ -143,7 +143,7 @@ class MessageLogRulesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         {"term":1,"from":"a"}                                             | expected a message with "type"
         {"type":"PreVote"}                                                | leave out PreVote
-        {"type":"RequestVoteResponse","term":1,"from":"a","to":"b"}       | expected "voteGranted" in RequestVoteResponse, also if it is 0
+        {"type":"RequestVoteResponse","term":1,"from":"a","to":"b"}       | expected "voteGranted" in RequestVoteResponse, even if it is 0
         {"type":"Heartbeat","term":1,"from":"a","success":true}           | expected no "success" in Heartbeat
         {"type":"Heartbeat","term":0,"from":"a","leaderCommit":0}         | expected a "term" of 1 or more
         {"type":"Heartbeat","term":1,"from":"d","leaderCommit":0}         | expected one of the servers a, b, c
@@ -246,7 +246,7 @@ class MessageLogRulesTest {
         RuleVerdict verdict = MessageLogs.check(log.getBytes(StandardCharsets.UTF_8), 10_000);
         assertTrue(verdict.isUndecided(), verdict::toString);
         assertTrue(
-                String.join("\n", verdict.checked().lines()).contains("not read to its end"),
+                String.join("\n", verdict.checked().lines()).contains("not fully read"),
                 verdict.checked().lines()::toString);
     }
 }

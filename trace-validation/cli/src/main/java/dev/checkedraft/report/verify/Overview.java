@@ -1,0 +1,150 @@
+package dev.checkedraft.report.verify;
+
+import dev.checkedraft.sim.search.RunPart;
+import dev.checkedraft.text.Plurals;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The one-screen result of {@code raft verify}: what this run model-checked, proved, only tested, and did not check. */
+public final class Overview {
+
+    /** A theorem of the README, with every module whose proof it depends on. */
+    record Theorem(String statement, List<String> modules) {}
+
+    static final List<Theorem> THEOREMS = List.of(
+            new Theorem(
+                    "The spec is safe: Raft.tla and its extension with membership changes",
+                    List.of("Raft", "AnyRaft", "RaftMembership")),
+            new Theorem(
+                    "The core implements the spec: the Java source of the core package",
+                    List.of(
+                            "AnyRaft",
+                            "RaftMembership",
+                            "RaftSnapshots",
+                            "RaftRuns",
+                            "RaftProgress",
+                            "RaftStanding",
+                            "RaftCode")),
+            new Theorem(
+                    "The cluster model is linearizable: Cluster.tla, not RaftServer's code",
+                    List.of("Positions", "Cluster")));
+
+    /** The simulated runs of one layer. */
+    private record Runs(long count, long events, long failed, boolean hasCoverage) {
+        Runs plus(Runs more) {
+            return new Runs(
+                    count + more.count, events + more.events, failed + more.failed, hasCoverage && more.hasCoverage);
+        }
+    }
+
+    private final List<String> models = new ArrayList<>();
+    private final Map<String, Boolean> proofs = new LinkedHashMap<>();
+    private final Map<String, Runs> runs = new LinkedHashMap<>();
+    private final List<String> tests = new ArrayList<>();
+
+    /** Adds the result of model-checking Raft.tla. */
+    public void modelChecked(String bounds, boolean passed) {
+        models.add(row(passed, "Safety of Raft.tla with " + bounds.replaceFirst("\\.$", "")));
+    }
+
+    /** Adds the result of a module's proof. A theorem is reported as proved only if all of its modules are. */
+    public void proved(String module, boolean isProved) {
+        proofs.put(module, isProved);
+    }
+
+    /** Adds the runs of one workload. */
+    public void simulated(CheckedRuns workload) {
+        Runs added = new Runs(
+                workload.runs(),
+                workload.evidence().events(),
+                workload.failed().size(),
+                workload.missing().isEmpty());
+        runs.merge(layer(workload.part()), added, Runs::plus);
+    }
+
+    private static String layer(RunPart workload) {
+        return switch (workload) {
+            case FAULTS, TICKS, ALONE, LONG, LARGE, PEERS, LIMITS, MEMBERS -> "The compiled core";
+            case OPTIONS, SNAPSHOTS -> "RaftServer";
+            case NODES -> "The key-value demo";
+        };
+    }
+
+    /** Adds the result of any other test. */
+    public void tested(String what, boolean passed) {
+        tests.add(row(passed, what));
+    }
+
+    /** The report, without the final verdict. */
+    public List<String> lines() {
+        List<String> theorems = new ArrayList<>();
+        List<String> unchecked = new ArrayList<>();
+        if (models.isEmpty()) {
+            unchecked.add("  Model checking");
+        }
+        for (Theorem theorem : THEOREMS) {
+            if (theorem.modules.stream().anyMatch(module -> !proofs.getOrDefault(module, true))) {
+                theorems.add(row("NOT PROVED", theorem.statement));
+            } else if (proofs.keySet().containsAll(theorem.modules)) {
+                theorems.add(row("proved", theorem.statement));
+            } else {
+                unchecked.add("  The theorem \"" + theorem.statement.replaceFirst(":.*", "") + "\"");
+            }
+        }
+        proofs.forEach((module, isProved) -> {
+            if (!isProved && THEOREMS.stream().noneMatch(theorem -> theorem.modules.contains(module))) {
+                theorems.add(row("NOT PROVED", "The additional theorems in " + module + ".tla"));
+            }
+        });
+
+        List<String> tested = new ArrayList<>();
+        runs.forEach((layer, total) ->
+                tested.add(row(total.failed == 0 && total.hasCoverage, layer + ": " + describe(total))));
+        tested.addAll(tests);
+        if (runs.isEmpty()) {
+            unchecked.add("  Random simulation");
+        }
+        unchecked.add("  The second proofs, in Lean: run raft prove --lean");
+        unchecked.add("  RaftServer's conformance to Cluster.tla, and RaftHost: mvn verify tests them");
+
+        List<String> lines = new ArrayList<>();
+        section(lines, "Model-checked with TLC:", models);
+        section(
+                lines,
+                "Theorems for any number of servers, terms and entries, checked by our own prover on Z3:",
+                theorems);
+        section(lines, "Only tested:", tested);
+        section(lines, "Not checked in this run:", unchecked);
+        return lines;
+    }
+
+    private static String describe(Runs total) {
+        String count = Plurals.of(total.count, "simulated runs");
+        if (total.failed > 0) {
+            return total.failed + " of " + count + " failed";
+        } else if (!total.hasCoverage) {
+            return count + " missed a coverage target";
+        }
+        return total.events == 0
+                ? count
+                : count + ", " + Plurals.of(total.events, "events") + " validated against the spec";
+    }
+
+    private static String row(boolean passed, String what) {
+        return row(passed ? "passed" : "FAILED", what);
+    }
+
+    private static String row(String result, String what) {
+        return "  " + result + "  " + what;
+    }
+
+    private static void section(List<String> lines, String title, List<String> rows) {
+        if (!rows.isEmpty()) {
+            lines.add(title);
+            lines.addAll(rows);
+            lines.add("");
+        }
+    }
+}
