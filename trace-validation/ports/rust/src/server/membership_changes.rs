@@ -94,8 +94,8 @@ impl MembershipChanges {
         true
     }
 
-    /// Appends the current configuration again, if allowed, because readmitting a server after disk loss requires a new
-    /// entry. Every server version can decode this entry, and the state machine never sees it.
+    /// Appends the current configuration again, if allowed, because rejoining after disk loss requires a new entry.
+    /// Every server version can decode this entry, and the state machine never sees it.
     pub fn reappend_configuration(node: &mut Node) {
         if may_append_configuration(node) && !node.configurations.is_joint() && node.is_voter() {
             node.append(Payload::Voters(node.voters().clone()));

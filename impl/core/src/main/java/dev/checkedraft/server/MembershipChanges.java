@@ -108,8 +108,8 @@ final class MembershipChanges {
     }
 
     /**
-     * Appends the current configuration again, if allowed, because readmitting a server after disk loss requires a new
-     * entry. Every server version can decode this entry, and the state machine never sees it.
+     * Appends the current configuration again, if allowed, because rejoining after disk loss requires a new entry.
+     * Every server version can decode this entry, and the state machine never sees it.
      */
     void reappendConfiguration() {
         if (mayAppendConfiguration() && !core.configurations().isJoint() && core.isVoter()) {
