@@ -44,9 +44,11 @@ public final class ClusterCheck {
         theorems = formulas(StatedFormulas.of(tree, "ClusterProperties"), variables);
         List<OpDefNode> lemmas = StatedFormulas.of(tree, "ClusterFacts");
         claims = new ArrayList<>();
-        for (Formula claim : formulas(
-                unproved.stream().filter(tree::defines).map(tree::definition).toList(), variables)) {
-            if (Collections.disjoint(claim.reads(), history) && Collections.disjoint(claim.subscript(), history)) {
+        for (String name : unproved) {
+            Formula claim = tree.defines(name) ? walkable(tree.definition(name), variables) : null;
+            if (claim != null
+                    && Collections.disjoint(claim.reads(), history)
+                    && Collections.disjoint(claim.subscript(), history)) {
                 claims.add(new Formula(PROOF + claim.name(), claim.reads(), claim.subscript(), claim.isTemporal()));
             }
         }
@@ -62,6 +64,15 @@ public final class ClusterCheck {
         List<String> names =
                 Lists.join(theorems, claims).stream().map(Formula::name).toList();
         model = WalkModel.load(folder, MODULE, tree.constants(), names);
+    }
+
+    /** A claim as a formula; null if the walks do not support its form, which must not prevent checking the others. */
+    private static @Nullable Formula walkable(OpDefNode claim, List<String> variables) {
+        try {
+            return Formula.of(claim, variables);
+        } catch (IllegalArgumentException unsupported) {
+            return null;
+        }
     }
 
     private static List<Formula> formulas(List<OpDefNode> definitions, List<String> variables) {
@@ -99,7 +110,7 @@ public final class ClusterCheck {
         if (violation == null) {
             return List.of(
                     "Random walks of Cluster.tla found no counterexample. The edit may be safe, but walks can miss"
-                            + " a violation, and they skip claims about the proof's history variables.");
+                            + " a violation, and they skip some claims, such as those about the proof's history variables.");
         }
         String name = violation.formula().replace(PROOF, "");
         List<String> lines = new ArrayList<>(List.of("counterexample: Cluster.tla violates " + name

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,5 +50,18 @@ class ClusterCheckTest {
         String message =
                 assertThrows(IllegalArgumentException.class, edit::load).getMessage();
         assertTrue(message.contains("edit Init or Next"), message);
+    }
+
+    @Test
+    @Tag("long") // evaluates every claim of the proof
+    void anyClaimMayBeUnprovedWithoutAFalseCounterexample() throws IOException {
+        List<String> claims = new ArrayList<>();
+        for (String plan : List.of("ClusterInduction", "ClusterFactsInduction")) {
+            claims.addAll(new ObjectMapper()
+                    .readTree(SpecCopy.ORIGINAL.find(plan + ".json").toFile())
+                    .findValuesAsText("name"));
+        }
+        assertTrue(claims.contains("HandedOutStays"));
+        assertNull(new ClusterCheck(SpecCopy.ORIGINAL, claims).ofAll(List.of()).search(50));
     }
 }
