@@ -21,8 +21,10 @@ public final class EntryNotation {
 
     private static String abbreviate(Pattern entry, String text) {
         Matcher found = entry.matcher(text);
-        return found.replaceAll(
-                match -> Matcher.quoteReplacement(value(found.group("value")) + "@" + found.group("term")));
+        return found.replaceAll(match -> {
+            String value = value(String.valueOf(found.group("value")));
+            return Matcher.quoteReplacement(value + "@" + found.group("term"));
+        });
     }
 
     private static String value(String text) {
