@@ -57,8 +57,8 @@ impl Guard {
         may_vote
     }
 
-    /// Handles a leadership confirmation request. The response promises nothing while a promise from an earlier term,
-    /// or from before a restart, is unexpired.
+    /// Handles a ReadIndex heartbeat. The response promises nothing while a promise from an earlier term, or from
+    /// before a restart, is unexpired.
     pub fn confirm(&mut self, term: u64, m: Confirm, longest: u64, now: u64) -> Confirm {
         let is_free = !self.is_bound(now) || self.promised_term == term;
         let promise = if is_free { m.promise.min(longest) } else { 0 };

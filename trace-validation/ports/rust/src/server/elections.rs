@@ -174,8 +174,8 @@ impl Elections {
         Ok(())
     }
 
-    /// Counts a vote. A server that lost its disk may have campaigned in this term before with a different log, so it
-    /// counts only votes that echo its current last entry.
+    /// Counts a vote. A server that lost its persistent state may have campaigned in this term before with a different
+    /// log, so it counts only responses that carry its current lastLogIndex and lastLogTerm.
     pub fn handle_vote_response(node: &mut Node, packet: &Packet, granted: bool, request: Option<LastEntry>) {
         if !node.saves.has_rejoined || !granted || request == Some(node.raft.log().last_entry()) {
             node.step(|raft| raft.handle_request_vote_response(packet.term, &packet.from, granted));

@@ -15,7 +15,7 @@ enum State {
     Probing,
     /// The follower needs entries that have been compacted. Heartbeats keep probing the start of the retained log.
     NeedsSnapshot,
-    /// The follower has lost its disk. It receives heartbeats, and a snapshot once it can safely rejoin.
+    /// The follower has lost its persistent state. It receives heartbeats, and a snapshot once it can safely rejoin.
     Rejoining,
 }
 

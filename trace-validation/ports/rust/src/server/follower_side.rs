@@ -13,8 +13,7 @@ struct OrphanedSnapshot {
     name: Name,
 }
 
-/// Handles the messages that a follower receives from the leader: AppendEntries, snapshots and leadership
-/// confirmations.
+/// Handles the messages that a follower receives from the leader: AppendEntries, snapshots and ReadIndex heartbeats.
 #[derive(Default)]
 pub struct FollowerSide {
     pub responses: ResponseBuffer,

@@ -186,7 +186,7 @@ impl Leadership {
             || self.reads.can_begin_round(node)
     }
 
-    /// Sends the entries, heartbeats, snapshots and leadership confirmations batched since the last `Output`.
+    /// Sends the entries, heartbeats, snapshots and ReadIndex heartbeats batched since the last `Output`.
     pub fn send(&mut self, node: &mut Node, snapshot_sender: &mut SnapshotSender, tick: u64) {
         let has_new_round = self.reads.begin_round(node);
         let sends_confirm = take(&mut self.is_confirm_due) || has_new_round;

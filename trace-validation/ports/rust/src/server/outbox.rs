@@ -9,8 +9,8 @@ pub struct Restore {
     pub leader: Option<Name>,
 }
 
-/// Accumulates the packets, commands and answers for the next `Output`. Committed commands are held back until they are
-/// also durable on this server.
+/// Accumulates the outgoing packets, committed commands and client responses for the next `Output`. Committed commands
+/// are held back until they are also durable on this server.
 pub struct Outbox {
     pub cluster: u32,
     id: Name,
@@ -18,7 +18,7 @@ pub struct Outbox {
     /// The committed commands above `applied_index`, in log order.
     pub commands: Vec<Command>,
     answers: Vec<Answer>,
-    /// The answers to committed writes. Each must be delivered in the same `Output` as its command.
+    /// The client responses for committed writes. Each must be delivered in the same `Output` as its command.
     write_answers: Vec<Answer>,
     restore: Option<Restore>,
     /// A snapshot to restore once the server's state is durable. [`Outbox::commit_to`] moves it to `restore`.

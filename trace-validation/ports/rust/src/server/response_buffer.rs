@@ -17,7 +17,7 @@ impl Response {
 }
 
 /// Coalesces a follower's responses to the leader, so that each `Output` has at most one acknowledgement, one rejection
-/// and one leadership confirmation. Acknowledgements never exceed the last index on disk.
+/// and one ReadIndex heartbeat response. Acknowledgements never exceed the last index on disk.
 #[derive(Default)]
 pub struct ResponseBuffer {
     term: u64,

@@ -118,8 +118,8 @@ public final class Guard {
     }
 
     /**
-     * Handles a leadership confirmation request, and returns null if the terms differ. The response promises nothing
-     * while a promise from an earlier term, or from before a restart, is unexpired.
+     * Handles a ReadIndex heartbeat, and returns null if the terms differ. The response promises nothing while a
+     * promise from an earlier term, or from before a restart, is unexpired.
      *
      * @param longest the maximum lease duration that this server grants
      */

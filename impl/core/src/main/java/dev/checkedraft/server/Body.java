@@ -64,7 +64,7 @@ sealed interface Body {
      * @param released whether a {@link TimeoutNow} triggered the election, which releases voters from their lease
      *     promises to the previous leader
      * @param isNamed whether the response must echo the candidate's last log index and term. A server that lost its
-     *     disk may have campaigned in this term before with a different log, and must not count those votes
+     *     persistent state may have campaigned in this term before with a different log, and must not count those votes
      */
     record Vote(RequestVote message, boolean released, boolean isNamed) implements CoreMessage {}
 
@@ -143,7 +143,7 @@ sealed interface Body {
     /** Tells the target of a leadership transfer to campaign immediately. The sender has released its lease. */
     record TimeoutNow(long term, String from, String to) implements Body {}
 
-    /** Asks a follower to confirm the leader's term, for ReadIndex and lease renewal. */
+    /** A ReadIndex heartbeat, which asks a follower to confirm the leader's term. It also renews the lease. */
     record Confirm(Guard.Confirm message) implements Body {
         @Override
         public long term() {

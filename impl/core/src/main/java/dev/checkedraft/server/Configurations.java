@@ -44,7 +44,7 @@ final class Configurations {
         history.subList(0, positionAt(index)).clear();
     }
 
-    /** Returns the metadata for the log prefix that ends at the given entry. */
+    /** Returns the snapshot metadata for the log prefix that ends at the given entry. */
     CompactedPrefix prefixAt(long index, long term) {
         Configuration active = history.get(positionAt(index));
         return new CompactedPrefix(new Snapshot(index, term, active.voters()), active.target());

@@ -5,10 +5,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * Enforces Raft's persist-before-send rule under asynchronous log writes. {@code spec/Cluster.tla} models it.
  *
- * <p>A <i>fence</i> is an event that must be durable, along with everything before it, before the server acts on it.
- * The fences are startup, a change of term, vote or lease duration, log truncation, snapshot installation, a leader's
- * own no-op or configuration entry, a RequestVote response, and stepping down when CheckQuorum fails. While a fence is
- * pending, the gate is
+ * <p>A <i>fence</i> is a write barrier: an event that must be durable, along with everything before it, before the
+ * server acts on it. The fences are startup, a change of term, vote or lease duration, log truncation, snapshot
+ * installation, a leader's own no-op or configuration entry, a RequestVote response, and stepping down when CheckQuorum
+ * fails. While a fence is pending, the gate is
  * <i>closed</i>: the server sends no packets, confirms no reads and commits no further entries.
  *
  * <p>Invariant: while the gate is open, the term and vote on disk are current, and the log on disk is the prefix of the

@@ -18,7 +18,7 @@ final class FollowerActivity {
     /** Whether an AppendEntries response has arrived since {@link #clearResponses}. */
     private boolean hasResponded = false;
 
-    /** Whether a leadership confirmation has arrived since {@link #clearResponses}. */
+    /** Whether the follower has acknowledged a ReadIndex heartbeat since {@link #clearResponses}. */
     private boolean hasConfirmed = false;
 
     /**
@@ -59,7 +59,7 @@ final class FollowerActivity {
     }
 
     /**
-     * Records a leadership confirmation from the follower.
+     * Records the follower's response to a ReadIndex heartbeat.
      *
      * @param promise how long the follower promises not to vote. It is 0 if the follower has leases disabled, or still
      *     honors a lease from an earlier leader or from before its restart
@@ -88,8 +88,8 @@ final class FollowerActivity {
     }
 
     /**
-     * Whether the follower has neither answered an AppendEntries nor asked to rejoin within the maximum election
-     * timeout.
+     * Whether the follower has sent neither an AppendEntries response nor a {@link Body.Rejoin} (recovery after disk
+     * loss) within the maximum election timeout.
      */
     boolean isUnresponsive(long tick) {
         return tick - lastContactAt > settings.maxElectionTimeout();

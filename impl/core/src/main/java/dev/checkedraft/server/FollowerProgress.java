@@ -25,7 +25,9 @@ final class FollowerProgress {
          * The follower needs entries that have been compacted. Heartbeats keep probing the start of the retained log.
          */
         NEEDS_SNAPSHOT,
-        /** The follower has lost its disk. It receives heartbeats, and a snapshot once it can safely rejoin. */
+        /**
+         * The follower has lost its persistent state. It receives heartbeats, and a snapshot once it can safely rejoin.
+         */
         REJOINING
     }
 

@@ -30,7 +30,10 @@ final class Names {
         return false;
     }
 
-    /** Returns a sorted, unmodifiable copy, so that outputs do not depend on the collection's iteration order. */
+    /**
+     * Returns a sorted, unmodifiable copy, so that the server's behavior does not depend on the collection's iteration
+     * order.
+     */
     static Set<String> sorted(Collection<String> names) {
         names.forEach(Names::checked);
         return Collections.unmodifiableSet(new TreeSet<>(names));

@@ -10,8 +10,8 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The leader's pending linearizable reads (ReadIndex, section 6.4 of the Raft thesis). Reads that arrive between two
- * outputs share one round of leadership confirmation. Only {@link GuardedNode} completes them successfully.
+ * The leader's pending linearizable reads (ReadIndex, section 6.4 of the Raft thesis). Reads that arrive between
+ * consecutive {@link Output} batches share one ReadIndex round. Only {@link GuardedNode} completes them successfully.
  *
  * <p>Invariants: a read never joins a round that began before it arrived, and all rounds belong to the current term.
  */

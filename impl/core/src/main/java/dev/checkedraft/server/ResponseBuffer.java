@@ -6,7 +6,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Coalesces a follower's responses to the leader, so that each {@link Output} has at most one acknowledgement, one
- * rejection and one leadership confirmation. Acknowledgements never exceed the last index on disk.
+ * rejection and one ReadIndex heartbeat response. Acknowledgements never exceed the last index on disk.
  */
 final class ResponseBuffer {
     private final GuardedNode core;
