@@ -196,8 +196,9 @@ final class SimulatedRaftServer implements Server {
                 .map(Entry::value)
                 .toList();
         if (appliedIndex != steps.committed.size() || !commands.equals(expected)) {
-            throw new IllegalStateException(steps.node().id() + " delivers for applying " + commands + " up to index "
-                    + appliedIndex + ", but has committed " + expected + " up to index " + steps.committed.size());
+            throw new IllegalStateException(
+                    steps.node().id() + " asks its caller to apply " + commands + " up to index " + appliedIndex
+                            + ", but has committed " + expected + " up to index " + steps.committed.size());
         }
     }
 

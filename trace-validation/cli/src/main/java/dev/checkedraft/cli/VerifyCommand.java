@@ -122,6 +122,8 @@ final class VerifyCommand implements Callable<Integer> {
             System.err.println("raft: verifying; this takes a few minutes");
             holds = checkAndProve();
             holds &= explore(BOUNDS);
+        } else {
+            overview.skipped("Exhaustive exploration of the core, and the other workloads");
         }
         holds &= runAndReplay();
         holds &= runInTwoProcesses();
@@ -186,6 +188,7 @@ final class VerifyCommand implements Callable<Integer> {
             Throwable cause = e.getCause();
             if (cause instanceof IOException && !(cause instanceof SpecTree.Unreadable)) {
                 summary.notProved(String.valueOf(cause.getMessage()));
+                overview.skipped("The remaining proofs, which FAILED to load: see above");
                 System.out.println("proof    not proved: " + cause.getMessage());
                 return false;
             }
@@ -291,6 +294,7 @@ final class VerifyCommand implements Callable<Integer> {
                 }
                 System.out.println(
                         "runs     " + next.label() + " skipped: checked-raft-cluster is not on the class path");
+                overview.skipped("The " + next.label() + " workload");
                 continue;
             }
             CheckedRuns all = CheckedRuns.run(

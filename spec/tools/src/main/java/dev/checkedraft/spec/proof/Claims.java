@@ -390,7 +390,7 @@ final class Claims {
         defined.addAll(plan.defined());
         plan.definedAfter().stream().filter(use -> !steps.contains(use)).forEach(use -> defined.add(stateOf(use)));
         if (!states.containsAll(defined)) {
-            throw new IOException(file + ": unreachable and defined may only list invariants and consequences");
+            throw new IOException(file + ": unreachable and defined may only use invariants and consequences");
         }
         for (String fact : plan.offered()) {
             if (find(fact) == null) {

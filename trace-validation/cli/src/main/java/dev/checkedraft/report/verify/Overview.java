@@ -43,6 +43,7 @@ public final class Overview {
     private final Map<String, Boolean> proofs = new LinkedHashMap<>();
     private final Map<String, Runs> runs = new LinkedHashMap<>();
     private final List<String> tests = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
 
     /** Adds the result of model-checking Raft.tla. */
     public void modelChecked(String bounds, boolean passed) {
@@ -77,6 +78,11 @@ public final class Overview {
         tests.add(row(passed, what));
     }
 
+    /** Adds a check that this run leaves out. */
+    public void skipped(String what) {
+        skipped.add("  " + what);
+    }
+
     /** The report, without the final verdict. */
     public List<String> lines() {
         List<String> theorems = new ArrayList<>();
@@ -106,6 +112,8 @@ public final class Overview {
         if (runs.isEmpty()) {
             unchecked.add("  Random simulation");
         }
+        unchecked.addAll(skipped);
+        unchecked.add("  The steps that connect the theorems: argued on paper in docs/PROOF.md");
         unchecked.add("  The second proofs, in Lean: run raft prove --lean");
         unchecked.add("  RaftServer's conformance to Cluster.tla, and RaftHost: mvn verify tests them");
 

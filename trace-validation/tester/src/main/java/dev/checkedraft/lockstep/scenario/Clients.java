@@ -49,16 +49,17 @@ final class Clients {
     void request(Host host, String input) {
         Key key = new Key(host.id, host.starts(), Words.number(host.ask(input).field("request")));
         Request before = open.put(key, new Request(Line.of(input), seen));
-        Violation.unless(before == null, host.id, "gives two requests the same number");
+        Violation.unless(before == null, host.id, "assigns the same ID to two requests");
     }
 
     void applied(Host host, ChecksumMachine machine, String command) {
         ChecksumMachine first = machines.putIfAbsent(machine.index(), machine);
-        Violation.unless(first == null || first.equals(machine), host.id, "applies other commands than another server");
+        Violation.unless(
+                first == null || first.equals(machine), host.id, "applies different commands than another server");
         if (first == null) {
             commands.put(machine.index(), command);
             Violation.unless(applied.add(command) || command.equals(Words.EMPTY), host.id, "applies a write twice");
-            Violation.unless(!refused.contains(command), host.id, "applies a write that was refused");
+            Violation.unless(!refused.contains(command), host.id, "applies a write that was rejected");
         }
     }
 
@@ -66,7 +67,7 @@ final class Clients {
     void answered(Host host, List<String> answer) {
         Request request = open.remove(new Key(host.id, host.starts(), Words.number(answer.get(0))));
         if (request == null) {
-            throw new Violation(host.id + " answers request " + answer.get(0) + ", which is not open");
+            throw new Violation(host.id + " answers request " + answer.get(0) + ", which is not pending");
         }
         Line input = request.input();
         if (answer.get(1).equals("DONE")) {
@@ -76,7 +77,7 @@ final class Clients {
             String command = input.argument(0);
             if (!command.equals(Words.EMPTY)) {
                 refused.add(command);
-                Violation.unless(!applied.contains(command), host.id, "refuses a write that was applied");
+                Violation.unless(!applied.contains(command), host.id, "rejects a write that was applied");
             }
         }
     }
@@ -85,8 +86,9 @@ final class Clients {
         Line input = request.input();
         Violation.unless(index <= host.machine().index(), host.id, "answers a request before its index is applied");
         if (input.head().equals("propose")) {
-            Violation.unless(input.argument(0).equals(commands.get(index)), host.id, "calls a write done that is lost");
-            Violation.unless(index > request.seen(), host.id, "orders a write before one that had ended");
+            Violation.unless(
+                    input.argument(0).equals(commands.get(index)), host.id, "acknowledges a write that is lost");
+            Violation.unless(index > request.seen(), host.id, "orders a write before one that had already completed");
             seen = Math.max(seen, index);
         } else if (!input.head().equals("transferLeadership")) {
             Violation.unless(index >= request.seen(), host.id, "answers " + input.head() + " from a stale state");

@@ -120,7 +120,7 @@ final class Host {
         try {
             return "open " + owner() + " " + Words.hex(disk.state().encode()) + " " + machine.index();
         } catch (IllegalArgumentException e) {
-            throw new Violation(id + " has saved records that do not add up: " + e.getMessage());
+            throw new Violation(id + " has persisted records that cannot be replayed: " + e.getMessage());
         }
     }
 
@@ -214,7 +214,7 @@ final class Host {
         Line output = ask("takeOutput");
         boolean saves = output.fields().containsKey(isOpened ? "save" : "record");
         if (saves) {
-            Violation.unless(saving == null, id, "has a second Save before the first is durable");
+            Violation.unless(saving == null, id, "issues a second Save before the first is durable");
             saving = output;
         }
         if (isOpened || !saves) {
@@ -254,7 +254,7 @@ final class Host {
         apply(output);
         output.items("answers").forEach(answer -> clients.answered(this, Words.parts(answer, 4)));
         for (String name : output.items("unusedSnapshots")) {
-            Violation.unless(snapshots.remove(name) != null, id, "calls a snapshot unused that it does not have");
+            Violation.unless(snapshots.remove(name) != null, id, "reports an unknown snapshot as unused");
         }
         if (output.has("wantsSnapshot") && !isForgetful) {
             long index = dice.oneIn(2) ? machine.index() : clients.lastCommandUpTo(machine.index());
@@ -270,7 +270,7 @@ final class Host {
         try {
             packet = Packet.decode(Words.bytes(word));
         } catch (IllegalArgumentException e) {
-            throw new Violation(id + " sends a packet that the Java server refuses: " + e.getMessage());
+            throw new Violation(id + " sends a packet that the Java server rejects: " + e.getMessage());
         }
         String name = packet.snapshot();
         ChecksumMachine data = name == null ? null : snapshot(Words.ofName(name));
@@ -286,7 +286,7 @@ final class Host {
         for (String command : output.items("commands")) {
             List<String> parts = Words.parts(command, 2);
             long index = Words.number(parts.get(0));
-            Violation.unless(index > machine.index(), id, "hands out a command twice");
+            Violation.unless(index > machine.index(), id, "delivers a command twice");
             reach(machine.applied(index, parts.get(1)));
             clients.applied(this, machine, parts.get(1));
         }
@@ -294,14 +294,14 @@ final class Host {
     }
 
     private void reach(ChecksumMachine next) {
-        Violation.unless(next.index() >= machine.index(), id, "takes its state machine back");
+        Violation.unless(next.index() >= machine.index(), id, "rolls back its state machine");
         machine = next;
     }
 
     private ChecksumMachine snapshot(String name) {
         ChecksumMachine data = snapshots.get(name);
         if (data == null) {
-            throw new Violation(id + " needs the snapshot " + name + ", which it was not given or has called unused");
+            throw new Violation(id + " needs the snapshot " + name + ", which is unknown or was reported as unused");
         }
         return data;
     }

@@ -82,7 +82,8 @@ final class CommittedLogs {
     /** The servers that seem to lack a newly committed entry may have got it in lines that are missing. */
     private void checkHeld(SourceLine source) {
         if (doubt == null && isQuorum(name -> server(name).length != UNKNOWN && server(name).length < committed)) {
-            doubt = "the commit of index " + committed + " at " + source.where() + ", where a quorum lacks that entry";
+            doubt = "the commit of index " + committed + " at " + source.where()
+                    + ", where a quorum of the reported logs lacks that entry";
         }
     }
 

@@ -504,7 +504,7 @@ public final class RuleMonitor {
         if (knowsLogs && leaders.containsKey(term) && lacks) {
             broken(
                     Rule.COMMIT,
-                    position + " is committed in term " + committedIn + ", but " + leaders.get(term)
+                    position + " is committed no later than term " + committedIn + ", but " + leaders.get(term)
                             + " is leader of term " + term + " without that entry",
                     Promise.commit(position),
                     Promise.base(term));

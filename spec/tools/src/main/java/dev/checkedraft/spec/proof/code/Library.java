@@ -398,7 +398,7 @@ final class Library {
                     if (array.at(k) instanceof Prim number) {
                         return number.term();
                     }
-                    throw new Refusal("sorting unknown numbers", "compute them from fields that Node describes");
+                    throw new Refusal("sorting unconstrained values", "compute them from fields that Node describes");
                 },
                 size.argument(0));
     }

@@ -199,7 +199,7 @@ final class SymbolicMachine {
     /** A new value, of which nothing is known. */
     Term fresh(String name, String sort) {
         if (isForAll) {
-            throw new Refusal("a loop or an unknown value in this lambda", "compute it outside the lambda");
+            throw new Refusal("a loop or an unconstrained value in this lambda", "compute it outside the lambda");
         }
         return round.fresh(name, place, sort);
     }

@@ -42,7 +42,7 @@ record Scope(List<String> states, Instance instance, Set<SymbolNode> bound, Stri
     /** The first states: none for a constant, one for a state function, two for an action. */
     List<String> states(int count, SemanticNode use) {
         if (count > states.size()) {
-            throw Nodes.unknown(use, "an expression of a higher level than its place allows");
+            throw Nodes.unknown(use, "a primed or temporal expression where none is allowed");
         }
         return states.subList(0, count);
     }
