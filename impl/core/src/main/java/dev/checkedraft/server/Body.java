@@ -18,7 +18,10 @@ sealed interface Body {
 
     String to();
 
-    /** A RequestVote or AppendEntries request or response (figure 2 of the Raft paper), plus server-specific fields. */
+    /**
+     * A RequestVote or AppendEntries request or response (figure 2 of the Raft paper), plus implementation-specific
+     * fields.
+     */
     sealed interface CoreMessage extends Body {
         Message message();
 

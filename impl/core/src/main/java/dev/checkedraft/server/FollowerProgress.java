@@ -73,8 +73,8 @@ final class FollowerProgress {
     private @Nullable Admission admission = null;
 
     /**
-     * In {@code REJOINING}, the minimum snapshot index that the follower accepts; 0 until a leader has allowed it to
-     * rejoin.
+     * For a follower that is recovering from disk loss, the minimum snapshot index that it accepts; 0 until a leader
+     * has allowed it to rejoin.
      */
     private long barrier = 0;
 

@@ -25,8 +25,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prove or refute your own TLA+ invariant.",
             "Takes a state or action formula over Raft.tla or Cluster.tla. Proves it for any number of servers, terms"
-                    + " and entries, or finds a run that violates it. If neither succeeds, shows a small state where"
-                    + " the proof fails. See docs/INVARIANTS.md."
+                    + " and entries, or finds a counterexample. If neither succeeds, shows a small"
+                    + " counterexample to induction. See docs/INVARIANTS.md."
         },
         mixinStandardHelpOptions = true,
         footer = {

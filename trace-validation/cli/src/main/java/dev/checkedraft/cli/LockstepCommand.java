@@ -132,8 +132,8 @@ final class LockstepCommand implements Callable<Integer> {
         System.out.println("The port agrees with the Java server on " + Plurals.of(agreed, "inputs") + ".");
         printUnchecked(features);
         if (inputs != null && !Lockstep.reachesAllBoundaries(inputs)) {
-            System.out.println(
-                    "Not checked: some size boundaries, which need --inputs " + Lockstep.DEFAULT_INPUTS + ".");
+            System.out.println("Not checked: some boundary values for indexes and terms, which need --inputs "
+                    + Lockstep.DEFAULT_INPUTS + ".");
         }
         String failure = port.longLineFailure();
         if (failure != null) {

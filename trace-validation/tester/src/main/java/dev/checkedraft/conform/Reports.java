@@ -220,7 +220,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         }
         details.addAll(failed.notes());
         if (failure.kind() == Failure.Kind.SLOW) {
-            details.add("The machine may be busy; use --deadline to give each answer more time.");
+            details.add("The machine may be busy; use --deadline to increase the response timeout.");
         }
         details.addAll(names(failed.result().setup()));
         return details;

@@ -242,7 +242,7 @@ class ReportsTest {
         ConformReport report = new Conformance(slow, PortingKit.options(3, 1, Level.ALL)).check(totals -> {});
         assertEquals(ConformReport.Verdict.UNDECIDED, report.verdict());
         assertTrue(
-                report.details().contains("The machine may be busy; use --deadline to give each answer more time."),
+                report.details().contains("The machine may be busy; use --deadline to increase the response timeout."),
                 report.details()::toString);
     }
 

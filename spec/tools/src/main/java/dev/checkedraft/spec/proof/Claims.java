@@ -103,7 +103,7 @@ final class Claims {
         written.claims().stream().filter(claim -> claim.sort() == null).forEach(claim -> unplanned.add(claim.name()));
         Plan own = unplanned.isEmpty() ? written : withSorts(written, modules.tree(written.module()));
         if (own.inherits().size() > 1) {
-            throw new IOException(file + ": inherits names more than one plan");
+            throw new IOException(file + ": \"inherits\" lists more than one proof plan");
         }
         Claims base = null;
         Map<String, Claim> taken = new LinkedHashMap<>();
@@ -112,14 +112,15 @@ final class Claims {
             if (!from.plan().matches("\\w+Induction")) {
                 // No command would prove it.
                 throw new IOException(
-                        file + ": inherits names " + from.plan() + ", expected a name like RaftInduction");
+                        file + ": \"inherits\" lists " + from.plan() + ", expected a name like RaftInduction");
             }
             Claims other = read(folder, from.plan());
             boolean hasHistory = !other.plan.history().isEmpty();
             if (hasHistory && !own.onlyAddsClaimsTo(other.plan)) {
                 // Its claims hold only together with steps that its next-state relation does not contain.
-                throw new IOException(file + ": cannot inherit from " + from.plan() + ", which has the key history,"
-                        + " unless it extends that module, repeats its init, next and history, and only adds claims");
+                throw new IOException(
+                        file + ": cannot inherit from " + from.plan() + ", which declares history variables,"
+                                + " unless it extends that module, repeats its \"init\", \"next\" and \"history\", and only adds claims");
             }
             base = other;
             for (Claim claim : other.all()) {
@@ -240,7 +241,7 @@ final class Claims {
         }
         if (sharesSteps() && !tree.variables(extended()).containsAll(tree.variables())) {
             throw new UntranslatableException(file + ": " + plan.module() + " must not add variables to " + extended()
-                    + ", whose plan has the key history");
+                    + ", whose proof declares history variables");
         }
         Plan base = instantiated;
         if (base != null) {
@@ -390,17 +391,17 @@ final class Claims {
         defined.addAll(plan.defined());
         plan.definedAfter().stream().filter(use -> !steps.contains(use)).forEach(use -> defined.add(stateOf(use)));
         if (!states.containsAll(defined)) {
-            throw new IOException(file + ": unreachable and defined may only use invariants and consequences");
+            throw new IOException(file + ": \"unreachable\" and \"defined\" may only use invariants and consequences");
         }
         for (String fact : plan.offered()) {
             if (find(fact) == null) {
-                throw new IOException(file + ": offered names " + fact + ", which is not a claim");
+                throw new IOException(file + ": \"offered\" lists " + fact + ", which is not a claim");
             }
         }
         for (String kind : plan.kinds()) {
             Claim claim = find(kind);
             if (claim == null || claim.sort() != Sort.INVARIANT) {
-                throw new IOException(file + ": kinds names " + kind + ", which is not an invariant");
+                throw new IOException(file + ": \"kinds\" lists " + kind + ", which is not an invariant");
             }
         }
         for (Claim claim : plan.claims()) {

@@ -292,7 +292,7 @@ class PlanTest {
                 // There may be no step from a state, and then nothing is known of one.
                 "[\"TermLogTerms\", \"LaterLeaders\"]; [\"NewLeader\"]; which is an action formula",
                 "[\"TermLogTerms\", \"LaterLeaders\"]; [\"LaterLeaders'\"]; which is an action formula",
-                "\"kinds\": [\"TypeOK\",; \"kinds\": [\"IndInv\",; kinds names IndInv, which is not an invariant",
+                "\"kinds\": [\"TypeOK\",; \"kinds\": [\"IndInv\",; \"kinds\" lists IndInv, which is not an invariant",
             })
     void aPlanThatTakesMoreThanIsProvedIsRefused(String right, String wrong, String reason) throws IOException {
         SpecFiles copy = SpecCopy.of(SPEC, directory);

@@ -64,7 +64,7 @@ final class AnswerChecks {
             throw new RunAborted(
                     Failure.Kind.UNDECIDED,
                     "refused to start in term " + state.currentTerm()
-                            + ", which only ports that speak version 2 of the protocol must support" + why);
+                            + ", which only implementations of protocol version 2 must support" + why);
         } else if (error != null) {
             throw misbehaved("refused to start" + why);
         } else if (action != null && action != Action.RESTART) {

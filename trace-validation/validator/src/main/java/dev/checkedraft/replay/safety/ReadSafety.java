@@ -222,7 +222,7 @@ public final class ReadSafety {
         Read read = new Read(node, number, commits.committed(), term, quorums, index, ownIndex);
         return pending.computeIfAbsent(id, first -> new LinkedHashMap<>(2)).put(node, read) == null
                 ? null
-                : "the read " + id + " was started twice without an answer in between";
+                : "the read " + id + " was invoked again before it returned";
     }
 
     /** The reads of this name whose servers led when they arrived, or may lead now. A deposed leader may be one of them. */

@@ -104,8 +104,9 @@ final class Guess implements Loop.Invariant {
     private String advice() {
         String name = loop.site.loopName();
         return name.isEmpty()
-                ? "to give an invariant, rewrite it as a for or while loop"
-                : "to give an invariant, put \"" + name + "\": \"FORMULA\" into \"loops\" in " + CodeProof.PLAN_ADVICE;
+                ? "to specify a loop invariant, rewrite it as a for or while loop"
+                : "to specify a loop invariant, put \"" + name + "\": \"FORMULA\" into \"loops\" in "
+                        + CodeProof.PLAN_ADVICE;
     }
 
     /** Counters and sums come first, since they are needed to see what a round does with the rest. */
