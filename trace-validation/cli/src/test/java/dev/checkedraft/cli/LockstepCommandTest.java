@@ -44,7 +44,7 @@ class LockstepCommandTest {
         assertEquals(0, run.exit(), run.out() + run.err());
         assertTrue(run.out().contains("elections   agrees on "), run.out());
         assertTrue(run.out().contains("does not declare them: replication, reads, leases,"), run.out());
-        assertTrue(run.out().contains("Not checked: some size boundaries"), run.out());
+        assertTrue(run.out().contains("Not checked: some boundary values"), run.out());
         assertTrue(run.out().contains("Buffer ownership is checked only if"), run.out());
     }
 
