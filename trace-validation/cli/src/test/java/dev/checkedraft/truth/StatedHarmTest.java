@@ -77,7 +77,7 @@ class StatedHarmTest {
         initial-leader-with-an-empty-log   | 1 | b is leader of term 2 without that entry
         followers-restart-without-committed-entries | 1 | so that a quorum lacks it
         loss-beside-a-server-that-began-empty | 1 | so that a quorum lacks it
-        initial-commit-without-a-quorum    | 3 | a quorum lacks that entry
+        initial-commit-without-a-quorum    | 3 | a quorum of the reported logs lacks that entry
         initial-conflict-before-a-gap      | 1 | MatchIndexIsTrue
         second-answer-to-a-read            | 3 | does not show when the reads arrived
         answer-after-a-restart             | 3 | does not show when the reads arrived
@@ -88,7 +88,7 @@ class StatedHarmTest {
         quorum-of-voters-loses-committed-entries | 1 | so that a quorum lacks it
         loss-without-observed-logs         | 1 | so that a quorum lacks it
         loser-beside-the-initial-leader    | 0 | accepted
-        commit-after-a-follower-cuts-its-log | 3 | a quorum lacks that entry
+        commit-after-a-follower-cuts-its-log | 3 | a quorum of the reported logs lacks that entry
         initial-leader-behind-its-follower | 1 | a is leader of term 2 without that entry
         read-by-a-deposed-leader-without-commits | 3 | may be stale
         loss-after-a-change-of-voters      | 3 | membership may have changed
