@@ -61,7 +61,13 @@ public final class BoundaryLives {
         List<Life> lives = new ArrayList<>();
         for (LifeProfile profile : directed) {
             if (!isGapRound() || dice.oneIn(2)) { // A gap cuts many lives short.
-                lives.add(rewritten(profile));
+                ValueMapping mapping = mapping(profile);
+                lives.add(rewritten(profile, mapping));
+                // One directed life may be the only test of its comparison, so its rounding must not depend on the
+                // seed.
+                if (boundary() == Boundary.DOUBLE && raiseBeyondDoubles(mapping)) {
+                    lives.add(rewritten(profile, mapping));
+                }
             }
         }
         for (Life life : sweeps) {
@@ -136,8 +142,25 @@ public final class BoundaryLives {
         return Life.of(inputs, features);
     }
 
+    /** Moves terms and indexes from 2^53 to 2^58, where a double confuses neighbors. Returns whether any moved. */
+    private static boolean raiseBeyondDoubles(ValueMapping mapping) {
+        List<ValueMapping.Shift> before = List.of(mapping.terms, mapping.indexes);
+        mapping.terms = raised(mapping.terms);
+        mapping.indexes = raised(mapping.indexes);
+        return !before.equals(List.of(mapping.terms, mapping.indexes));
+    }
+
+    private static ValueMapping.Shift raised(ValueMapping.Shift shift) {
+        boolean isLow = shift.distance() > 0 && shift.distance() <= 1L << 53;
+        return isLow ? new ValueMapping.Shift(0, shift.distance() + (1L << 58) - (1L << 53)) : shift;
+    }
+
     private Life rewritten(LifeProfile profile) {
-        List<String> inputs = LifeRewrite.of(profile.inputs, profile.timedTerms, mapping(profile));
+        return rewritten(profile, mapping(profile));
+    }
+
+    private Life rewritten(LifeProfile profile, ValueMapping mapping) {
+        List<String> inputs = LifeRewrite.of(profile.inputs, profile.timedTerms, mapping);
         if (inputs.size() > 1 && features.contains(Feature.REPLICATION)) {
             // A directed life ends as soon as it has exposed its own mutant.
             inputs.addAll(List.of("status", "takeOutput", "saved", "takeOutput"));
