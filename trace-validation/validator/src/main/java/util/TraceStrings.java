@@ -50,7 +50,7 @@ public final class TraceStrings {
             }
             int number = NEXT.getAndIncrement();
             if (number < 0) {
-                throw new IllegalStateException("too many different strings in traces");
+                throw new IllegalStateException("the traces exceed the limit on distinct strings");
             }
             UniqueString created = new UniqueString(text, number);
             if (TABLE.putIfAbsent(text, new InternedString(text, created)) == null) {

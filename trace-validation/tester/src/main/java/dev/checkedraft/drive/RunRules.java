@@ -164,7 +164,7 @@ final class RunRules implements Promises {
         claimed.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
         Checked all = new Checked();
         all.add(monitor.checked());
-        all.count(Checked.Subject.ELECTIONS, unseen.size(), "no described message identifies the leader");
+        all.count(Checked.Subject.ELECTIONS, unseen.size(), "no reported message identifies the leader");
         return all;
     }
 

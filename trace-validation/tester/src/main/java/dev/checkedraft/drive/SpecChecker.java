@@ -142,9 +142,9 @@ public final class SpecChecker implements TraceSink {
         } catch (NonConformance e) {
             endReplay(e.failure());
         } catch (IllegalArgumentException e) {
-            endReplay(
-                    failed(RunAborted.misbehaved("reports something that a trace cannot represent: " + e.getMessage()))
-                            .failure());
+            endReplay(failed(RunAborted.misbehaved(
+                            "reports a value that is invalid in the trace format: " + e.getMessage()))
+                    .failure());
         } catch (IllegalStateException | IndexOutOfBoundsException e) {
             // After a deviation, a node may be in a state that the checks of steps do not expect.
             if (findings.all().isEmpty()) {
@@ -250,7 +250,7 @@ public final class SpecChecker implements TraceSink {
         } catch (IllegalArgumentException e) {
             throw failed(
                     Failure.Kind.MISBEHAVED,
-                    event.node() + " did something that a trace cannot represent: " + e.getMessage());
+                    event.node() + " reported an event that is invalid in the trace format: " + e.getMessage());
         }
         events.add(event);
         steps.add(step);

@@ -25,7 +25,7 @@ public final class StateMachineCheck {
     /** The name of a finding in which a node goes past a value that another has applied, or that is committed. */
     public static final String SKIPPED_VALUE = "SkippedValue";
 
-    private static final String HIDDEN = "an undescribed message may have carried a snapshot";
+    private static final String HIDDEN = "a message without a reported type may have carried a snapshot";
     private static final String OFFERED = "a server may have installed a snapshot without reporting a write";
     private static final String KEPT = "a state machine may have kept its values across a restart";
 

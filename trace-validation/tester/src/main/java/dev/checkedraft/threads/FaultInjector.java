@@ -136,7 +136,7 @@ final class FaultInjector {
             }
         }
         if (how < 2) {
-            run.decisions.add(victim.name() + " is set to crash within its next " + write + " writes");
+            run.decisions.add(victim.name() + " will crash within its next " + write + " writes");
             victim.crashAt(write);
         } else {
             run.decisions.add(victim.name() + " crashes");

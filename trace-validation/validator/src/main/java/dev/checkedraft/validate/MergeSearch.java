@@ -513,7 +513,7 @@ final class MergeSearch {
     private void decide() {
         Verdict.Diverged diverged = furthest;
         if (diverged == null) {
-            throw new IllegalStateException("the merge failed without a diverging event");
+            throw new IllegalStateException("internal error: merging the traces failed, but no event diverged");
         }
         TraceLocation where = diverged.divergence().where();
         String untriedReason = replay.untriedReason();

@@ -403,7 +403,7 @@ class FalseTheoremsTest extends SmallTheorem {
     void quorumSizesAreOnlyForNumbers() throws Exception {
         edit(SPEC, "OnAppend", "CommitQuorum\nASSUME 1..Cardinality(Server) \\subseteq DOMAIN CommitQuorum");
         edit(SPEC, "Claim == x = 0", "Claim == Server \\subseteq DOMAIN [CommitQuorum EXCEPT ![0] = 0]");
-        assertRejected("Count", "something other than a number");
+        assertRejected("Count", "argument is not a number");
     }
 
     @Test

@@ -244,7 +244,7 @@ public final class PathCover {
                     return;
                 }
             }
-            throw new IllegalStateException("no server could have sent " + message);
+            throw new IllegalStateException("internal error: no reachable state sends the message " + message);
         }
 
         private boolean couldSend(AppendEntries m, int k) {

@@ -179,17 +179,21 @@ public final class ScenarioCluster {
         if (!becomesDone("propose")) {
             // The servers that have disks may be no quorum.
             Violation.unless(
-                    hosts().stream().anyMatch(Host::isEmpty), "the cluster", "commits no write after the faults");
+                    hosts().stream().anyMatch(Host::isEmpty),
+                    "the cluster",
+                    "commits no write after the faults have ended");
             return;
         }
         Violation.unless(
                 !setup.has(Feature.READS) || becomesDone("readIndex"),
                 "the cluster",
-                "answers no read after the faults");
+                "serves no read after the faults have ended");
         long goal =
                 hosts().stream().mapToLong(host -> host.machine().index()).max().orElse(0);
         Violation.unless(
-                runUntil(() -> haveVotersReached(goal), PATIENCE), "a voter", "does not catch up after the faults");
+                runUntil(() -> haveVotersReached(goal), PATIENCE),
+                "a voter",
+                "does not catch up after the faults have ended");
     }
 
     private boolean becomesDone(String input) {

@@ -159,7 +159,7 @@ final class Linker {
             default -> {
                 // TLC evaluates such a function lazily, which is the only way for an infinite set.
                 if (!(set instanceof CompiledExpression.Constant constant && constant.value() instanceof Enumerable)) {
-                    throw new NotCompiled("a function on a set that is not constant");
+                    throw new NotCompiled("a function whose domain is not a constant set");
                 }
                 yield OperatorCode.function(slot, set, body);
             }

@@ -107,7 +107,7 @@ final class ParsedSpec {
     List<TLCState> enumeratedSteps(String event, TLCState before, CostModel visits) {
         tlc2.tool.Action step = steps.get(event);
         if (step == null) {
-            throw new IllegalArgumentException("the spec has no action " + event);
+            throw new IllegalArgumentException("the spec does not define the action " + event);
         }
         return tool.successors(step, before, visits);
     }

@@ -225,7 +225,7 @@ public final class TranslatedSpec {
         if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.INT)) {
             return scalar.term();
         }
-        throw new UntranslatableException("a quorum size for something other than a number");
+        throw new UntranslatableException("a quorum size whose argument is not a number");
     }
 
     private static Term isServer(Translation value) {

@@ -173,7 +173,7 @@ final class TypePrinter {
         require(
                 type.getModifiers().contains(Modifier.SEALED)
                         && cases(type).stream().allMatch(Symbols::isRecord),
-                "an interface that permits more than records");
+                "a sealed interface with a subtype that is not a record");
         List<String> records =
                 cases(type).stream().map(record -> lean(record.asType())).toList();
         String constructors = join(records, record -> fill("  | of# (value : #)\n", record, record));

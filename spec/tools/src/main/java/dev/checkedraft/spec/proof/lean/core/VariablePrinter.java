@@ -85,7 +85,7 @@ final class VariablePrinter {
             Tree qualifier = select.getExpression();
             require(
                     qualifier instanceof IdentifierTree && sources.symbol(qualifier) instanceof TypeElement,
-                    "a static member after anything but a simple class name");
+                    "a static member qualified by anything but a simple class name");
         }
     }
 

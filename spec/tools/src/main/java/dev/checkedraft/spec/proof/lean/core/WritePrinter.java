@@ -57,7 +57,7 @@ final class WritePrinter {
         VariableElement variable = target(tree);
         require(
                 !mutability.isOwner(variable) || mutability.isFresh(value),
-                "a shared list in a variable that owns its list");
+                "assigning an aliased list to a variable that is modified in place");
         Operand local = block.local(variable);
         boolean nullable = local == null ? isNullable(variable.asType()) : local.nullable();
         store(tree, expressions.code(value, variable.asType(), nullable));
@@ -97,7 +97,7 @@ final class WritePrinter {
     private void update(Tree collection, UnaryOperator<String> change) {
         String store = block.translation.types.store(sources.type(collection));
         if (store == null) {
-            require(mutability.isOwner(target(collection)), "modifying a list that the variable does not own");
+            require(mutability.isOwner(target(collection)), "modifying a list that may be aliased");
             store(collection, change.apply(expressions.content(collection).code()));
         } else {
             block.emit("let ref := " + expressions.code(collection));

@@ -74,8 +74,8 @@ class SmallProgramsTest {
             an alias: Set<String> s = new TreeSet<>(); Collection<String> c = s; s.add("a"); return 0;
             change or retain: Names kept = new Names(list); grow(); return kept.names().size();
             change or retain: return sizeAfterClear(list);
-            does not own: List<String> fixed = List.of(); fixed.add("a"); return 0;
-            a shared list: List<String> own = new ArrayList<>(); own = List.of(); return 0;
+            may be aliased: List<String> fixed = List.of(); fixed.add("a"); return 0;
+            an aliased list: List<String> own = new ArrayList<>(); own = List.of(); return 0;
             a loop over a mutable: for (String s : list) grow(); return 0;
             a side effect: return list.contains(grow()) ? 1 : 0;
             a side effect: return stretch() && shape instanceof Line l ? l.length() : 0;
