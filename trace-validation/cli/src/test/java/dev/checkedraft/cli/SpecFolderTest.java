@@ -117,6 +117,20 @@ class SpecFolderTest {
         assertExit(0, "obligations proved", proveSome(spec));
         CommandRun cluster = raft("prove", "--spec=" + spec, "--module=Cluster", "--conjunct=ReadsRespectRealTime");
         assertExit(0, "linearizability was not checked", cluster);
+
+        Files.delete(spec.resolve("ClusterInduction.tla"));
+        assertExit(2, "ClusterInduction", listSomeOfAllModules(spec));
+    }
+
+    @Test
+    void aSkippedProofIsNamed(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "");
+        Files.delete(spec.resolve("Cluster.tla"));
+        assertExit(0, "has no proof of them: Cluster", listSomeOfAllModules(spec));
+    }
+
+    private static CommandRun listSomeOfAllModules(Path spec) {
+        return raft("prove", "--spec=" + spec, "--list", "--action=Init");
     }
 
     @Test
