@@ -142,12 +142,13 @@ public final class BoundaryLives {
         return Life.of(inputs, features);
     }
 
-    /** Moves terms and indexes from 2^53 to 2^58, where a double confuses neighbors. Returns whether any moved. */
+    /** Moves all numbers from 2^53 to 2^58, where a double confuses neighbors. Returns whether any moved. */
     private static boolean raiseBeyondDoubles(ValueMapping mapping) {
-        List<ValueMapping.Shift> before = List.of(mapping.terms, mapping.indexes);
+        List<ValueMapping.Shift> before = List.of(mapping.terms, mapping.indexes, mapping.counters);
         mapping.terms = raised(mapping.terms);
         mapping.indexes = raised(mapping.indexes);
-        return !before.equals(List.of(mapping.terms, mapping.indexes));
+        mapping.counters = raised(mapping.counters);
+        return !before.equals(List.of(mapping.terms, mapping.indexes, mapping.counters));
     }
 
     private static ValueMapping.Shift raised(ValueMapping.Shift shift) {
