@@ -73,7 +73,7 @@ impl FollowerProgress {
         }
     }
 
-    /// Whether the follower is close enough that, as a voter, it would delay a commit by at most an election timeout.
+    /// Whether the follower is caught up: promoting it would delay commits by at most one election timeout.
     pub fn is_keeping_up(&self, node: &Node, tick: u64) -> bool {
         self.state == State::Replicating
             && self.match_index > 0

@@ -108,7 +108,7 @@ final class FollowerProgress {
     }
 
     /**
-     * Whether the follower is close enough that, as a voter, it would delay a commit by at most an election timeout.
+     * Whether the follower is caught up: promoting it would delay commits by at most one election timeout.
      */
     boolean isKeepingUp(long tick) {
         return state == State.REPLICATING

@@ -142,7 +142,7 @@ public record ConformOptions(
         }
         if (runs < 1 || steps < 1 || steps > 1000) {
             throw new IllegalArgumentException(
-                    "a test has 1 or more runs of 1 to 1000 steps, not " + runs + " of " + steps);
+                    "runs must be at least 1 and steps 1 to 1000, not " + runs + " and " + steps);
         }
         if (workers < 1) {
             throw new IllegalArgumentException("a test needs 1 or more workers, not " + workers);
