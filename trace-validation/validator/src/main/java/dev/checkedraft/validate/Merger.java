@@ -145,7 +145,7 @@ public final class Merger {
     public static void checkSame(TraceHeader first, TraceHeader other, String name) {
         if (!withoutAbout(first).equals(withoutAbout(other))) {
             throw new IllegalArgumentException(
-                    name + ":1:1: expected the header of the other traces of this run, except for \"about\"");
+                    name + ":1:1: all traces of a run must have the same header, except for \"about\"");
         }
     }
 
