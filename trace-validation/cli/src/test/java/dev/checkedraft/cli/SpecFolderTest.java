@@ -129,6 +129,27 @@ class SpecFolderTest {
         assertExit(0, "has no proof of them: Cluster", listSomeOfAllModules(spec));
     }
 
+    @Test
+    void aSkippedPartOfTheCoreProofIsNamed(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Files.delete(spec.resolve("proof/RaftStandingInduction.json"));
+        CommandRun run = raft("prove", "--spec=" + spec, "--module=RaftCode", "--list", "--action=Init");
+        assertExit(0, "has no proof of them: RaftStanding", run);
+    }
+
+    @Test
+    void anUnusedPlanIsNamed(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Files.copy(spec.resolve("proof/RaftInduction.json"), spec.resolve("proof/MineInduction.json"));
+        Files.delete(spec.resolve("proof/RaftCode.tla"));
+        CommandRun run = listSomeOfAllModules(spec);
+        assertExit(
+                0,
+                "with --module: Mine, RaftProgress, RaftRuns, RaftSnapshots, RaftStanding" + System.lineSeparator(),
+                run);
+        assertExit(0, "no RaftCode.tla in " + spec, run);
+    }
+
     private static CommandRun listSomeOfAllModules(Path spec) {
         return raft("prove", "--spec=" + spec, "--list", "--action=Init");
     }
