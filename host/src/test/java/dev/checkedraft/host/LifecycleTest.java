@@ -8,9 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.checkedraft.host.disk.DataDirectory;
 import dev.checkedraft.host.disk.DiskFiles;
 import dev.checkedraft.host.disk.NodeTrace;
 import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.net.HostEnvironment;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.service.Rejection;
 import dev.checkedraft.host.service.StateMachine;
@@ -264,6 +268,37 @@ class LifecycleTest {
         });
         host.read("").join();
         assertTrue(failureOf(host).getMessage().contains("has died"));
+        assertEquals("1", start(1).write("x").join());
+    }
+
+    /** Netty 4.2 leaves its sockets open if a shutdown begins while it runs tasks. The profile other-versions uses it. */
+    @Test
+    void failedStartFreesItsPort() throws IOException {
+        CompletableFuture<Object> shutdownBegun = new CompletableFuture<>();
+        HostBuilder failing = hosts.builder("a").environment(new HostEnvironment() {
+            private volatile boolean isListening = false;
+
+            /** The node's thread calls this from a periodic task. */
+            @Override
+            public long connectionTime() {
+                if (isListening) {
+                    shutdownBegun.complete(
+                            ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 0, TimeUnit.SECONDS));
+                }
+                return 0;
+            }
+
+            @Override
+            public Store openStore(DataDirectory directory) throws StoreException {
+                isListening = true;
+                shutdownBegun.orTimeout(2, TimeUnit.MINUTES).join();
+                throw new StoreException("disk full");
+            }
+        });
+        assertEquals(
+                "disk full",
+                assertThrows(IOException.class, () -> failing.start(new Counter(1)))
+                        .getMessage());
         assertEquals("1", start(1).write("x").join());
     }
 
