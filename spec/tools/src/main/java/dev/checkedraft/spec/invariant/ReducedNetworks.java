@@ -4,20 +4,15 @@ import dev.checkedraft.spec.manifest.JsonFile;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
-import tla2sany.semantic.OpDefNode;
-import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.SubstInNode;
 
 /**
  * The networks that models put in the place of Raft's, as listed in {@code models/networks.json}. In them, the variable
@@ -76,32 +71,7 @@ public record ReducedNetworks(Map<String, Network> networks) {
             return List.of();
         }
         return properties.stream()
-                .filter(name -> tree.defines(name) && readsMessages(tree.definition(name), new HashSet<>()))
+                .filter(name -> tree.defines(name) && UsedVariables.readsMessages(tree.definition(name)))
                 .toList();
-    }
-
-    private static boolean readsMessages(SemanticNode node, Set<Integer> seen) {
-        if (!seen.add(node.getUid())) {
-            return false;
-        }
-        if ("messages".equals(Nodes.variable(node))) {
-            return true;
-        }
-        String operator = Nodes.operator(node);
-        if (operator.equals("$SquareAct") || operator.equals("$AngleAct")) {
-            // The subscript only says which steps change nothing.
-            return readsMessages(Nodes.arguments(node)[0], seen);
-        }
-        if (node instanceof SubstInNode instance) {
-            // Each instance is given `messages`, whether it reads them or not.
-            return readsMessages(instance.getBody(), seen)
-                    || Stream.of(instance.getSubsts())
-                            .anyMatch(one ->
-                                    !one.getOp().getName().equals("messages") && readsMessages(one.getExpr(), seen));
-        }
-        OpDefNode definition = Nodes.ownDefinition(node);
-        boolean isReplaced = operator.equals(SEND) || operator.endsWith("!" + SEND);
-        return (definition != null && !isReplaced && readsMessages(definition, seen))
-                || Nodes.children(node).stream().anyMatch(child -> readsMessages(child, seen));
     }
 }

@@ -1,0 +1,125 @@
+package dev.checkedraft.spec.proof.syntax;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.TheoremNode;
+
+/**
+ * A property that a module's THEOREM claims for all behaviors. A conjunct such as {@code Init /\ [][Next]_v} gives
+ * several properties with one name.
+ *
+ * @param module the module with the theorem
+ * @param conjunct the theorem's conjunct that contains the property
+ * @param formula what to evaluate: P for {@code []P}
+ * @param instances the substitutions around {@code formula}, outermost first
+ */
+public record TheoremProperty(
+        String module, SemanticNode conjunct, Kind kind, SemanticNode formula, List<SubstInNode> instances) {
+
+    /** The hypotheses that stand for all behaviors of a spec. */
+    private static final Set<String> SPECS = Set.of("Spec", "HistorySpec", "MembersSpec", "Members!Spec");
+
+    /** Where the formula must hold. */
+    public enum Kind {
+        INITIAL_STATE,
+        EVERY_STATE,
+        EVERY_STEP,
+        /** Single states and steps do not decide it, or the theorem has another hypothesis. */
+        UNSUPPORTED
+    }
+
+    /** The properties of a module's own theorems, in order. A theorem without temporal operators has none. */
+    public static List<TheoremProperty> of(ModuleNode module) {
+        String name = module.getName().toString();
+        List<TheoremProperty> properties = new ArrayList<>();
+        for (TheoremNode theorem : module.getTheorems()) {
+            LevelNode statement = theorem.getTheorem();
+            if (!theorem.getLocation().source().equals(name) || !isTemporal(statement)) {
+                continue;
+            }
+            if (Nodes.operator(statement).equals("=>")
+                    && SPECS.contains(Nodes.operator(Nodes.arguments(statement)[0]))) {
+                Nodes.conjuncts(Nodes.arguments(statement)[1]).forEach(one -> addConjunct(name, one, properties));
+            } else {
+                properties.add(new TheoremProperty(name, statement, Kind.UNSUPPORTED, statement, List.of()));
+            }
+        }
+        return properties;
+    }
+
+    private static void addConjunct(String module, SemanticNode conjunct, List<TheoremProperty> properties) {
+        if (kind(conjunct) == Kind.EVERY_STATE) {
+            for (SemanticNode invariant : Nodes.conjuncts(Nodes.arguments(conjunct)[0])) {
+                properties.add(new TheoremProperty(module, invariant, Kind.EVERY_STATE, invariant, List.of()));
+            }
+        } else {
+            addParts(module, conjunct, conjunct, List.of(), properties);
+        }
+    }
+
+    private static void addParts(
+            String module,
+            SemanticNode conjunct,
+            SemanticNode node,
+            List<SubstInNode> instances,
+            List<TheoremProperty> properties) {
+        Kind kind = kind(node);
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (kind != Kind.UNSUPPORTED) {
+            SemanticNode formula = kind == Kind.INITIAL_STATE ? node : Nodes.arguments(node)[0];
+            properties.add(new TheoremProperty(module, conjunct, kind, formula, instances));
+        } else if (Nodes.isConjunction(node)) {
+            Nodes.conjuncts(node).forEach(part -> addParts(module, conjunct, part, instances, properties));
+        } else if (definition != null && definition.getArity() == 0 && !definition.getInRecursive()) {
+            addParts(module, conjunct, definition.getBody(), instances, properties);
+        } else if (node instanceof LetInNode let) {
+            addParts(module, conjunct, let.getBody(), instances, properties);
+        } else if (node instanceof SubstInNode instance) {
+            List<SubstInNode> inner = new ArrayList<>(instances);
+            inner.add(instance);
+            addParts(module, conjunct, instance.getBody(), inner, properties);
+        } else {
+            properties.add(new TheoremProperty(module, conjunct, kind, node, instances));
+        }
+    }
+
+    private static Kind kind(SemanticNode node) {
+        if (level(node) <= LevelConstants.VariableLevel) {
+            return Kind.INITIAL_STATE;
+        } else if (!Nodes.operator(node).equals("[]") || isTemporal(Nodes.arguments(node)[0])) {
+            return Kind.UNSUPPORTED;
+        }
+        return level(Nodes.arguments(node)[0]) == LevelConstants.ActionLevel ? Kind.EVERY_STEP : Kind.EVERY_STATE;
+    }
+
+    private static boolean isTemporal(SemanticNode node) {
+        return level(node) == LevelConstants.TemporalLevel;
+    }
+
+    private static int level(SemanticNode node) {
+        return ((LevelNode) node).getLevel();
+    }
+
+    /** The name of the definition that the conjunct consists of, without an instance's prefix; null if there is none. */
+    public @Nullable String definition() {
+        OpDefNode definition = Nodes.ownDefinition(conjunct);
+        return definition == null || definition.getArity() > 0
+                ? null
+                : definition.getName().toString().replaceFirst(".*!", "");
+    }
+
+    /** The name for reports. */
+    public String name() {
+        String definition = definition();
+        return definition != null ? definition : "the property at " + Nodes.range(conjunct);
+    }
+}

@@ -1,0 +1,193 @@
+package dev.checkedraft.spec.substitute;
+
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.TheoremProperty;
+import dev.checkedraft.spec.proof.syntax.UsedVariables;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.SymbolNode;
+import tla2sany.semantic.ThmOrAssumpDefNode;
+import tla2sany.st.SyntaxTreeConstants;
+import tla2sany.st.TreeNode;
+
+/**
+ * The hashes of some definitions and of all that they depend on. They are computed from the parser's syntax tree, so
+ * comments and layout do not count, unless the indentation changes how a list of conjuncts is read.
+ */
+final class Fingerprint {
+
+    private final SpecText spec;
+    private final Substitute substitute;
+    private final Set<Integer> seen = new HashSet<>();
+
+    /** The hash of each part, by a name such as {@code Raft!Next}. */
+    private final Map<String, String> parts = new TreeMap<>();
+
+    private Fingerprint(SpecText spec, Substitute substitute) {
+        this.spec = spec;
+        this.substitute = substitute;
+    }
+
+    /** The hashes of all parts of the spec that a substitute depends on. */
+    static Map<String, String> parts(SpecText spec, Substitute substitute) {
+        Fingerprint fingerprint = new Fingerprint(spec, substitute);
+        substitute.replaces().forEach(fingerprint::addRoot);
+        return fingerprint.parts;
+    }
+
+    /** Those of its {@link #parts} that one property of a theorem contributes. */
+    static Map<String, String> parts(SpecText spec, Substitute substitute, TheoremProperty property) {
+        Fingerprint fingerprint = new Fingerprint(spec, substitute);
+        fingerprint.addProperty(property);
+        return fingerprint.parts;
+    }
+
+    /** The fingerprint of these parts. */
+    static String of(Map<String, String> parts) {
+        return hash(List.of(parts.toString()));
+    }
+
+    /** A 64-bit hash. It detects edits, not forgery, and is much quicker to load than a cryptographic one. */
+    static String hash(List<String> texts) {
+        CRC32 high = new CRC32();
+        CRC32C low = new CRC32C();
+        byte[] bytes = String.join("\0", texts).getBytes(StandardCharsets.UTF_8);
+        high.update(bytes);
+        low.update(bytes);
+        return HexFormat.of().toHexDigits((high.getValue() << Integer.SIZE) | low.getValue());
+    }
+
+    private void addRoot(String root) {
+        if (root.endsWith(".json")) {
+            parts.put(root, hash(List.of(spec.read(root).strip().split("\\s+"))));
+            return;
+        }
+        ModuleNode module = spec.module(Substitute.module(root));
+        String name = root.substring(root.indexOf('!') + 1);
+        switch (name) {
+            case "*" ->
+                spec.modulesOf(Substitute.module(root))
+                        .forEach(each -> parts.put(each + ".tla", hash(spec.module(each))));
+            case "VARIABLES" -> parts.put(root, hashOfNames(module.getVariableDecls()));
+            case "CONSTANTS" -> parts.put(root, hashOfNames(module.getConstantDecls()));
+            case "THEOREM" -> TheoremProperty.of(module).forEach(this::addProperty);
+            default -> {
+                OpDefNode definition = module.getOpDef(name);
+                if (definition != null) {
+                    addDefinition(definition);
+                }
+            }
+        }
+    }
+
+    private static String hashOfNames(OpDeclNode... declarations) {
+        return hash(Stream.of(declarations)
+                .map(one -> one.getName() + "/" + one.getArity())
+                .sorted()
+                .toList());
+    }
+
+    private void addProperty(TheoremProperty property) {
+        parts.put(property.module() + "!THEOREM/" + property.kind() + "/" + hash(property.conjunct()), "");
+        addUses(property.conjunct());
+    }
+
+    private void addDefinition(OpDefNode definition) {
+        if (!seen.add(definition.getUid())) {
+            return;
+        }
+        OpDefNode source = definition.getSource();
+        if (source.getUid() != definition.getUid()) {
+            addInstances(definition);
+            addDefinition(source);
+            return;
+        }
+        String name = name(definition);
+        if (isEvaluated(definition)) {
+            // Neither a reduced network nor the validator gives a definition all messages.
+            boolean readsMessages = UsedVariables.readsMessages(definition);
+            parts.put(name, definition.getArity() + (readsMessages ? Substitutes.READS_MESSAGES : ""));
+        } else {
+            parts.put(name, hash(definition));
+            addUses(definition.getBody());
+        }
+    }
+
+    /** Adds the INSTANCE statements through which a definition is used. */
+    private void addInstances(OpDefNode definition) {
+        String name = name(definition).replaceFirst("![^!]*$", "");
+        for (SemanticNode body = definition.getBody(); body instanceof SubstInNode in; body = in.getBody()) {
+            parts.put(name + "/" + hash(in), "");
+            Stream.of(in.getSubsts()).forEach(substitution -> addUses(substitution.getExpr()));
+        }
+    }
+
+    private boolean isEvaluated(OpDefNode definition) {
+        boolean isAction = definition.getArity() > 0 && definition.getLevel() == LevelConstants.ActionLevel;
+        return !substitute.replaces().contains(name(definition))
+                && (substitute.evaluates().contains(name(definition))
+                        || (isAction && substitute.evaluates().contains("actions")));
+    }
+
+    private static String name(SymbolNode symbol) {
+        return symbol.getLocation().source() + "!" + symbol.getName();
+    }
+
+    private void addUses(SemanticNode node) {
+        if (node instanceof LetInNode let) {
+            // The enclosing definition's hash covers these.
+            Stream.of(let.getLets())
+                    .filter(local -> local.getSource().getUid() == local.getUid())
+                    .forEach(local -> seen.add(local.getUid()));
+        }
+        OpDefNode definition = Nodes.mentioned(node);
+        if (definition != null && definition.getName().equals("LAMBDA")) {
+            addUses(definition.getBody());
+        } else if (definition != null) {
+            addDefinition(definition);
+        } else if (node instanceof OpApplNode use && use.getOperator() instanceof ThmOrAssumpDefNode statement) {
+            parts.put(name(statement), hash(statement.getBody()));
+            addUses(statement.getBody());
+        }
+        Nodes.children(node).forEach(this::addUses);
+    }
+
+    private static String hash(SemanticNode node) {
+        List<String> tokens = new ArrayList<>();
+        addTokens(node.getTreeNode(), tokens);
+        return hash(tokens);
+    }
+
+    private static void addTokens(TreeNode node, List<String> tokens) {
+        TreeNode[] children = node.heirs();
+        if (children.length > 0) {
+            tokens.add("(" + node.getKind());
+            Stream.of(children).forEach(child -> addTokens(child, tokens));
+            tokens.add(")");
+        } else if (node.isKind(SyntaxTreeConstants.N_String) || !isRule(node.getImage())) {
+            tokens.add(node.getKind() + " " + node.getImage());
+        }
+    }
+
+    /** Whether a token is a horizontal rule, whose length and position are layout. */
+    private static boolean isRule(String token) {
+        return token.startsWith("----") || token.startsWith("====");
+    }
+}

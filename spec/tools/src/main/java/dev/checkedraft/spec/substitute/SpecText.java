@@ -1,0 +1,135 @@
+package dev.checkedraft.spec.substitute;
+
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.syntax.TlaText;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ModuleNode;
+
+/** The modules and proof plans of one version of the spec. Each is read and parsed on first use. Thread-safe. */
+public final class SpecText {
+
+    private static final Pattern IMPORT = Pattern.compile("\\b(?:EXTENDS|INSTANCE)\\s+(\\w+(?:\\s*,\\s*\\w+)*)");
+
+    /** Reads the files of a spec. */
+    public interface Source {
+        /** The plain text of a file, such as {@code Raft.tla}; null if there is no such file. */
+        @Nullable
+        String read(String file) throws IOException;
+    }
+
+    private final Source source;
+    private final Map<String, Optional<String>> texts = new ConcurrentHashMap<>();
+    private final Map<String, List<String>> imports = new ConcurrentHashMap<>();
+    private final Map<String, ModuleNode> parsed = new ConcurrentHashMap<>();
+
+    public SpecText(Source source) {
+        this.source = source;
+    }
+
+    /** The spec in a directory. */
+    public static SpecText of(SpecFiles files) {
+        return new SpecText(file -> {
+            try {
+                return new String(Files.readAllBytes(files.find(file)), StandardCharsets.UTF_8);
+            } catch (NoSuchFileException e) {
+                return null;
+            }
+        });
+    }
+
+    /** This spec with one file replaced or added. */
+    public SpecText with(String file, String text) {
+        return new SpecText(name -> name.equals(file) ? text : read(name));
+    }
+
+    /** The text of a file; empty if there is no such file. */
+    public String read(String file) {
+        return texts.computeIfAbsent(file, name -> {
+                    try {
+                        return Optional.ofNullable(source.read(name));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                })
+                .orElse("");
+    }
+
+    /** A module and all that it extends or instantiates, directly or not, except for the standard modules. */
+    public Set<String> modulesOf(String module) {
+        Set<String> modules = new TreeSet<>();
+        Deque<String> pending = new ArrayDeque<>(List.of(module));
+        while (!pending.isEmpty()) {
+            String next = pending.remove();
+            if (!read(next + ".tla").isEmpty() && modules.add(next)) {
+                pending.addAll(imports.computeIfAbsent(next, this::importsOf));
+            }
+        }
+        return modules;
+    }
+
+    private List<String> importsOf(String module) {
+        return IMPORT.matcher(TlaText.code(read(module + ".tla")))
+                .results()
+                .flatMap(match -> Stream.of(String.valueOf(match.group(1)).split("\\s*,\\s*")))
+                .toList();
+    }
+
+    /** Writes a module and all that it needs to a directory. */
+    public void write(String module, Path folder) throws IOException {
+        for (String name : modulesOf(module)) {
+            Files.writeString(folder.resolve(name + ".tla"), read(name + ".tla"));
+        }
+    }
+
+    /**
+     * The syntax tree of a module.
+     *
+     * @throws UncheckedIOException if it is missing or has an error; the message has the location
+     */
+    public ModuleNode module(String name) {
+        ModuleNode module = parsed.get(name);
+        if (module != null) {
+            return module;
+        }
+        try {
+            if (read(name + ".tla").isEmpty()) {
+                throw new IOException("the spec has no " + name + ".tla");
+            }
+            Path folder = Cleanup.temporaryDirectory("spec");
+            try {
+                write(name, folder);
+                SpecTree tree = SpecTree.readDespiteWarnings(folder, folder.resolve(name + ".tla"));
+                tree.modules().forEach(one -> parsed.putIfAbsent(one.getName().toString(), one));
+            } finally {
+                Cleanup.delete(folder);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return module(name);
+    }
+
+    /** A hash of these files as they are written, including comments and layout. */
+    public String hash(Collection<String> files) {
+        return Fingerprint.hash(files.stream().map(this::read).toList());
+    }
+}

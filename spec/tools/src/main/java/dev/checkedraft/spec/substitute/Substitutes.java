@@ -1,0 +1,127 @@
+package dev.checkedraft.spec.substitute;
+
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.TheoremProperty;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which substitutes are valid for a spec. {@code substitutes.txt} lists them by name. A substitute is valid
+ * while the definitions that it replaces, and all that these depend on, have a fingerprint that is listed there.
+ * Thread-safe.
+ */
+public final class Substitutes {
+
+    /** Ends the hash of an evaluated definition that reads {@code messages}. */
+    static final String READS_MESSAGES = "+messages";
+
+    /** The maximum number of edited definitions in a message. */
+    private static final int MAX_NAMED = 4;
+
+    private final SpecText spec;
+
+    /** For each substitute, the edits that invalidate it; empty if it is valid. */
+    private final Map<String, String> edits = new ConcurrentHashMap<>();
+
+    public Substitutes(SpecText spec) {
+        this.spec = spec;
+    }
+
+    public static Substitutes of(SpecFiles files) {
+        return new Substitutes(SpecText.of(files));
+    }
+
+    public SpecText spec() {
+        return spec;
+    }
+
+    /** Whether a substitute may be used. It may not if a module that it depends on cannot be parsed. */
+    public boolean isValid(String substitute) {
+        return edits(substitute).isEmpty();
+    }
+
+    /** Whether a substitute for a theorem is still valid for one of its properties. */
+    public boolean isValid(String substitute, TheoremProperty property) {
+        Substitute entry = Substitute.named(substitute);
+        Map<String, String> shipped = ShippedFingerprint.of(entry).parts();
+        return isValid(substitute)
+                || shipped.entrySet().containsAll(Fingerprint.parts(spec, entry, property).entrySet());
+    }
+
+    /** Names the edits that invalidate a substitute, and the substitute, on one line. */
+    public String whyInvalid(String substitute) {
+        return edits(substitute) + ", but " + Substitute.named(substitute).description();
+    }
+
+    /**
+     * Checks a substitute for text that the caller cannot evaluate.
+     *
+     * @throws NotEvaluated if it is invalid
+     */
+    public void require(String substitute, String advice) {
+        if (!isValid(substitute)) {
+            throw new NotEvaluated(whyInvalid(substitute) + ": " + advice);
+        }
+    }
+
+    /** The substitutes that a TLC model uses, given its module. */
+    public List<String> ofModel(String module) {
+        Set<String> modules = spec.modulesOf(module);
+        return Substitute.all().stream()
+                .filter(substitute -> !Collections.disjoint(substitute.models(), modules))
+                .map(Substitute::name)
+                .toList();
+    }
+
+    private String edits(String substitute) {
+        // Not computeIfAbsent: parsing takes the parser's lock, which a thread that waits for this map may hold.
+        String known = edits.get(substitute);
+        if (known == null) {
+            known = findEdits(Substitute.named(substitute));
+            edits.put(substitute, known);
+        }
+        return known;
+    }
+
+    private String findEdits(Substitute substitute) {
+        ShippedFingerprint shipped = ShippedFingerprint.of(substitute);
+        if (shipped.isOf(spec)) {
+            return "";
+        }
+        try {
+            Map<String, String> parts = Fingerprint.parts(spec, substitute);
+            return substitute.valid().contains(Fingerprint.of(parts)) ? "" : describe(shipped.parts(), parts);
+        } catch (UncheckedIOException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            return "the spec has changed (" + cause.getMessage() + ")";
+        }
+    }
+
+    private static String describe(Map<String, String> shipped, Map<String, String> parts) {
+        Set<String> edited = new TreeSet<>();
+        Set<String> addedOrRemoved = new TreeSet<>();
+        Set<String> all = new TreeSet<>(parts.keySet());
+        all.addAll(shipped.keySet());
+        for (String part : all) {
+            String before = shipped.get(part);
+            String now = parts.get(part);
+            String name = part.replaceFirst("^(\\w+)!([^/]*).*", "$2 in $1.tla");
+            if (before == null || now == null) {
+                addedOrRemoved.add(name);
+            } else if (!now.equals(before)) {
+                edited.add(name + (now.endsWith(READS_MESSAGES) ? " (it uses `messages` outside Send)" : ""));
+            }
+        }
+        Set<String> names = edited.isEmpty() ? addedOrRemoved : edited;
+        return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+                + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "")
+                + (names.size() == 1 ? " has changed" : " have changed");
+    }
+}
