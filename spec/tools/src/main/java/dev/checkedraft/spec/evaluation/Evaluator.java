@@ -46,7 +46,7 @@ public interface Evaluator {
      */
     static Evaluator of(Path folder, String module, String init, String next, List<String> constants)
             throws IOException {
-        return (Evaluator) Loader.load("Evaluator", folder, module, init, next, constants);
+        return (Evaluator) new Loader(Loader.INSIDE).load("Evaluator", folder, module, init, next, constants);
     }
 
     /** Defines its own copies of TLC's classes, and of those that use them. */
@@ -57,12 +57,16 @@ public interface Evaluator {
         private static final List<String> OWN =
                 List.of("tlc2.", "tla2sany.", "util.", "pcal.", INSIDE, "dev.checkedraft.spec.proof.syntax.");
 
-        private Loader() {
+        private final String prefix;
+
+        /** @param prefix how the names of the caller's classes that use TLC begin */
+        public Loader(String prefix) {
             super(Evaluator.class.getClassLoader());
+            this.prefix = prefix;
         }
 
-        /** Creates an instance of the class "Tlc" + {@code type} for a module, in a new loader. */
-        static Object load(String type, Path folder, String module, String init, String next, List<String> constants)
+        /** Creates an instance of the class {@code prefix + type} for a module. A loader can do so only once. */
+        public Object load(String type, Path folder, String module, String init, String next, List<String> constants)
                 throws IOException {
             Path config = Files.createTempFile("checked-raft-", ".cfg");
             try {
@@ -72,8 +76,7 @@ public interface Evaluator {
                         constants.stream()
                                 .map(name -> "CONSTANT " + name + " = " + name + "\n")
                                 .collect(Collectors.joining("", "INIT " + init + "\nNEXT " + next + "\n", "")));
-                return new Loader()
-                        .loadClass(INSIDE + type)
+                return loadClass(prefix + type)
                         .getConstructor(Path.class, String.class, Path.class)
                         .newInstance(folder, module, config);
             } catch (InvocationTargetException e) {
@@ -87,7 +90,7 @@ public interface Evaluator {
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (OWN.stream().noneMatch(name::startsWith)) {
+            if (!name.startsWith(prefix) && OWN.stream().noneMatch(name::startsWith)) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {

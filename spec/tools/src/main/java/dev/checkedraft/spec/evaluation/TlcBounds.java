@@ -16,7 +16,7 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SubstInNode;
 
 /** Finds the quantifiers over Nat that act as a {@code \A} in all their uses; see {@link Evaluator#boundQuantifiers}. */
-final class TlcBounds {
+public final class TlcBounds {
     /** Whether making a subformula weaker makes the whole formula weaker, stronger, or either. */
     private enum Polarity {
         POSITIVE,
@@ -34,7 +34,7 @@ final class TlcBounds {
     private TlcBounds() {}
 
     /** Leaves alone the definitions that the formulas share with {@code spec}. */
-    static void replaceNat(List<ExprNode> formulas, List<ExprNode> spec, ExprNode numbers) {
+    public static void replaceNat(List<ExprNode> formulas, List<ExprNode> spec, ExprNode numbers) {
         TlcBounds found = new TlcBounds();
         spec.forEach(part -> found.visit(part, Polarity.MIXED));
         formulas.forEach(formula -> found.visit(formula, Polarity.POSITIVE));

@@ -21,14 +21,14 @@ import tlc2.value.impl.ValueVec;
 import util.UniqueString;
 
 /** Converts between {@link TlaValue} and TLC's values. */
-final class TlcConversion {
+public final class TlcConversion {
     /** Before the name of each model value. Without it, TLC would take "a_1" for a value of the type "a". */
     private static final String UNTYPED = "''";
 
     private TlcConversion() {}
 
     /** The value for TLC, normalized. */
-    static Value of(TlaValue value) {
+    public static Value of(TlaValue value) {
         if (value instanceof TlaValue.Int number) {
             return IntValue.gen(number.value());
         } else if (value instanceof TlaValue.Bool flag) {
@@ -79,7 +79,7 @@ final class TlcConversion {
     }
 
     /** A value of TLC; one that TLC keeps unevaluated, such as {@code Nat}, as text. */
-    static TlaValue from(Value value) {
+    public static TlaValue from(Value value) {
         if (value instanceof IntValue number) {
             return new TlaValue.Int(number.val);
         } else if (value instanceof BoolValue flag) {
@@ -116,7 +116,7 @@ final class TlcConversion {
     }
 
     /** A text of TLC's, with the names of model values as they were given. */
-    static String plain(String text) {
+    public static String plain(String text) {
         return text.replace(UNTYPED, "");
     }
 }

@@ -54,9 +54,7 @@ public final class TlcEvaluator implements Evaluator {
     private @Nullable TlcNext next;
 
     public TlcEvaluator(Path folder, String module, Path config) {
-        ToolIO.setMode(ToolIO.TOOL);
-        String withoutExtension = config.toString().replaceFirst("\\.cfg$", "");
-        tool = new FastTool(folder.toString(), module, withoutExtension, new SpecTree.InFolder(folder));
+        tool = load(folder, module, config);
         sources = new SourceText(List.of(folder));
         for (OpDeclNode variable : tool.getRootModule().getVariableDecls()) {
             variables.put(variable.getName().toString(), variable);
@@ -64,7 +62,15 @@ public final class TlcEvaluator implements Evaluator {
         for (OpDefNode definition : tool.getRootModule().getOpDefs()) {
             definitions.putIfAbsent(definition.getName().toString(), definition);
         }
+    }
+
+    /** Loads a module whose constants get their values later. */
+    public static FastTool load(Path folder, String module, Path config) {
+        ToolIO.setMode(ToolIO.TOOL);
+        String withoutExtension = config.toString().replaceFirst("\\.cfg$", "");
+        FastTool tool = new FastTool(folder.toString(), module, withoutExtension, new SpecTree.InFolder(folder));
         forgetConstantDefinitions(tool);
+        return tool;
     }
 
     /** TLC has evaluated the definitions without variables once, with the placeholders for the constants. */

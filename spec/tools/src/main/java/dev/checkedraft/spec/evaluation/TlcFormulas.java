@@ -31,7 +31,7 @@ import tlc2.value.impl.Value;
  * Looks into formulas about a state or a step. TLC alone decides whether a formula holds; this class then asks it about
  * the parts, to say why.
  */
-final class TlcFormulas {
+public final class TlcFormulas {
     private static final Set<String> COMPARISONS =
             Set.of("=", "/=", "<", ">", "\\leq", "\\geq", "\\in", "\\notin", "\\subseteq");
 
@@ -49,7 +49,7 @@ final class TlcFormulas {
     /** Whether a failure has the values of all subexpressions, and the witnesses of a negated {@code \E}. */
     private boolean isDetailed;
 
-    TlcFormulas(FastTool tool, SourceText sources, TLCState before, TLCState after) {
+    public TlcFormulas(FastTool tool, SourceText sources, TLCState before, TLCState after) {
         this.tool = tool;
         this.sources = sources;
         this.before = before;
@@ -90,8 +90,7 @@ final class TlcFormulas {
         return failure(formula);
     }
 
-    @Nullable
-    FailingPart detailedFailure(SemanticNode formula) {
+    public @Nullable FailingPart detailedFailure(SemanticNode formula) {
         isDetailed = true;
         return failure(formula);
     }
@@ -111,7 +110,7 @@ final class TlcFormulas {
         return part != null && isPartClearer && part.isFalse() == whole.isFalse() ? part : whole;
     }
 
-    private static boolean isTemporal(SemanticNode node) {
+    public static boolean isTemporal(SemanticNode node) {
         return node instanceof LevelNode formula && formula.getLevel() == LevelConstants.TemporalLevel;
     }
 
@@ -120,7 +119,7 @@ final class TlcFormulas {
         if (node instanceof LetInNode let) {
             return failure(let.getBody(), context, bound);
         } else if (node instanceof SubstInNode instance) {
-            return inBody(instance.getBody(), within(instance, context), bound);
+            return inBody(instance.getBody(), within(tool, instance, context), bound);
         }
         if (!(node instanceof OpApplNode application)) {
             return null;
@@ -259,7 +258,8 @@ final class TlcFormulas {
         return sources.line(Nodes.range(node));
     }
 
-    private Context within(SubstInNode instance, Context context) {
+    /** The context of an instance's body. */
+    public static Context within(FastTool tool, SubstInNode instance, Context context) {
         Context inner = context;
         for (Subst substitution : instance.getSubsts()) {
             inner = inner.cons(substitution.getOp(), tool.getVal(substitution.getExpr(), context, false));
@@ -278,7 +278,7 @@ final class TlcFormulas {
         } else if (node instanceof LetInNode let) {
             return assigned(variable, let.getBody(), context);
         } else if (node instanceof SubstInNode instance) {
-            return assigned(variable, instance.getBody(), within(instance, context));
+            return assigned(variable, instance.getBody(), within(tool, instance, context));
         } else if (Nodes.operator(node).equals("=")) {
             SemanticNode[] sides = Nodes.arguments(node);
             boolean assigns = Nodes.operator(sides[0]).equals("'")
@@ -312,7 +312,7 @@ final class TlcFormulas {
         } else if (node instanceof LetInNode let) {
             return arguments(let.getBody(), context, action);
         } else if (node instanceof SubstInNode instance) {
-            return arguments(instance.getBody(), within(instance, context), action);
+            return arguments(instance.getBody(), within(tool, instance, context), action);
         }
         OpApplNode application = (OpApplNode) node;
         OpDefNode definition = Nodes.ownDefinition(node);

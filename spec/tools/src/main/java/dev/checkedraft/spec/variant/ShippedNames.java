@@ -1,0 +1,47 @@
+package dev.checkedraft.spec.variant;
+
+import java.util.List;
+import java.util.Set;
+
+/** What the names in the shipped specs stand for. Their definitions are always taken from the user's text. */
+public final class ShippedNames {
+    /** The properties of the paper's Figure 3. */
+    public static final List<String> SAFETY =
+            List.of("ElectionSafety", "LeaderAppendOnly", "LogMatching", "LeaderCompleteness", "StateMachineSafety");
+
+    /** Safety properties that follow from those. */
+    public static final List<String> COROLLARIES = List.of("OneLeaderPerTerm", "CommittedLogsAgree");
+
+    /** The parts of the theorems that a safe variant may violate. Flexible quorums violate CommittedEntriesSurvive. */
+    public static final List<String> LEMMAS = List.of(
+            "TypeOK",
+            "LeaderHasAllAckedValues",
+            "CommittedEntriesSurvive",
+            "MatchIndexIsTrue",
+            "TermNeverGoesBack",
+            "OneVoteATerm",
+            "CommitIndexNeverGoesBack",
+            "MatchIndexNeverGoesBack",
+            "CommittedIsAppendOnly",
+            "RefinesReplicatedLog");
+
+    /** The actions of Raft.tla and RaftMembership.tla, and their helpers. Any other action is new. */
+    public static final Set<String> ACTIONS = Set.of(
+            "StartElection",
+            "HandleRequestVote",
+            "HandleRequestVoteResponse",
+            "Propose",
+            "SendAppendEntries",
+            "HandleAppendEntries",
+            "HandleAppendEntriesResponse",
+            "Restart",
+"ChangeVoters",
+            "BecomeFollower",
+            "AdoptTerm",
+            "BecomeLeader",
+            "Send",
+            "Receive",
+            "Next");
+
+    private ShippedNames() {}
+}

@@ -1,0 +1,52 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.TlcFormulas;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+
+/**
+ * The conjuncts of a formula such as {@code Init /\ [][Next]_vars}. Fairness is left out, because it excludes no finite run.
+ *
+ * @param init the conjuncts about the initial state
+ * @param next the conjuncts of the first {@code [][A]_v}
+ * @param constraints any other temporal conjuncts
+ */
+record Behaviors(List<SemanticNode> init, List<SemanticNode> next, List<SemanticNode> constraints) {
+    static Behaviors of(SemanticNode formula) {
+        Behaviors parts = new Behaviors(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        parts.add(formula);
+        return parts;
+    }
+
+    private void add(SemanticNode formula) {
+        for (SemanticNode part : Nodes.conjuncts(formula)) {
+            OpDefNode definition = Nodes.ownDefinition(part);
+            if (!TlcFormulas.isTemporal(part)) {
+                init.add(part);
+            } else if (definition != null && definition.getArity() == 0) {
+                add(definition.getBody());
+            } else if (next.isEmpty()
+                    && Nodes.operator(part).equals("[]")
+                    && Nodes.operator(Nodes.arguments(part)[0]).equals("$SquareAct")) {
+                next.addAll(Nodes.conjuncts(Nodes.arguments(Nodes.arguments(part)[0])[0]));
+            } else if (Nodes.uses(part, List.of("[]")) || !Nodes.uses(part, List.of("$WF", "$SF"))) {
+                constraints.add(part);
+            }
+        }
+    }
+
+    /** What this conjoins with Init and Next; empty if it has another form. */
+    Optional<Behaviors> besidesInitAndNext() {
+        Behaviors rest = new Behaviors(without(init, "Init"), without(next, "Next"), constraints);
+        boolean hasBoth = rest.init.size() < init.size() && rest.next.size() < next.size();
+        return hasBoth && constraints.isEmpty() ? Optional.of(rest) : Optional.empty();
+    }
+
+    private static List<SemanticNode> without(List<SemanticNode> conjuncts, String name) {
+        return conjuncts.stream().filter(part -> !Nodes.operator(part).equals(name)).toList();
+    }
+}

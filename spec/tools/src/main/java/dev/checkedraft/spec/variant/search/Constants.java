@@ -1,0 +1,256 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.TlcConversion;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.result.TlaValue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SymbolNode;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.SubsetValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Chooses values of the constants that satisfy all assumptions. {@code ASSUME C \in S}, {@code C \subseteq S} or
+ * {@code C = e} says where to look. A constant without one is a model value, unless that violates an assumption.
+ */
+final class Constants {
+    private static final int USUAL_SERVERS = 5;
+    private static final int MOST_SERVERS = 9;
+    private static final int ATTEMPTS = 1000;
+    private static final int SETTINGS_PER_SIZE = 32;
+
+    /** Values of all constants, and of the definitions that depend on nothing else. */
+    static final class Setting {
+        final Map<String, TlaValue> shown = new TreeMap<>();
+        private final Map<SymbolNode, Value> values = new LinkedHashMap<>();
+
+        Set<TlaValue> servers() {
+            return shown.get("Server") instanceof TlaValue.Set set ? set.elements() : Set.of();
+        }
+    }
+
+    /** The settings by their number of servers. */
+    final Map<Integer, List<Setting>> settings = new TreeMap<>();
+
+    private final LoadedSpec spec;
+    private final Random random;
+    private final List<SemanticNode> assumptions = new ArrayList<>();
+    private final List<OpDefNode> definitions;
+
+    /** Each constant after those that its range mentions. */
+    private final List<OpDeclNode> order = new ArrayList<>();
+
+    private final Map<OpDeclNode, SemanticNode> ranges = new HashMap<>();
+    private String rejection = "";
+
+    private Constants(LoadedSpec spec, Random random) {
+        this.spec = spec;
+        this.random = random;
+        definitions = Stream.of(spec.tool.getRootModule().getOpDefs())
+                .filter(one -> one.getArity() == 0 && !SpecTree.isStandard(one) && Property.isConstant(one))
+                .toList();
+    }
+
+    static Constants choose(LoadedSpec spec, Random random) {
+        Constants constants = new Constants(spec, random);
+        Stream.of(spec.tool.getAssumptions()).forEach(constants::addAssumption);
+        if (spec.hasMembership()) {
+            Stream.of(spec.protocol.getAssumptions()).forEach(one -> constants.addAssumption(one.getAssume()));
+        }
+        constants.findRanges();
+        for (boolean guesses : List.of(false, true)) {
+            for (int size = 1; size <= (constants.settings.isEmpty() ? MOST_SERVERS : USUAL_SERVERS); size++) {
+                constants.addSettings(size, guesses);
+            }
+            if (!constants.settings.isEmpty()) {
+                return constants;
+            }
+        }
+        throw new IllegalArgumentException(constants.rejection + ": found no constants with 1 to " + MOST_SERVERS
+                + " servers that satisfy this ASSUME: give each new constant a small range, as in ASSUME C \\in 1..3");
+    }
+
+    private void addAssumption(SemanticNode assumption) {
+        for (SemanticNode part : Nodes.conjuncts(assumption)) {
+            OpDefNode definition = Nodes.ownDefinition(part);
+            if (definition != null && definition.getArity() == 0) {
+                addAssumption(definition.getBody());
+            } else {
+                assumptions.add(part);
+            }
+        }
+    }
+
+    private void findRanges() {
+        List<OpDeclNode> open = new ArrayList<>(List.of(spec.tool.getRootModule().getConstantDecls()));
+        open.sort(Comparator.comparing((OpDeclNode one) -> !one.getName().equals("Server")).thenComparing(OpDeclNode::getUid));
+        while (!open.isEmpty()) {
+            OpDeclNode next = open.stream().filter(one -> range(one, open).isPresent()).findFirst().orElse(open.get(0));
+            range(next, open).ifPresent(range -> ranges.put(next, range));
+            order.add(next);
+            open.remove(next);
+        }
+    }
+
+    /** An assumption that gives a constant's range without mentioning the open ones, preferably an equation. */
+    private Optional<SemanticNode> range(OpDeclNode constant, List<OpDeclNode> open) {
+        List<String> names = open.stream().map(one -> one.getName().toString()).toList();
+        return Stream.of("=", "\\in", "\\subseteq")
+                .flatMap(relation -> assumptions.stream().filter(one -> Nodes.operator(one).equals(relation)))
+                .filter(one -> constant.getName().equals(Nodes.operator(Nodes.arguments(one)[0])))
+                .filter(one -> !Nodes.uses(Nodes.arguments(one)[1], names))
+                .findFirst();
+    }
+
+    private void addSettings(int size, boolean guesses) {
+        Set<Map<String, TlaValue>> tried = new HashSet<>();
+        for (int k = 0; k < (ranges.isEmpty() && !guesses ? 1 : ATTEMPTS) && tried.size() < SETTINGS_PER_SIZE; k++) {
+            Setting setting = draw(size, guesses);
+            if (setting != null && tried.add(setting.shown)) {
+                List<Setting> known = settings.computeIfAbsent(setting.servers().size(), first -> new ArrayList<>());
+                if (known.size() < SETTINGS_PER_SIZE) {
+                    definitions.forEach(definition -> precompute(definition, setting));
+                    known.add(setting);
+                }
+            }
+        }
+    }
+
+    /** Random values; null if they violate an assumption. */
+    private @Nullable Setting draw(int size, boolean guesses) {
+        Setting setting = new Setting();
+        for (OpDefNode definition : definitions) {
+            if (isOutsider(definition.getBody())) {
+                setting.values.put(definition, atom(definition.getName().toString()));
+            }
+        }
+        use(setting);
+        try {
+            for (OpDeclNode constant : order) {
+                rejection = Nodes.place(ranges.getOrDefault(constant, constant));
+                Value value = draw(constant, size, guesses);
+                if (value == null) {
+                    return null;
+                }
+                value.deepNormalize();
+                spec.define(constant, value);
+                setting.values.put(constant, value);
+                setting.shown.put(constant.getName().toString(), TlcConversion.from(value));
+            }
+            for (SemanticNode assumption : assumptions) {
+                rejection = Nodes.place(assumption);
+                if (!LoadedSpec.isTrue(spec.constant(assumption))) {
+                    return null;
+                }
+            }
+            return setting;
+        } catch (RuntimeException e) {
+            rejection += " (" + LoadedSpec.reason(e) + ")";
+            return null;
+        }
+    }
+
+    private @Nullable Value draw(OpDeclNode constant, int size, boolean guesses) {
+        if (spec.hasMembership() && constant.getName().equals("Initial")) {
+            return Draws.setOf(List.of(atoms("s", Math.max(1, size - random.nextInt(3)))));
+        } else if (spec.hasMembership() && constant.getName().equals("Configurations")) {
+            return Draws.setOf(Stream.generate(() -> configuration(size)).limit(6).toList());
+        }
+        SemanticNode range = ranges.get(constant);
+        if (range != null) {
+            Value bound = spec.constant(Nodes.arguments(range)[1]);
+            return switch (Nodes.operator(range)) {
+                case "=" -> bound;
+                case "\\in" -> Draws.element(bound, random);
+                default -> Draws.element(new SubsetValue(bound), random);
+            };
+        }
+        String name = constant.getName().toString();
+        if (name.equals("Server") || name.equals("Value")) {
+            return name.equals("Server") ? atoms("s", size) : atoms("v", 2);
+        } else if (!guesses || !isConstrained(name)) {
+            return atom(name);
+        }
+        return random.nextBoolean() ? IntValue.gen(random.nextInt(size + 3)) : Draws.element(new SubsetValue(atoms("s", size)), random);
+    }
+
+    /** One set of voters, or sometimes two in joint consensus. */
+    private Value configuration(int size) {
+        List<Value> sets = Draws.elements(new SubsetValue(atoms("s", size))).stream().filter(set -> set.size() > 0).toList();
+        return Draws.setOf(Stream.generate(() -> Draws.any(sets, random)).limit(random.nextInt(4) == 0 ? 2 : 1).toList());
+    }
+
+    /** Whether an assumption says more of a constant than that it differs from other values. */
+    private boolean isConstrained(String name) {
+        return assumptions.stream()
+                .anyMatch(one -> !Set.of("/=", "\\notin").contains(Nodes.operator(one)) && Nodes.uses(one, List.of(name)));
+    }
+
+    /** Whether it is {@code CHOOSE x : x \notin S}, which a model value satisfies. */
+    private static boolean isOutsider(SemanticNode body) {
+        return Nodes.operator(body).equals("$UnboundedChoose") && Nodes.operator(Nodes.arguments(body)[0]).equals("\\notin");
+    }
+
+    private void precompute(OpDefNode definition, Setting setting) {
+        try {
+            Value value = spec.constant(definition.getBody());
+            value.deepNormalize();
+            setting.values.put(definition, value);
+        } catch (RuntimeException | StackOverflowError e) {
+            // The error is reported if a step needs this definition.
+        }
+    }
+
+    private static Value atom(String name) {
+        return TlcConversion.of(new TlaValue.Atom(name));
+    }
+
+    private static Value atoms(String prefix, int count) {
+        return Draws.setOf(IntStream.rangeClosed(1, count).mapToObj(k -> atom(prefix + k)).toList());
+    }
+
+    /** Makes TLC evaluate with these values. */
+    void use(Setting setting) {
+        definitions.forEach(definition -> definition.setToolObject(spec.tool.getId(), definition));
+        setting.values.forEach(spec::define);
+    }
+
+    /** Says which values each new constant had. */
+    List<String> describe() {
+        List<String> lines = new ArrayList<>();
+        for (OpDeclNode constant : order) {
+            String name = constant.getName().toString();
+            if (Set.of("Server", "Value", "NoOp", "Nil").contains(name)) {
+                continue;
+            }
+            List<String> values = settings.values().stream()
+                    .flatMap(List::stream)
+                    .map(setting -> String.valueOf(setting.shown.get(name)))
+                    .distinct()
+                    .sorted()
+                    .toList();
+            String all = String.join(", ", values);
+            lines.add(name + ": " + (all.equals(name)
+                    ? "a model value, equal to no other. For other values, add ASSUME " + name + " \\in S"
+                    : all.length() > 80 ? values.size() + " values" : all));
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.LabelNode;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+
+/**
+ * One alternative of the next-state relation, found through definitions, quantifiers and conjunctions.
+ *
+ * @param branches the branch to take at each disjunction on the way
+ * @param leaf the last of these branches
+ * @param receiver the name that it binds to a message, if any
+ */
+record Disjunct(Map<SemanticNode, Integer> branches, @Nullable SemanticNode leaf, @Nullable SemanticNode receiver) {
+    static final Disjunct WHOLE = new Disjunct(Map.of(), null, null);
+
+    /**
+     * Splits this by the conjunct that has the most alternatives.
+     *
+     * @param networks the variables that may hold messages
+     */
+    List<Disjunct> split(List<SemanticNode> conjuncts, List<String> networks) {
+        List<Disjunct> most = List.of(this);
+        for (SemanticNode conjunct : conjuncts) {
+            List<Disjunct> its = split(conjunct, networks);
+            if (its.size() > most.size() || (most.size() == 1 && its.get(0).receiver != null)) {
+                most = its;
+            }
+        }
+        return most;
+    }
+
+    private List<Disjunct> split(SemanticNode node, List<String> networks) {
+        if (!isAction(node)) {
+            return List.of(this);
+        } else if (Set.of("$DisjList", "\\lor").contains(Nodes.operator(node))) {
+            List<Disjunct> all = new ArrayList<>();
+            SemanticNode[] parts = Nodes.arguments(node);
+            for (int k = 0; k < parts.length; k++) {
+                Map<SemanticNode, Integer> more = new IdentityHashMap<>(branches);
+                more.put(node, k);
+                all.addAll(new Disjunct(more, parts[k], null).split(parts[k], networks));
+            }
+            return all;
+        } else if (node instanceof OpApplNode exists && Nodes.operator(node).equals("$BoundedExists")) {
+            for (int group = 0; group < exists.getBdedQuantBounds().length; group++) {
+                if (Nodes.uses(exists.getBdedQuantBounds()[group], networks)) {
+                    return List.of(new Disjunct(branches, leaf, exists.getBdedQuantSymbolLists()[group][0]));
+                }
+            }
+        }
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
+            // A branch that is fixed in advance would be taken each time that its disjunction is reached.
+            return definition.getInRecursive()
+                    ? List.of(this)
+                    : split(Stream.concat(Stream.of(definition.getBody()), Nodes.children(node).stream()).toList(), networks);
+        }
+        return Nodes.operator(node).equals("$BoundedForall") ? List.of(this) : split(parts(node), networks);
+    }
+
+    /** Adds the names of the actions that a step of a formula can consist of. */
+    static void addActions(SemanticNode node, Set<String> names) {
+        if (isAction(node)) {
+            OpDefNode definition = Nodes.ownDefinition(node);
+            if (definition != null && names.add(LoadedSpec.nameOf(node))) {
+                addActions(definition.getBody(), names);
+            }
+            parts(node).forEach(part -> addActions(part, names));
+        }
+    }
+
+    /** The subformulas that a step can satisfy, as opposed to conditions and values. */
+    private static List<SemanticNode> parts(SemanticNode node) {
+        if (node instanceof LetInNode let) {
+            return List.of(let.getBody());
+        } else if (node instanceof SubstInNode instance) {
+            return List.of(instance.getBody());
+        } else if (node instanceof LabelNode label) {
+            return List.of(label.getBody());
+        }
+        return switch (Nodes.operator(node)) {
+            case "$ConjList", "\\land", "$DisjList", "\\lor", "$BoundedExists", "$BoundedForall", "$Case", "$SquareAct", "$AngleAct" ->
+                List.of(Nodes.arguments(node));
+            case "$IfThenElse", "=>", "$Pair" -> Stream.of(Nodes.arguments(node)).skip(1).toList();
+            default -> List.of();
+        };
+    }
+
+    private static boolean isAction(SemanticNode node) {
+        // SANY computes no level for an arm of a CASE whose guard is OTHER.
+        return Nodes.operator(node).equals("$Pair") || ((LevelNode) node).getLevel() == LevelConstants.ActionLevel;
+    }
+}

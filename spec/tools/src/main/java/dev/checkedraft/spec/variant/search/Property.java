@@ -1,0 +1,101 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.FailingPart;
+import dev.checkedraft.spec.evaluation.TlcFormulas;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.variant.ShippedNames;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.Stream;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+import tlc2.tool.EvalControl;
+import tlc2.tool.TLCState;
+import tlc2.util.Context;
+
+/** One conjunct of a theorem, which is evaluated along a run. */
+final class Property {
+    final String name;
+    final SemanticNode formula;
+    final boolean isLemma;
+    private final LoadedSpec spec;
+    private final boolean isAlways;
+    private final BitSet reads;
+
+    /** @param isAlways whether the formula is under {@code []} */
+    Property(LoadedSpec spec, String name, SemanticNode formula, boolean isAlways) {
+        this.spec = spec;
+        this.name = name;
+        this.formula = formula;
+        this.isAlways = isAlways;
+        isLemma = ShippedNames.LEMMAS.contains(name);
+        reads = spec.reads(formula);
+    }
+
+    /** Whether it holds at the end of a run, given that it held before. Throws if it has no value. */
+    boolean holds(Run run) {
+        return holds(formula, Context.Empty, isAlways, run);
+    }
+
+    /**
+     * Whether to evaluate it after the last step.
+     *
+     * @param isThorough false to skip lemmas, corollaries, and steps that change nothing that it mentions
+     */
+    boolean isDue(Run run, boolean isThorough) {
+        return isThorough
+                ? run.length == 0 || isAboutSteps() || reads.intersects(run.changed)
+                : !isLemma && !ShippedNames.COROLLARIES.contains(name) && reads.intersects(run.changed);
+    }
+
+    private boolean isAboutSteps() {
+        return ((LevelNode) formula).getLevel() >= LevelConstants.ActionLevel;
+    }
+
+    private boolean holds(SemanticNode node, Context context, boolean always, Run run) {
+        int level = ((LevelNode) node).getLevel();
+        if (level < LevelConstants.ActionLevel) {
+            return (!always && run.length > 0) || LoadedSpec.isTrue(spec.value(node, context, run.state, TLCState.Empty));
+        } else if (level == LevelConstants.ActionLevel) {
+            return run.length == 0 || LoadedSpec.isTrue(spec.value(node, context, run.before(), run.state));
+        } else if (node instanceof LetInNode let) {
+            return holds(let.getBody(), context, always, run);
+        } else if (node instanceof SubstInNode instance) {
+            return holds(instance.getBody(), TlcFormulas.within(spec.tool, instance, context), always, run);
+        }
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null && Nodes.children(node).stream().allMatch(Property::isConstant)) {
+            Context inner = spec.tool.getOpContext(definition, ((OpApplNode) node).getArgs(), context, false);
+            return holds(definition.getBody(), inner, always, run);
+        }
+        String operator = Nodes.operator(node);
+        if (operator.equals("[]")) {
+            return holds(Nodes.arguments(node)[0], context, true, run);
+        } else if (Nodes.isConjunction(node)) {
+            return Stream.of(Nodes.arguments(node)).allMatch(part -> holds(part, context, always, run));
+        } else if (operator.equals("=>") && isConstant(Nodes.arguments(node)[0])) {
+            return !holds(Nodes.arguments(node)[0], context, true, run) || holds(Nodes.arguments(node)[1], context, always, run);
+        } else if (operator.equals("$BoundedForall") && Nodes.bounds((OpApplNode) node).stream().allMatch(Property::isConstant)) {
+            return Sampler.instances(spec.tool.contexts((OpApplNode) node, context, run.state, TLCState.Empty, EvalControl.Clear))
+                    .stream()
+                    .allMatch(inner -> holds(Nodes.arguments(node)[0], inner, always, run));
+        }
+        throw new IllegalStateException(Nodes.place(node) + ": the walks check only Spec => []P and Spec => [][A]_v");
+    }
+
+    static boolean isConstant(SemanticNode node) {
+        return ((LevelNode) node).getLevel() == LevelConstants.ConstantLevel;
+    }
+
+    /** Says which part is false at the end of a run, if the formula is simple enough. */
+    List<String> explain(Run run) {
+        FailingPart part = new TlcFormulas(spec.tool, spec.sources, isAboutSteps() ? run.before() : run.state, run.state)
+                .detailedFailure(formula);
+        return part != null && part.isFalse() ? part.lines() : List.of();
+    }
+}

@@ -1,0 +1,135 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.FailingPart;
+import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.variant.ShippedNames;
+import dev.checkedraft.spec.variant.VariantVerdict;
+import dev.checkedraft.spec.variant.VariantVerdict.Kind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.SemanticNode;
+
+/** Draws the verdict from finished walks, and puts it into words. */
+final class Report {
+    private final Walks walks;
+    private final Findings findings;
+    private final List<String> lines = new ArrayList<>();
+    private @Nullable Counterexample shown;
+    private String property = "";
+
+    Report(Walks walks) {
+        this.walks = walks;
+        findings = walks.findings;
+    }
+
+    VariantVerdict verdict() {
+        Kind kind = describe();
+        return new VariantVerdict(kind, property, shown, List.copyOf(lines), walks.steps);
+    }
+
+    private Kind describe() {
+        for (Map.Entry<Property, Run> found : findings.violated.entrySet()) {
+            if (!found.getKey().isLemma) {
+                show(found.getKey(), found.getValue(), found.getKey().name + " is violated by");
+                return Kind.VIOLATED;
+            }
+        }
+        Run invalid = findings.invalid;
+        if (invalid != null) {
+            Run run = shrink(invalid, other -> other.error != null);
+            lines.add("No verdict: the last step of this run cannot be evaluated, with " + setting(run));
+            lines.add("  " + run.error);
+            walks.constants.describe().forEach(line -> lines.add("  " + line));
+            return Kind.INVALID;
+        }
+        Set<String> neverTaken = neverTaken();
+        List<String> doubts = doubts(neverTaken);
+        findings.violated.entrySet().stream()
+                .findFirst()
+                .ifPresent(found -> show(found.getKey(), found.getValue(), "The lemma " + found.getKey().name + " fails in"));
+        lines.add(doubts.isEmpty() ? "No violation found. Random walks can miss one." : "Safety is undecided. No run broke a safety property, but:");
+        doubts.forEach(doubt -> lines.add("  " + doubt));
+        describeSearch(neverTaken);
+        return doubts.isEmpty() ? Kind.NO_VIOLATION : Kind.UNDECIDED;
+    }
+
+    private void show(Property violated, Run found, String verdict) {
+        Run run = shrink(found, other -> findings.violates(other, violated));
+        property = violated.name;
+        lines.add(verdict + " this run, with " + setting(run));
+        violated.explain(run).forEach(line -> lines.add("  " + line));
+    }
+
+    private Run shrink(Run found, Predicate<Run> fails) {
+        walks.constants.use(found.setting);
+        Run run = Shrinker.shrink(found, walks.stepper, fails);
+        walks.stepper.confirm(run);
+        shown = RunText.of(run, walks.spec);
+        return run;
+    }
+
+    private static String setting(Run run) {
+        Map<String, TlaValue> values = new TreeMap<>(run.setting.shown);
+        values.entrySet().removeIf(one -> one.getValue().equals(new TlaValue.Atom(one.getKey())));
+        return FailingPart.equations(values);
+    }
+
+    private Set<String> neverTaken() {
+        Set<String> names = new TreeSet<>();
+        walks.stepper.raft.next().forEach(conjunct -> Disjunct.addActions(conjunct, names));
+        names.removeAll(walks.stepper.takenActions);
+        for (Disjunct disjunct : walks.disjuncts) {
+            SemanticNode leaf = disjunct.leaf();
+            if (leaf != null && !walks.stepper.takenDisjuncts.contains(disjunct) && Collections.disjoint(LoadedSpec.namesIn(leaf), names)) {
+                names.add(RunText.unnamed(leaf));
+            }
+        }
+        return names;
+    }
+
+    private List<String> doubts(Set<String> neverTaken) {
+        List<String> doubts = new ArrayList<>();
+        if (!findings.violated.isEmpty()) {
+            doubts.add("failed lemmas: " + names(findings.violated.keySet().stream())
+                    + ". Either the variant needs another proof, or the walks missed a longer, unsafe run");
+        }
+        findings.unchecked.forEach((name, reason) -> doubts.add(name + " was not checked: " + reason));
+        neverTaken.stream()
+                .filter(name -> !ShippedNames.ACTIONS.contains(name))
+                .forEach(name -> doubts.add(name + " was never taken: check its enabling condition"));
+        if (walks.archive.mostCommitted == 0) {
+            doubts.add("no cluster of several servers ever committed an entry");
+        }
+        return doubts;
+    }
+
+    private void describeSearch(Set<String> neverTaken) {
+        lines.add(String.format(
+                Locale.ROOT,
+                "Searched %,d random steps of %s.tla with seed %d, in runs of up to %d steps and %d committed entries",
+                walks.steps, walks.spec.protocol.getName(), walks.seed, walks.longestRun, walks.archive.mostCommitted));
+        lines.add("  servers: " + walks.sizes.stream().distinct().map(String::valueOf).collect(Collectors.joining(", ")));
+        walks.constants.describe().forEach(line -> lines.add("  " + line));
+        List<Property> checked = walks.theorems.properties.stream().filter(one -> !findings.unchecked.containsKey(one.name)).toList();
+        lines.add("  properties: " + names(checked.stream().filter(one -> !one.isLemma)) + ", and "
+                + checked.stream().filter(one -> one.isLemma).count() + " lemmas");
+        if (!neverTaken.isEmpty()) {
+            lines.add("  never taken: " + String.join(", ", neverTaken));
+        }
+    }
+
+    private static String names(Stream<Property> properties) {
+        return properties.map(one -> one.name).distinct().collect(Collectors.joining(", "));
+    }
+}

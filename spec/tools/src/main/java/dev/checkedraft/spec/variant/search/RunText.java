@@ -1,0 +1,114 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.TlcConversion;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.result.Change;
+import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.ReadingOrder;
+import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.variant.ShippedNames;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** Turns a run into a counterexample whose steps have the names of the user's actions. */
+final class RunText {
+    /** A definition that says what happens to all of these is an action, and any other is a helper. */
+    private static final List<String> ESSENTIAL = List.of("currentTerm", "log", "role");
+
+    private RunText() {}
+
+    static Counterexample of(Run run, LoadedSpec spec) {
+        List<Counterexample.Step> steps = new ArrayList<>();
+        Map<String, TlaValue> before = Map.of();
+        for (Run at : run.prefixes()) {
+            Map<String, TlaValue> after = at.error == null ? values(at.state, spec) : before;
+            steps.add(at.length == 0
+                    ? new Counterexample.Step("Init", null, null, after, List.of())
+                    : step(at, spec, before, after));
+            before = after;
+        }
+        return new Counterexample(steps, "");
+    }
+
+    private static Map<String, TlaValue> values(TLCState state, LoadedSpec spec) {
+        Map<String, TlaValue> values = new LinkedHashMap<>();
+        for (UniqueString variable : spec.variables) {
+            String written = spec.module.writtenName(variable.toString());
+            values.put(variable.equals(written) ? written : "RaftProperties!" + written, TlcConversion.from((Value) state.lookup(variable)));
+        }
+        return ReadingOrder.ofVariables(values);
+    }
+
+    private static Counterexample.Step step(Run run, LoadedSpec spec, Map<String, TlaValue> before, Map<String, TlaValue> after) {
+        List<Sampler.Call> actions = actions(run.step);
+        String name = actions.stream().map(call -> LoadedSpec.nameOf(call.node)).collect(Collectors.joining(" > "));
+        SemanticNode leaf = run.disjunct.leaf();
+        List<TlaValue> arguments = actions.isEmpty() ? new ArrayList<>() : arguments(actions.get(0), run, spec);
+        if (arguments.isEmpty()) {
+            run.step.choices.stream()
+                    .filter(choice -> choice.site() instanceof FormalParamNode)
+                    .forEach(choice -> arguments.add(TlcConversion.from(choice.value())));
+        }
+        TlaValue server = !arguments.isEmpty() && run.setting.servers().contains(arguments.get(0)) ? arguments.remove(0) : null;
+        TlaValue detail = arguments.isEmpty() ? null : arguments.size() == 1 ? arguments.get(0) : new TlaValue.Tuple(arguments);
+        if (arguments.size() > 1 && run.sent.size() == 1 && arguments.stream().noneMatch(TlaValue.Struct.class::isInstance)) {
+            detail = TlcConversion.from(run.sent.get(0));
+        }
+        return new Counterexample.Step(
+                !name.isEmpty() ? name : leaf == null ? "Next" : unnamed(leaf),
+                server == null ? null : server.toString(),
+                detail,
+                after,
+                Change.between(before, after));
+    }
+
+    static String unnamed(SemanticNode disjunct) {
+        return "the disjunct in " + Nodes.place(disjunct);
+    }
+
+    /** The action of a step, followed by any that it delegates to. Definitions that only dispatch are left out. */
+    static List<Sampler.Call> actions(Sampler step) {
+        List<Sampler.Call> named = step.calls.stream()
+                .filter(call -> !Set.of("Next", "Receive", "Send").contains(LoadedSpec.nameOf(call.node)))
+                .toList();
+        List<Sampler.Call> actions = new ArrayList<>(named.stream().filter(call -> isAction(call, step)).toList());
+        while (actions.size() > 1 && actions.get(0).node.getArgs().length == 0) {
+            actions.remove(0);
+        }
+        return actions.isEmpty()
+                ? named.stream().filter(call -> !ShippedNames.ACTIONS.contains(LoadedSpec.nameOf(call.node))).limit(1).toList()
+                : actions;
+    }
+
+    private static boolean isAction(Sampler.Call call, Sampler step) {
+        // A call has no end if an error occurred in it.
+        return call.endAssigned < 0 || step.assigned.stream()
+                .limit(call.endAssigned)
+                .skip(call.firstAssigned)
+                .map(UniqueString::toString)
+                .toList()
+                .containsAll(ESSENTIAL);
+    }
+
+    private static List<TlaValue> arguments(Sampler.Call call, Run run, LoadedSpec spec) {
+        List<TlaValue> values = new ArrayList<>();
+        for (SemanticNode argument : call.node.getArgs()) {
+            try {
+                values.add(TlcConversion.from(spec.value(argument, call.context, run.before(), run.state)));
+            } catch (RuntimeException | StackOverflowError e) {
+                // An operator, or an argument that the action did not need.
+                values.add(new TlaValue.Atom("_"));
+            }
+        }
+        return values;
+    }
+}

@@ -1,0 +1,58 @@
+package dev.checkedraft.spec.variant.search;
+
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.Predicate;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.Value;
+
+/** Shrinks a failing run by leaving out steps and replaying the rest. */
+final class Shrinker {
+    private static final Value TO = new StringValue("to");
+
+    private Shrinker() {}
+
+    static Run shrink(Run failing, Stepper stepper, Predicate<Run> fails) {
+        Run best = failing;
+        int before;
+        do {
+            before = best.length;
+            for (int width : new int[] {8, 4, 3, 2, 1}) {
+                for (int kept = best.length - width - 1; kept >= 0; kept = Math.min(kept, best.length - width) - 1) {
+                    best = without(best, kept, width, stepper, fails);
+                }
+            }
+        } while (best.length < before);
+        return best;
+    }
+
+    /** The run without some steps after the first {@code kept}, if that still fails; otherwise the run itself. */
+    private static Run without(Run run, int kept, int width, Stepper stepper, Predicate<Run> fails) {
+        List<Run> prefixes = run.prefixes();
+        // A replayed step may send other messages, which are then received in place of the old ones.
+        IdentityHashMap<Value, Value> replaced = new IdentityHashMap<>();
+        Run at = prefixes.get(kept);
+        for (Run old : prefixes.subList(kept + width + 1, prefixes.size())) {
+            List<Sampler.Choice> choices = old.step.choices.stream()
+                    .map(one -> new Sampler.Choice(one.site(), replaced.getOrDefault(one.value(), one.value())))
+                    .toList();
+            Run next = stepper.step(at, new Move(old.disjunct, null, choices));
+            if (next != null && fails.test(next)) {
+                return next;
+            } else if (next != null && next.canContinue()) {
+                for (Value message : old.sent) {
+                    next.sent.stream()
+                            .filter(other -> receiver(other).equals(receiver(message)))
+                            .forEach(other -> replaced.put(message, other));
+                }
+                at = next;
+            }
+        }
+        return run;
+    }
+
+    private static String receiver(Value message) {
+        return String.valueOf(((RecordValue) message).select(TO));
+    }
+}

@@ -1,0 +1,218 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.TlcFormulas;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ExprNode;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.TLCState;
+import tlc2.util.Context;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** Starts and extends runs of the user's Spec, and records their history as HistorySpec does. */
+final class Stepper {
+    private static final int ATTEMPTS = 100;
+
+    final Behaviors raft;
+
+    /** The actions and disjuncts that were part of a step, even of one that changed nothing. */
+    final Set<String> takenActions = new HashSet<>();
+
+    final Set<Disjunct> takenDisjuncts = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The variables that may hold messages: those that are initially empty. */
+    final Set<UniqueString> networks = new LinkedHashSet<>();
+
+    private final LoadedSpec spec;
+    private final Random random;
+    private final Behaviors history;
+    private final List<Property> constraints;
+
+    /** @param unchecked receives HistorySpec if the runs may not be all of its behaviors */
+    Stepper(LoadedSpec spec, Random random, Map<String, String> unchecked) {
+        this.spec = spec;
+        this.random = random;
+        raft = Behaviors.of(spec.behaviors());
+        if (raft.init().isEmpty() || raft.next().isEmpty()) {
+            throw new IllegalArgumentException(Nodes.place(spec.behaviors()) + ": expected Spec == Init /\\ [][Next]_vars");
+        }
+        constraints = raft.constraints().stream().map(part -> new Property(spec, "Spec", part, false)).toList();
+        Optional<ExprNode> written = spec.find("HistorySpec").filter(TlcFormulas::isTemporal);
+        Optional<Behaviors> added = written.flatMap(formula -> Behaviors.of(formula).besidesInitAndNext());
+        if (written.isPresent() && added.isEmpty()) {
+            unchecked.put("HistorySpec", "expected Init /\\ HistoryInit /\\ [][Next /\\ HistoryNext]_v: edit Raft.tla instead");
+        }
+        history = added.orElseGet(() -> new Behaviors(
+                List.of(spec.require("HistoryInit")), List.of(spec.require("HistoryNext")), List.of()));
+        Stream.concat(history.init().stream(), history.next().stream())
+                .flatMap(part -> spec.whyDisabled(part).stream())
+                .forEach(reason -> {
+                    throw new IllegalArgumentException(reason);
+                });
+    }
+
+    /** A random initial state; null if none is found. TLC must be using the setting. */
+    @Nullable Run start(Constants.Setting setting) {
+        for (int k = 0; k < ATTEMPTS; k++) {
+            Run run = extend(null, setting, Move.ANY);
+            if (run != null) {
+                String error = run.error != null ? run.error : run.historyError;
+                if (error != null) {
+                    throw new IllegalArgumentException(error);
+                }
+                spec.ownVariables.stream().filter(name -> isEmpty((Value) run.state.lookup(name))).forEach(networks::add);
+                return run;
+            }
+        }
+        return null;
+    }
+
+    private static boolean isEmpty(Value value) {
+        return (value instanceof SetEnumValue || value instanceof FcnRcdValue || value instanceof TupleValue) && value.size() == 0;
+    }
+
+    /** The run with one more step; null if none is found that changes a variable. */
+    @Nullable Run step(Run from, Move move) {
+        return extend(from, from.setting, move);
+    }
+
+    private @Nullable Run extend(@Nullable Run from, Constants.Setting setting, Move move) {
+        TLCState state = TLCState.Empty.createEmpty();
+        Sampler sampler = new Sampler(spec, random, move, from == null ? null : from.state, state);
+        Run run = new Run(from, setting, state, move.disjunct(), sampler);
+        try {
+            if (!sampler.solve(from == null ? raft.init() : raft.next(), () -> accepts(run))) {
+                return null;
+            }
+        } catch (RuntimeException | StackOverflowError e) {
+            run.error = describe(e, sampler);
+            return run;
+        }
+        recordHistory(run);
+        return run;
+    }
+
+    private boolean accepts(Run run) {
+        requireAssigned(run.state, spec.ownVariables, run.step);
+        for (Property constraint : constraints) {
+            if (!constraint.holds(run)) {
+                return false;
+            }
+        }
+        run.step.calls.forEach(call -> takenActions.add(LoadedSpec.nameOf(call.node)));
+        takenDisjuncts.add(run.disjunct);
+        noteChanges(run, run.step.assigned);
+        return run.length == 0 || !run.changed.isEmpty();
+    }
+
+    private void recordHistory(Run run) {
+        Sampler sampler = new Sampler(spec, random, Move.ANY, run.length == 0 ? null : run.before(), run.state);
+        try {
+            if (!sampler.solve(run.length == 0 ? history.init() : history.next(), () -> true)) {
+                throw new IllegalStateException("the history forbids a step of Spec");
+            }
+            requireAssigned(run.state, spec.variables, sampler);
+            noteChanges(run, sampler.assigned);
+        } catch (RuntimeException | StackOverflowError e) {
+            run.historyError = describe(e, sampler);
+            spec.variables.stream()
+                    .filter(name -> !spec.ownVariables.contains(name))
+                    .forEach(name -> run.state.bind(name, run.before().lookup(name)));
+        }
+    }
+
+    private static void requireAssigned(TLCState state, List<UniqueString> variables, Sampler sampler) {
+        for (UniqueString variable : variables) {
+            if (!state.containsKey(variable)) {
+                RunText.actions(sampler).forEach(call -> sampler.evaluated = call.node.getOperator());
+                throw new IllegalStateException(variable + " gets no value: assign it in Init, and in each action or its UNCHANGED");
+            }
+        }
+    }
+
+    private static String describe(Throwable error, Sampler sampler) {
+        SemanticNode at = sampler.evaluated;
+        return (at == null ? "Spec" : Nodes.place(at)) + ": " + LoadedSpec.reason(error);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // most values are the same object, which saves comparing them
+    private void noteChanges(Run run, List<UniqueString> variables) {
+        for (UniqueString variable : variables) {
+            Value old = (Value) run.before().lookup(variable);
+            Value now = (Value) run.state.lookup(variable);
+            if (old == now) {
+                continue;
+            }
+            if (networks.contains(variable) ? noteSent(old, now, run.sent) : differ(old, now)) {
+                run.changed.set(spec.variables.indexOf(variable));
+            }
+        }
+    }
+
+    /** Adds the new records in a set or bag, and returns whether it has changed. It avoids sorting a set that only grows. */
+    @SuppressWarnings("ReferenceEquality") // as above
+    private static boolean noteSent(Value old, Value now, List<Value> sent) {
+        List<Value> before = contents(old);
+        List<Value> after = contents(now);
+        int same = 0;
+        while (same < Math.min(before.size(), after.size()) && before.get(same) == after.get(same)) {
+            same++;
+        }
+        Value others = new SetEnumValue(before.subList(same, before.size()).toArray(Value[]::new), false);
+        for (Value message : after.subList(same, after.size())) {
+            if (message instanceof RecordValue && !Move.isIn(message, others)) {
+                sent.add(message);
+            }
+        }
+        return now instanceof SetEnumValue && same == before.size() ? after.size() > same : differ(old, now);
+    }
+
+    private static List<Value> contents(Value network) {
+        return network instanceof SetEnumValue
+                ? Draws.elements(network)
+                : network instanceof FcnRcdValue bag ? List.of(bag.getDomainAsValues()) : List.of();
+    }
+
+    private static boolean differ(Value old, Value now) {
+        try {
+            return !old.equals(now);
+        } catch (RuntimeException incomparable) {
+            return true;
+        }
+    }
+
+    /** Has TLC alone evaluate each step of a run, so that no verdict rests on {@link Sampler}. */
+    void confirm(Run run) {
+        for (Run at : run.prefixes()) {
+            for (SemanticNode conjunct : at.length == 0 ? raft.init() : raft.next()) {
+                if (at.error == null && isFalse(conjunct, at)) {
+                    throw new IllegalStateException("step " + at.length + " of a walk violates " + Nodes.place(conjunct));
+                }
+            }
+        }
+    }
+
+    private boolean isFalse(SemanticNode conjunct, Run run) {
+        try {
+            return !LoadedSpec.isTrue(spec.value(conjunct, Context.Empty, run.before(), run.state));
+        } catch (RuntimeException | StackOverflowError e) {
+            // TLC cannot list an infinite set, or another disjunct has no value.
+            return false;
+        }
+    }
+}
