@@ -7,6 +7,9 @@
 (***************************************************************************)
 EXTENDS ClusterProperties
 
+\* A tautology, so it excludes no constants. The solver does not know that there is only one empty set.
+ASSUME EmptySetIsUnique == \A config \in {Initial} \cup Configurations : \A voters \in config : voters = {} => {} \in config
+
 AppendEntriesSent == {m \in messages : m.type = "AppendEntries"}
 Successes         == {m \in messages : m.type = "AppendEntriesResponse" /\ m.success}
 
@@ -71,6 +74,8 @@ ChosenTermsBeginWithNoOp ==
 
 OneChangeAtATime == \A i \in Server : \A k, n \in DOMAIN log[i] :
     k < n /\ log[i][k].value \in Configurations /\ log[i][n].value \in Configurations => k <= Len(chosen) /\ log[i][k] = chosen[k]
+
+VoterSetsAreNotEmpty == \A i \in Server : Core!Config(log[i]) # {} /\ \A voters \in Core!Config(log[i]) : voters # {}
 
 CommandsWereAppended == \A i \in Server : \A k \in DOMAIN log[i] : log[i][k].value \notin Configurations \cup {NoOp} =>
     \E e \in appended : e.index = k /\ e.term = log[i][k].term /\ e.value = log[i][k].value
@@ -241,5 +246,5 @@ THEOREM Facts == Spec =>
     /\ [](ResponsesAnswerConfirms /\ ResponsesArePast /\ GuardTermsArePast /\ PromisesAreToLeaders /\ ReleaseIsRecorded)
     /\ [](ReleaseIsRemembered /\ RoundsAreChosen /\ LeaseHolderIsLatest /\ PromisersAreBound /\ WritesAreAccountedFor)
     /\ [](WritesAreAppendedOnce /\ AppendedByLeaders /\ AppendedMatchesLogs /\ AppendedMatchesChosen)
-    /\ [](ReadIndexesAreChosen /\ AnswersAreFinal /\ ReadsHadReadIndexes /\ AnswerIsApplied)
+    /\ [](ReadIndexesAreChosen /\ AnswersAreFinal /\ ReadsHadReadIndexes /\ AnswerIsApplied /\ VoterSetsAreNotEmpty)
 =============================================================================

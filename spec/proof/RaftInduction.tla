@@ -68,9 +68,8 @@ LostBy(u, t, k) == \E w \in Led : t < w /\ w <= u /\ ~Has(termLog[w], t, k)
 ----------------------------------------------------------------------------
 \* Types. The prover reads the types of all variables from these two and TypeOK.
 
-\* Every message has one of four types. Rests on: TypeOK, since a message describes its sender's state.
-MessagesOK == messages \subseteq (RequestVotes \cup RequestVoteResponses
-                                  \cup AppendEntriesMessages \cup AppendEntriesResponses)
+\* Every message has a declared type. Rests on: TypeOK, since a message describes its sender's state.
+MessagesOK == messages \subseteq WellTypedMessages
 
 \* Logs and histories consist of entries. Rests on: TypeOK.
 HistoryOK ==
@@ -262,9 +261,9 @@ NewLeaderLacks ==
 \* A chosen entry stays chosen. Rests on: messages are never removed; TermLogGrows.
 ChosenStays == \A t \in Led : \A k \in DOMAIN termLog[t] : Chosen(t, k) => Chosen(t, k)'
 
-\* A leader commits up to a chosen entry.
+\* A leader commits up to a chosen entry. In a variant, it may also forget its commit index.
 \* Rests on: MatchAcked, LeaderLog; LeaderCommit counts only entries of its own term.
-LeaderCommits == \A i \in Server : role'[i] = Leader /\ commitIndex'[i] # commitIndex[i] =>
+LeaderCommits == \A i \in Server : role'[i] = Leader /\ commitIndex'[i] \notin {0, commitIndex[i]} =>
                        Chosen(currentTerm[i], commitIndex[i])'
 
 \* Each new entry of `committed` is committed by some server. Rests on: HistoryNext.

@@ -6,6 +6,9 @@
 (***************************************************************************)
 EXTENDS RaftMembershipInduction
 
+\* A tautology, so it excludes no constants. The solver does not know that there is only one empty set.
+ASSUME EmptySetIsUnique == \A config \in {Initial} \cup Configurations : \A voters \in config : voters = {} => {} \in config
+
 Facts == INSTANCE RaftFacts WITH Value <- Value \cup Configurations
 
 FactsInit == ProofInit
@@ -28,9 +31,12 @@ ConfigOfPart     == \A i \in Server : \A k \in 0..Len(log[i]) : Config(SubSeq(lo
 ChangesOverlap == \A i \in Server : \A k \in DOMAIN log[i] :
                       log[i][k].value \in Configurations => Overlap(Config(SubSeq(log[i], 1, k - 1)), log[i][k].value)
 
+\* Each server's configuration has a set of voters, and none of its sets is empty.
+VoterSetsAreNotEmpty == \A i \in Server : Config(log[i]) # {} /\ \A voters \in Config(log[i]) : voters # {}
+
 THEOREM ProofSpec =>
     [](/\ Facts!SentToOthers /\ Facts!SentInOwnTerm /\ Facts!NoMatchWithItself /\ Facts!CandidateCountsItself
        /\ Facts!LeaderEndsInItsTerm /\ Facts!VoteIsOfReachedTerm /\ Facts!AppendFromLeader /\ Facts!SuccessGoesToLeader
        /\ Facts!SuccessIsKept /\ Facts!TermLogsHaveNoOps /\ Facts!LogsHaveNoOps /\ Facts!CommitIsKept
-       /\ Facts!SentCommitIsKept /\ LeaderStoresAll /\ LeaderVotedForItself /\ ChangesOverlap)
+       /\ Facts!SentCommitIsKept /\ LeaderStoresAll /\ LeaderVotedForItself /\ ChangesOverlap /\ VoterSetsAreNotEmpty)
 =============================================================================

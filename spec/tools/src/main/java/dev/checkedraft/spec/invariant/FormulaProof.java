@@ -122,7 +122,7 @@ public final class FormulaProof {
         List<String> module;
         if (formulas.isOfCluster()) {
             // The theorem needs a module without the history variables, which only the plan adds to the steps.
-            write(folder, THEOREM, FormulaModule.CLUSTER, statement);
+            write(folder, THEOREM, base(formulas), statement);
             module = write(folder, MODULE, Proof.module(folder, base) + ", " + THEOREM, List.of());
             plan.put("init", Proof.init(folder, base));
             plan.put("next", Proof.next(folder, base));

@@ -43,13 +43,13 @@ final class Assumptions {
     static void checkStated(SpecTree tree, Plan plan) throws IOException {
         List<String> unstated = unstated(tree);
         if (!unstated.isEmpty()) {
-            throw new IOException(plan.module() + ".tla: the proof needs ASSUME " + unstated.get(0));
+            throw new IOException(plan.root() + ".tla: the proof needs ASSUME " + unstated.get(0));
         }
         Set<String> used = new LinkedHashSet<>(plan.assumptions());
         plan.refinements().forEach(refinement -> used.addAll(refinement.assumptions()));
         for (String name : used) {
             if (!tree.assumptions().contains(name)) {
-                throw new IOException(plan.module() + ".tla has no ASSUME " + name + ", which the plan uses");
+                throw new IOException(plan.root() + ".tla has no ASSUME " + name + ", which the plan uses");
             }
         }
     }

@@ -101,7 +101,7 @@ final class Claims {
         checkNames(file, written);
         Set<String> unplanned = new HashSet<>();
         written.claims().stream().filter(claim -> claim.sort() == null).forEach(claim -> unplanned.add(claim.name()));
-        Plan own = unplanned.isEmpty() ? written : withSorts(written, modules.tree(written.module()));
+        Plan own = unplanned.isEmpty() ? written : withSorts(written, modules.tree(written.root()));
         if (own.inherits().size() > 1) {
             throw new IOException(file + ": \"inherits\" lists more than one proof plan");
         }
@@ -140,8 +140,8 @@ final class Claims {
     }
 
     private static void checkNames(Path file, Plan plan) throws IOException {
-        if (!plan.module().matches("\\w+")) {
-            throw new IOException(file + ": expected a module name, found " + plan.module());
+        if (!plan.root().matches("\\w+")) {
+            throw new IOException(file + ": expected a module name, found " + plan.root());
         }
         List<String> names = new ArrayList<>(List.of(plan.init()));
         plan.claims().forEach(claim -> names.add(claim.name()));
@@ -237,10 +237,10 @@ final class Claims {
     /** Checks that the inherited claims are those that the other plan proves. */
     void checkInherited(SpecTree tree) {
         if (!extended().isEmpty() && tree.variables(extended()).isEmpty()) {
-            throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + extended());
+            throw new UntranslatableException(file + ": " + plan.root() + " does not extend " + extended());
         }
         if (sharesSteps() && !tree.variables(extended()).containsAll(tree.variables())) {
-            throw new UntranslatableException(file + ": " + plan.module() + " must not add variables to " + extended()
+            throw new UntranslatableException(file + ": " + plan.root() + " must not add variables to " + extended()
                     + ", whose proof declares history variables");
         }
         Plan base = instantiated;
@@ -265,7 +265,7 @@ final class Claims {
 
     /** The module of the proof that this one extends; "" if there is none. */
     String extended() {
-        return extended == null ? "" : extended.module();
+        return extended == null ? "" : extended.root();
     }
 
     /** The operators and assumptions that this plan and the inherited ones name. */
@@ -291,10 +291,10 @@ final class Claims {
             }
             return;
         }
-        List<String> variables = tree.variables(extended.module());
+        List<String> variables = tree.variables(extended.root());
         if (!step.isKnown() && !step.leaves(variables)) {
             throw new UntranslatableException(file + ": " + step.action() + " is not an action of " + extended.next()
-                    + ", but does not explicitly leave all variables of " + extended.module() + " unchanged");
+                    + ", but does not explicitly leave all variables of " + extended.root() + " unchanged");
         }
     }
 

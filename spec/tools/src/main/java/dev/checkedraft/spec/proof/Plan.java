@@ -72,6 +72,17 @@ record Plan(
      */
     record Base(String plan, String as) {}
 
+    /** The modules that the plan names, with a refinement's first. */
+    List<String> modules() {
+        Stream<String> others = refinements.stream().map(Refinement::module).filter(name -> !name.isEmpty());
+        return Stream.concat(others, Stream.of(module)).toList();
+    }
+
+    /** The module to load, which must extend the others. */
+    String root() {
+        return modules().get(0);
+    }
+
     /** This plan, with what it shares with the plan of the module that it extends. */
     Plan with(Plan base) {
         return new Plan(
@@ -136,6 +147,7 @@ record Plan(
      * The claim that the spec refines another.
      *
      * @param name the name of the claim
+     * @param module the module that states the claim, and extends the plan's; "" if the plan's module states it
      * @param init the operator for the other spec's initial states
      * @param next the operator for its next-state relation
      * @param assumptions the assumptions on constants
@@ -143,9 +155,15 @@ record Plan(
      * @param steps for each action of this spec, the corresponding action of the other
      */
     record Refinement(
-            String name, String init, String next, List<String> assumptions, List<String> uses, List<Match> steps) {
+            String name,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) String module,
+            String init,
+            String next,
+            List<String> assumptions,
+            List<String> uses,
+            List<Match> steps) {
         Refinement using(List<String> facts) {
-            return new Refinement(name, init, next, assumptions, facts, steps);
+            return new Refinement(name, module, init, next, assumptions, facts, steps);
         }
     }
 

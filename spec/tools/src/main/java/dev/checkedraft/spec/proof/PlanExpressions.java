@@ -30,7 +30,7 @@ record PlanExpressions(SpecTree tree, Map<String, String> operators) {
 
     /** Parses a plan's module, whose own tree is {@code plain}, together with its expressions. */
     static PlanExpressions read(Path folder, Plan plan, SpecTree plain) throws IOException {
-        String module = plan.module();
+        String module = plan.root();
         Set<String> expressions = plan.expressions();
         plain.checkCharacters();
         // A plan that inherits these names looks them up without the expressions.

@@ -57,7 +57,7 @@ public final class Proof {
         ParsedModules modules = new ParsedModules(folder);
         Claims known = Claims.read(folder.resolve("proof"), name, modules);
         Plan plan = known.plan();
-        PlanExpressions expressions = PlanExpressions.read(folder, plan, modules.tree(plan.module()));
+        PlanExpressions expressions = PlanExpressions.read(folder, plan, modules.tree(plan.root()));
         for (Claim claim : plan.claims()) {
             String wrong = TemporalFormula.mismatch(expressions.tree().definition(claim.name()), claim.sort());
             if (wrong != null) {
@@ -67,7 +67,12 @@ public final class Proof {
         String spec = name.replaceFirst("Induction$", "");
         if (Files.exists(folder.resolve(spec + ".tla")) && !expressions.tree().includes(spec)) {
             throw new IOException(
-                    known + ": " + plan.module() + " does not extend " + spec + ", so it proves none of its theorems");
+                    known + ": " + plan.root() + " does not extend " + spec + ", so it proves none of its theorems");
+        }
+        for (String module : plan.modules()) {
+            if (!expressions.tree().includes(module)) {
+                throw new IOException(known + ": " + plan.root() + " does not extend " + module + ": add it to EXTENDS");
+            }
         }
         Assumptions.checkStated(expressions.tree(), plan);
         ProofModules.checkUsedText(expressions, known);
@@ -77,7 +82,7 @@ public final class Proof {
 
     /** The module in which a plan's claims are defined. */
     public static String module(Path folder, String name) throws IOException {
-        return plan(folder, name).module();
+        return plan(folder, name).root();
     }
 
     /** The initial predicate of a plan. */
@@ -146,7 +151,7 @@ public final class Proof {
         List<Theorem> theorems = theorems();
         if (theorems.isEmpty()) {
             throw new UntranslatableException(
-                    plan.module() + ".tla: no THEOREM to prove: add one, such as Spec => []ElectionSafety");
+                    plan.root() + ".tla: no THEOREM to prove: add one, such as Spec => []ElectionSafety");
         }
         for (Theorem theorem : theorems) {
             theorem.claims.forEach((name, ofSteps) -> {

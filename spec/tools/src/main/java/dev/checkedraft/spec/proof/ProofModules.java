@@ -142,12 +142,12 @@ final class ProofModules {
     static void checkInstance(SpecTree tree, String instance, Plan base) {
         checkHasNoParameters(tree.definition(instance + base.next()));
         if (tree.definition(instance + base.next()).getBody() instanceof SubstInNode body
-                && body.getInstantiatedModule().getName().equals(base.module())
+                && body.getInstantiatedModule().getName().equals(base.root())
                 && instance.indexOf('!') == instance.length() - 1
                 && isBodyOf(body.getInstantiatedModule().getOpDef(base.next()), body.getBody())) {
             List.of(body.getSubsts()).forEach(substitution -> checkKept(substitution, instance));
         } else {
-            throw new UntranslatableException(instance + " is not an INSTANCE of " + base.module()
+            throw new UntranslatableException(instance + " is not an INSTANCE of " + base.root()
                     + ", so it cannot inherit the claims of that module");
         }
     }

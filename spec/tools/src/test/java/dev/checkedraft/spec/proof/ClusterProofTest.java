@@ -2,6 +2,7 @@ package dev.checkedraft.spec.proof;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.EarlierModules;
 import dev.checkedraft.spec.manifest.OldClusterTheorem;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
@@ -69,7 +70,7 @@ class ClusterProofTest {
                 Pattern.compile(added)
                         .matcher(text)
                         .replaceAll(name -> name.group().toUpperCase(Locale.ROOT)));
-        OldClusterTheorem.adaptPlan(spec);
+        EarlierModules.adaptPlans(spec);
         assertTrue(Proof.read(spec, "ClusterInduction").claims().contains("ReadsRespectRealTime"));
     }
 

@@ -326,7 +326,7 @@ class PlanTest {
         SpecFiles copy = SpecCopy.of(SPEC, directory);
         Path module = copy.root()
                 .resolve(Plan.read(copy.root().resolve("proof/" + plan + ".json"))
-                                .module() + ".tla");
+                                .root() + ".tla");
         String text = Files.readString(module);
         Files.writeString(module, text.substring(0, text.indexOf("\n====")) + "\n" + definitions + "\n====\n");
         Path file = copy.root().resolve("proof/" + plan + ".json");
