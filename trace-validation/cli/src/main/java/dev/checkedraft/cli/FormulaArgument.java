@@ -2,7 +2,6 @@ package dev.checkedraft.cli;
 
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.syntax.TabAlignment;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.text.TextInput;
 import java.io.IOException;
@@ -31,7 +30,7 @@ record FormulaArgument(String text, String source) {
         FormulaArgument formulas = exists || argument.matches("[^\\n\\\\]+\\.(tla|txt)")
                 ? new FormulaArgument(TextInput.read(file, MOST_BYTES), argument)
                 : new FormulaArgument(argument, "formula");
-        TabAlignment.warnings(formulas.text, formulas.source)
+        Formulas.warnings(formulas.text, formulas.source)
                 .forEach(warning -> System.err.println("raft: " + PrintableText.of(warning)));
         return formulas;
     }

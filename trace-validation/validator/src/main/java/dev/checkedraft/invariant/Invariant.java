@@ -4,7 +4,6 @@ import dev.checkedraft.invariant.RunSearch.FailingRun;
 import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.spec.invariant.Formulas;
-import dev.checkedraft.spec.proof.syntax.TabAlignment;
 import dev.checkedraft.spec.result.SourceText.Place;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +32,7 @@ public final class Invariant {
     private final Set<Place> met = ConcurrentHashMap.newKeySet();
 
     private Invariant(String text, boolean isOfMembers) {
-        TabAlignment.warnings(text, "formula").forEach(System.err::println);
+        Formulas.warnings(text, "formula").forEach(System.err::println);
         try {
             formulas = Formulas.parse(SpecLoader.builtIn(), text, "formula", isOfMembers);
             runs = new RunSearch(formulas);

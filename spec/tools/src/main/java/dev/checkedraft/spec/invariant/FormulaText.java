@@ -41,6 +41,7 @@ final class FormulaText {
     private static final char UNDECODED = '\uFFFD';
 
     private final String source;
+    private final String given;
     private final TlaText plain;
     private final List<String> extended = new ArrayList<>();
     private final String extension;
@@ -55,6 +56,7 @@ final class FormulaText {
      */
     FormulaText(String given, String source) {
         this.source = source;
+        this.given = given;
         plain = new TlaText(given);
         String code = TlaText.code(plain.text());
         Matcher foreign = FOREIGN.matcher(code);
@@ -152,6 +154,14 @@ final class FormulaText {
     /** The place of the EXTENDS. */
     String extension() {
         return extension;
+    }
+
+    /** Lines of the module, as the user wrote them. */
+    List<String> lines(Location at) {
+        return given.lines()
+                .limit(at.endLine() - 1L)
+                .skip(Math.max(0, at.beginLine() - 2))
+                .toList();
     }
 
     /** A string of the body, as the user wrote it. */

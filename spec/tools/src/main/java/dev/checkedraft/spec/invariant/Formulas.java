@@ -4,6 +4,7 @@ import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.syntax.TabAlignment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
+import tla2sany.st.Location;
 
 /**
  * A user's formulas about the states and steps of Raft, as a module beside the specs. Every way to check a formula begins here,
@@ -70,8 +72,8 @@ public final class Formulas {
             formulas.put(formula.getName().toString(), Formula.of(formula, variables));
             // An inline formula's name is on the generated first line.
             boolean isInline = formula.getLocation().beginLine() == 1;
-            definitions.put(
-                    formula.getName().toString(), tree.lines((isInline ? formula.getBody() : formula).getLocation()));
+            Location at = (isInline ? formula.getBody() : formula).getLocation();
+            definitions.put(formula.getName().toString(), at.source().equals(MODULE) ? text.lines(at) : tree.lines(at));
         }
         for (OpDefNode definition : own) {
             boolean isHelper = !formulas.containsKey(definition.getName().toString());
@@ -101,10 +103,7 @@ public final class Formulas {
      * @throws IllegalArgumentException if the text is no such thing; the message has the place, and says what to write
      */
     public static Formulas parse(SpecFiles spec, String text, String source, boolean isOfMembers) throws IOException {
-        if (text.length() > MOST_CHARACTERS) {
-            throw new IllegalArgumentException(
-                    source + ": formulas exceed the limit of " + MOST_CHARACTERS + " characters");
-        }
+        checkSize(text, source);
         FormulaText own = new FormulaText(text, source);
         SpecFiles files = spec.copy();
         FormulaModule module = new FormulaModule(own, files.root(), isOfMembers);
@@ -118,6 +117,19 @@ public final class Formulas {
         } catch (StackOverflowError e) {
             throw new IllegalArgumentException(
                     source + ": expression is nested too deeply: split it into named definitions", e);
+        }
+    }
+
+    /** Returns the warnings about a text's layout. Rejects a text that is too long first, as {@link #parse} does. */
+    public static List<String> warnings(String text, String source) {
+        checkSize(text, source);
+        return TabAlignment.warnings(text, source);
+    }
+
+    private static void checkSize(String text, String source) {
+        if (text.length() > MOST_CHARACTERS) {
+            throw new IllegalArgumentException(
+                    source + ": formulas exceed the limit of " + MOST_CHARACTERS + " characters");
         }
     }
 

@@ -227,4 +227,18 @@ class FormulasTest {
         assertEquals("Cluster", formulas.spec());
         assertThrows(IllegalArgumentException.class, formulas::evaluator);
     }
+
+    @Test
+    void quotesTheUsersOwnLines() throws IOException {
+        List<String> lines = List.of("Inv ≜ ∀ i ∈ Server : \\* größer", "    currentTerm[i] ≥ 0");
+        assertEquals(
+                lines,
+                parse("First == TRUE\r\n" + String.join("\r\n", lines) + "\r\nLast == TRUE")
+                        .definition("Inv"));
+    }
+
+    @Test
+    void checksTheSizeBeforeTheLayout() {
+        assertThrows(IllegalArgumentException.class, () -> Formulas.warnings("\t".repeat(100_001), "mine.tla"));
+    }
 }

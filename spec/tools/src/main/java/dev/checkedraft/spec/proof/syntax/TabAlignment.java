@@ -16,6 +16,10 @@ public final class TabAlignment {
 
     /** The position of a bullet with tab widths 2, 4 and 8. */
     private record Columns(int two, int four, int eight) {
+        Columns after(String text) {
+            return new Columns(end(two, text, 2), end(four, text, 4), end(eight, text, 8));
+        }
+
         boolean dependsOnTabWidth(Columns other) {
             return eight == other.eight ? four != other.four : two == other.two || four == other.four;
         }
@@ -32,12 +36,16 @@ public final class TabAlignment {
             if (codes[line].matches("\\w.*(==|≜).*")) {
                 earlier.clear();
             }
+            Columns own = new Columns(0, 0, 0);
+            int measured = 0;
             for (MatchResult junction : JUNCTION.matcher(codes[line]).results().toList()) {
-                String before = lines.get(line).substring(0, junction.start());
-                String code = codes[line].substring(0, junction.start()).strip();
-                Columns own = new Columns(width(before, 2), width(before, 4), width(before, 8));
-                for (Map.Entry<Columns, Integer> other : earlier.entrySet()) {
-                    if (code.isEmpty() && own.dependsOnTabWidth(other.getKey())) {
+                // Only the text from the previous junction on, so that a long line takes linear time.
+                own = own.after(lines.get(line).substring(measured, junction.start()));
+                String code = codes[line].substring(measured, junction.start()).strip();
+                measured = junction.start();
+                Map<Columns, Integer> comparable = code.isEmpty() ? earlier : Map.of();
+                for (Map.Entry<Columns, Integer> other : comparable.entrySet()) {
+                    if (own.dependsOnTabWidth(other.getKey())) {
                         return List.of(source + ":" + (line + 1) + ": warning: whether this " + junction.group()
                                 + " aligns with the bullet in line " + other.getValue()
                                 + " depends on the tab width, which is 8 in TLA+: replace the tabs with spaces");
@@ -51,7 +59,7 @@ public final class TabAlignment {
         return List.of();
     }
 
-    private static int width(String text, int tab) {
-        return text.codePoints().reduce(0, (column, c) -> c == '\t' ? column + tab - column % tab : column + 1);
+    private static int end(int start, String text, int tab) {
+        return text.codePoints().reduce(start, (column, c) -> c == '\t' ? column + tab - column % tab : column + 1);
     }
 }
