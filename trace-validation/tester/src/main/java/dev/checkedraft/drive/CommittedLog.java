@@ -2,6 +2,7 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.drive.ValueEncoding.Mismatch;
+import dev.checkedraft.safety.rules.UncheckedReasons;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,16 +35,12 @@ final class CommittedLog {
     /** @param committed the value of the committed entry */
     record Differs(String committed) implements Comparison {}
 
-    private static final String ONLY_AGREE = ", so the servers were only compared with each other";
-    private static final Unknown NOT_DESCRIBED =
-            new Unknown("the adapter does not describe the corresponding log writes" + ONLY_AGREE);
-    private static final Unknown NOT_PROPOSED =
-            new Unknown("the log entries contain none of the proposed values" + ONLY_AGREE);
+    private static final Unknown NOT_DESCRIBED = new Unknown(UncheckedReasons.NO_LOG_WRITES);
+    private static final Unknown NOT_PROPOSED = new Unknown(UncheckedReasons.NOT_PROPOSED);
 
-    static final Unknown IN_BATCH = new Unknown("a server has skipped an entry that may contain a client's value");
+    static final Unknown IN_BATCH = new Unknown(UncheckedReasons.SKIPPED_ENTRY);
 
-    private static final Unknown ENCODED = new Unknown(
-            "applied values are not reported verbatim, so the same wrong value on all servers may" + " go undetected");
+    private static final Unknown ENCODED = new Unknown(UncheckedReasons.ENCODED_VALUES);
 
     private static final Comparator<DrivenNode> UP_TO_DATE = Comparator.comparingLong(CommittedLog::lastTerm)
             .thenComparingInt(node -> node.log().size());

@@ -11,6 +11,7 @@ import dev.checkedraft.safety.rules.RuleMonitor;
 import dev.checkedraft.safety.rules.RuleTranslator;
 import dev.checkedraft.safety.rules.RuleViolation;
 import dev.checkedraft.safety.rules.ServerFacts;
+import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedMessage;
@@ -131,7 +132,9 @@ final class RunRules implements Promises {
         this.contradictions = contradictions;
         changesVoters = quorums == null;
         monitor = new RuleMonitor(
-                quorums, changesVoters ? "membership may change" : "the adapter does not describe votes", violations);
+                quorums,
+                changesVoters ? UncheckedReasons.MEMBERSHIP_MAY_CHANGE : UncheckedReasons.NO_VOTES,
+                violations);
         @SuppressWarnings("nullness:methodref.receiver.bound") // a new server reads only its node
         List<Server> all = nodes.stream().map(Server::new).toList();
         servers = all;
@@ -164,7 +167,7 @@ final class RunRules implements Promises {
         claimed.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
         Checked all = new Checked();
         all.add(monitor.checked());
-        all.count(Checked.Subject.ELECTIONS, unseen.size(), "no reported message identifies the leader");
+        all.count(Checked.Subject.ELECTIONS, unseen.size(), UncheckedReasons.NO_LEADER_MESSAGE);
         return all;
     }
 

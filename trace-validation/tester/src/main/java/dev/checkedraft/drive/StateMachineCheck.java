@@ -8,6 +8,7 @@ import dev.checkedraft.drive.ValueEncoding.Mismatch;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
+import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,10 +25,6 @@ public final class StateMachineCheck {
 
     /** The name of a finding in which a node goes past a value that another has applied, or that is committed. */
     public static final String SKIPPED_VALUE = "SkippedValue";
-
-    private static final String HIDDEN = "a message without a reported type may have carried a snapshot";
-    private static final String OFFERED = "a server may have installed a snapshot without reporting a write";
-    private static final String KEPT = "a state machine may have kept its values across a restart";
 
     private static final Read NO_READ = new Read(0, 0);
 
@@ -245,7 +242,7 @@ public final class StateMachineCheck {
         // A node that applies a value of a snapshot shows that it has not loaded that one.
         long offered = offeredBefore(node, index);
         boolean isFar = index - MOST_SKIPPED > Math.max(had, Math.max(snapshotEnds[node], offered)) + 1;
-        String whyNot = isFar ? "a server advanced by more than " + MOST_SKIPPED + " indexes at once" : Checked.FULLY;
+        String whyNot = isFar ? UncheckedReasons.FAR_ADVANCE : Checked.FULLY;
         if (first != null && !(first.isNoOp() ? own.isNoOp() : Objects.equals(value, first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
             String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
@@ -265,7 +262,9 @@ public final class StateMachineCheck {
                     : applied.putIfAbsent(skipped, new FirstApplied(null, node));
             if (left != null && !left.isNoOp()) {
                 String why = "but skipped " + text(left.value) + " at index " + skipped;
-                whyNot = !isHidden ? whyNot : skipped <= offered ? OFFERED : HIDDEN;
+                whyNot = !isHidden
+                        ? whyNot
+                        : skipped <= offered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
                 if (!mayHaveIt && !isHidden) {
                     fault = fault(index, value, why, SKIPPED_VALUE);
                 } else if (fault == null && before > 0) {
@@ -352,14 +351,16 @@ public final class StateMachineCheck {
         long has = Math.max(Math.max(index, snapshotEnds[node]), Math.max(last[node], highestValue[node]));
         long needed = reads.getOrDefault(read, NO_READ).needed;
         FirstApplied missed = has >= needed ? null : applied.get(needed);
-        String whyNot = reads.containsKey(read) ? Checked.FULLY : "the test did not request a read with that ID";
+        String whyNot = reads.containsKey(read) ? Checked.FULLY : UncheckedReasons.UNREQUESTED_READ;
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
         boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
         boolean isOffered = needed <= offeredBefore(node, Long.MAX_VALUE);
         boolean mayHaveIt =
                 missed != null && (mayHaveKept || isOffered || (hidesSnapshots && needed <= hiddenEnds[node]));
         if (mayHaveIt) {
-            whyNot = mayHaveKept ? KEPT : isOffered ? OFFERED : HIDDEN;
+            whyNot = mayHaveKept
+                    ? UncheckedReasons.KEPT_VALUES
+                    : isOffered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
         }
         checked.count(Subject.READS, 1, whyNot);
         return missed == null || mayHaveIt

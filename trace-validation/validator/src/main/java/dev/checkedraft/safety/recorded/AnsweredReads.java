@@ -5,6 +5,7 @@ import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -85,15 +86,15 @@ final class AnsweredReads {
         }
         String whyNot = Checked.FULLY;
         if (!isOrdered) {
-            whyNot = Checked.MERGED;
+            whyNot = UncheckedReasons.MERGED;
         } else if (read == null) {
-            whyNot = "the trace does not show when the reads arrived";
+            whyNot = UncheckedReasons.NO_ARRIVAL;
         } else if (why == null && !commits.shows(event)) {
-            whyNot = "the trace reports neither the read index nor the server's commitIndex";
+            whyNot = UncheckedReasons.NO_READ_INDEX;
         } else if (why == null && read.mayLackCommits) {
-            whyNot = "some server's commitIndex is unknown at the time the reads arrived";
+            whyNot = UncheckedReasons.UNKNOWN_COMMIT_INDEX;
         } else if (why == null && read.isDeposed && commits.of(event.node()) < read.committed) {
-            whyNot = "a deposed leader's log may differ from the committed log at or before the read index";
+            whyNot = UncheckedReasons.DEPOSED_LEADER;
         }
         checked.count(Subject.READS, 1, whyNot);
 

@@ -6,6 +6,7 @@ import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.RuleTranslator;
 import dev.checkedraft.safety.rules.ServerFacts;
+import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.trace.MessageLogHeader;
 import dev.checkedraft.trace.MessageLogHeader.Completeness;
 import dev.checkedraft.trace.ReportedMessage;
@@ -117,10 +118,8 @@ public final class MessageLogRules {
         RecordingCoverage coverage = coverage(
                 complete,
                 changesVoters
-                        ? "membership changes"
-                        : hasEnded
-                                ? "the header does not say that the log is \"complete\""
-                                : "the log was not fully read");
+                        ? UncheckedReasons.MEMBERSHIP_CHANGES
+                        : hasEnded ? UncheckedReasons.NOT_MARKED_COMPLETE : UncheckedReasons.NOT_ENDED);
         PromiseReplay replay = replay(coverage, false);
         List<Violation> violations = replay.violations();
         List<String> doubts = new ArrayList<>(replay.contradictions());
@@ -197,9 +196,7 @@ public final class MessageLogRules {
         return new RecordingCoverage(
                 header.servers(),
                 complete == Completeness.UNKNOWN ? null : header.quorums(),
-                complete == Completeness.UNKNOWN
-                        ? whyUnknown
-                        : "no quorum is recorded, but recording may have started too late",
+                complete == Completeness.UNKNOWN ? whyUnknown : UncheckedReasons.LATE_RECORDING,
                 firstTerms,
                 RecordingCoverage.Kind.MESSAGES,
                 beginsLate ? lowestCommit : promises.firstLength());

@@ -30,16 +30,10 @@ public final class Checked {
     /** Stands in place of a reason for what was checked. */
     public static final String FULLY = "";
 
-    /** The reason for all reads of several files. */
-    public static final String MERGED = "merged traces do not show what was committed when the reads arrived";
-
-    private static final String NOT_FOUND_SAFE = "safety could not be confirmed after those events";
-    private static final String NOT_SHOWN = "the trace does not show when the reads arrived or which entries they saw";
-
     /** The counts by reason. */
     private final Map<Subject, Map<String, Long>> counts = new EnumMap<>(Subject.class);
 
-    /** Adds to a count; {@code whyNot} completes "because", or is {@link #FULLY}. */
+    /** Adds to a count; {@code whyNot} is one of the {@link UncheckedReasons}, or {@link #FULLY}. */
     public void count(Subject subject, long number, String whyNot) {
         if (number > 0) {
             counts.computeIfAbsent(subject, first -> new TreeMap<>()).merge(whyNot, number, Long::sum);
@@ -55,17 +49,19 @@ public final class Checked {
             all.count(
                     subject,
                     share.of() - share.checked(),
-                    subject == Subject.READS ? whyNotReads(evidence, share, isMerged) : NOT_FOUND_SAFE);
+                    subject == Subject.READS
+                            ? whyNotReads(evidence, share, isMerged)
+                            : UncheckedReasons.NOT_FOUND_SAFE);
         }
         return all;
     }
 
     private static String whyNotReads(Evidence evidence, Evidence.Share reads, boolean isMerged) {
         if (isMerged) {
-            return MERGED;
+            return UncheckedReasons.MERGED;
         }
         boolean areOnlyUnchecked = evidence.safe() + reads.of() - reads.checked() == evidence.events();
-        return areOnlyUnchecked ? NOT_SHOWN : NOT_FOUND_SAFE + ", or " + NOT_SHOWN;
+        return areOnlyUnchecked ? UncheckedReasons.READS_NOT_SHOWN : UncheckedReasons.NOT_FOUND_SAFE_OR_SHOWN;
     }
 
     public void add(Checked other) {

@@ -452,9 +452,7 @@ public final class RuleMonitor {
      */
     public void commit(String server, Position position, boolean needsQuorum) {
         boolean isKnown = knowsLogs && logs.isWritten(position) && position.index() > 0;
-        String whyNot = knowsLogs
-                ? "the terms of these entries are unknown"
-                : "the logs are not described, or messages disagree with them";
+        String whyNot = knowsLogs ? UncheckedReasons.UNKNOWN_TERMS : UncheckedReasons.UNKNOWN_LOGS;
         whyNot = isKnown ? checkCommit(server, position, needsQuorum) : whyNot;
         checked.count(Subject.COMMITS, position.index() - counted, whyNot);
         counted = Math.max(counted, position.index());
