@@ -14,6 +14,8 @@ import dev.checkedraft.host.message.PeerMessage.Reply;
 import dev.checkedraft.host.message.PeerMessage.SnapshotPart;
 import dev.checkedraft.host.message.PeerMessage.SnapshotProbe;
 import dev.checkedraft.host.message.PeerMessage.StateRequest;
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.table.Result;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.sim.Packets;
 import dev.checkedraft.sim.Server;
@@ -62,6 +64,18 @@ record SimulatedMessage(Envelope envelope, Object content) implements Server.Car
                 || message instanceof Outvoted
                 || message instanceof PeerMessage.DigestRequest;
         return isFromLeader ? MessageKind.APPEND_ENTRIES : MessageKind.APPEND_ENTRIES_RESPONSE;
+    }
+
+    @Override
+    public String withoutProse() {
+        if (content instanceof Reply reply) {
+            Reason reason = reply.result().reason();
+            if (reason != null) {
+                return new Reply(reply.from(), reply.to(), reply.term(), reply.id(), Result.failed(reason, ""))
+                        .toString();
+            }
+        }
+        return toString();
     }
 
     @Override

@@ -2,12 +2,20 @@ package dev.checkedraft.cluster.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.checkedraft.host.message.ClusterStamp;
+import dev.checkedraft.host.message.Envelope;
+import dev.checkedraft.host.message.PeerMessage.Reply;
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.table.RequestId;
+import dev.checkedraft.host.table.Result;
 import dev.checkedraft.report.verify.CheckedRuns;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.schedule.ScheduleFile;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Milestone;
 import dev.checkedraft.sim.RunChecksum;
@@ -23,6 +31,7 @@ import dev.checkedraft.trace.TraceWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -176,5 +185,29 @@ class NodesTest {
                1  n1 times out
                     -> term 1; Leader; votes for n1; appends [no-op@1, "@cluster 3395948882924712079"@1] at 1; commits up to 2; sends RequestVote to n2; sends AppendEntries to n2
             """), told);
+    }
+
+    @Test
+    void checksumOmitsErrorMessagesButEarlierChecksumsStayValid() {
+        Schedule failing = Schedule.parse("nodes 3\nwith node\nrecover 1\n");
+        assertEquals("checksum of the run: 008e4248", RunChecksum.comment(failing));
+        assertNull(RunChecksum.doubt(new ScheduleFile(Path.of("saved"), failing, "ff4fd1c2")));
+        String reworded = RunChecksum.doubt(new ScheduleFile(Path.of("saved"), failing, "3216925d"));
+        assertTrue(reworded.contains("or only an error message"), reworded);
+        assertEquals(refusal("busy").withoutProse(), refusal("try later").withoutProse());
+    }
+
+    private static SimulatedMessage refusal(String text) {
+        Reply reply = new Reply("n1", "n2", 1, new RequestId(1, 1), Result.failed(Reason.BUSY, text));
+        return SimulatedMessage.of(new Envelope(new ClusterStamp(1, 0, 1), false, reply));
+    }
+
+    @Test
+    void learnersDoNotCountWhenADiskIsReplaced() {
+        for (int seed = 1; seed <= 4; seed++) {
+            String text = "nodes 3\nseed " + seed
+                    + "\nvoters 2\nwith node new-disks\nrecover 300\ncrash n1\nrestart n1\nrecover 300\n";
+            assertNull(RunOutcome.of(Schedule.parse(text)).failure(), text);
+        }
     }
 }

@@ -19,11 +19,15 @@ public final class RunChecksum {
 
     /** Runs a schedule, and returns the comment to save with it. */
     public static String comment(Schedule schedule) {
-        return ScheduleFile.CHECKSUM + of(schedule);
+        return ScheduleFile.CHECKSUM + of(schedule, false);
     }
 
-    /** Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply. */
-    private static String of(Schedule schedule) {
+    /**
+     * Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply.
+     *
+     * @param hasErrorMessages whether it also covers error messages, as the checksums of earlier versions do
+     */
+    private static String of(Schedule schedule, boolean hasErrorMessages) {
         CRC32 checksum = new CRC32();
         long skipped;
         try (TraceWriter events =
@@ -32,7 +36,7 @@ public final class RunChecksum {
         }
         if (ServerProvider.of(schedule.setup()) != null) {
             // Such servers write their own events, or none.
-            checksum.update(Transcript.forChecksum(schedule).getBytes(StandardCharsets.UTF_8));
+            checksum.update(Transcript.forChecksum(schedule, hasErrorMessages).getBytes(StandardCharsets.UTF_8));
         }
         return String.format(Locale.ROOT, "%08x", (int) (checksum.getValue() + skipped));
     }
@@ -54,14 +58,22 @@ public final class RunChecksum {
         if (saved == null && isSameInAllVersions(file.schedule())) {
             return null;
         }
-        String now = of(file.schedule());
+        String now = of(file.schedule(), false);
         if (now.equals(saved)) {
             return null;
         }
-        String why = saved == null
-                ? "this may not be the run that was saved: its servers behave differently in other versions, and"
-                        + " the file has no checksum"
-                : "this is not the run that was saved: the servers or the schedule have changed";
+        String earlier = of(file.schedule(), true);
+        if (earlier.equals(saved)) {
+            return null;
+        }
+        String why = "this is not the run that was saved: the servers or the schedule have changed";
+        if (saved == null) {
+            why = "this may not be the run that was saved: its servers behave differently in other versions, and"
+                    + " the file has no checksum";
+        } else if (!earlier.equals(now)) {
+            why = "the checksum differs: either the run has changed, or only an error message, which the checksums of"
+                    + " earlier versions cover";
+        }
         return file.path() + ": undecided: " + why + ". If its steps show what you want to test, "
                 + (saved == null ? "add the line" : "change its checksum to") + " \"# " + ScheduleFile.CHECKSUM + now
                 + "\"";

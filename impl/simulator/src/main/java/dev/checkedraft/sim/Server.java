@@ -58,6 +58,11 @@ public interface Server {
     /** A message that says something which the checks know, in another form. */
     interface Carrier {
         Object content();
+
+        /** Describes the message for a run's checksum, without any text that is meant for people. */
+        default String withoutProse() {
+            return toString();
+        }
     }
 
     /** The disk of a server, which survives its crashes. */

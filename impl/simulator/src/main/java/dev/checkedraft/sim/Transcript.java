@@ -52,12 +52,15 @@ public final class Transcript {
     /** The maximum number of entries of a log that are shown. */
     private static final int MAX_ENTRIES = 100;
 
-    private static final Transcript FOR_USERS = new Transcript(false);
+    private static final Transcript FOR_USERS = new Transcript(false, true);
 
     /** Saved schedules contain a checksum of their transcript, so that version of the text must never change. */
     private final boolean isForChecksum;
 
-    private Transcript(boolean isForChecksum) {
+    private final boolean hasErrorMessages;
+
+    private Transcript(boolean isForChecksum, boolean hasErrorMessages) {
+        this.hasErrorMessages = hasErrorMessages;
         this.isForChecksum = isForChecksum;
     }
 
@@ -71,8 +74,8 @@ public final class Transcript {
     }
 
     /** The transcript in the fixed wording that {@link RunChecksum} hashes. */
-    static String forChecksum(Schedule schedule) {
-        return new Transcript(true).run(schedule);
+    static String forChecksum(Schedule schedule, boolean hasErrorMessages) {
+        return new Transcript(true, hasErrorMessages).run(schedule);
     }
 
     private String run(Schedule schedule) {
@@ -99,7 +102,10 @@ public final class Transcript {
                 text.append(state(node, stateOf(simulation, node))).append('\n');
             }
             if (failure != null) {
-                text.append('\n').append(failure.getMessage()).append('\n');
+                String end = hasErrorMessages
+                        ? failure.getMessage()
+                        : failure.property().name() + " " + failure.step();
+                text.append('\n').append(end).append('\n');
             }
         }
         return text.toString();
@@ -232,6 +238,9 @@ public final class Transcript {
     /** Describes a message in terms of the spec or, if the spec has none like it, as it prints itself. */
     private String describe(Envelope<?> packet) {
         Message message = OpaqueMessage.inSpec(packet);
+        if (message == null && !hasErrorMessages && packet.message() instanceof Server.Carrier carrier) {
+            return carrier.withoutProse();
+        }
         return message == null ? String.valueOf(packet.message()) : format(message);
     }
 
