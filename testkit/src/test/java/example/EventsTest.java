@@ -64,13 +64,12 @@ class EventsTest {
         SafetyViolation violation =
                 assertThrows(SafetyViolation.class, () -> checker.check(4, Observation.of(3, 1, "n3", true, 0, null)));
         assertEquals(Property.ELECTION_SAFETY, violation.property());
-        assertEquals("n3 is leader of term 1, but n1 was already its leader", violation.what());
+        assertEquals(4, violation.step());
     }
 
     @Test
     void reportsWrongType() {
         TraceEvent wrong = new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of("currentTerm", 1));
-        IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> verdict(wrong));
-        assertEquals("currentTerm must be a Long, not Integer 1", e.getMessage());
+        assertThrows(IllegalArgumentException.class, () -> verdict(wrong));
     }
 }

@@ -97,4 +97,12 @@ class KvStoreTest {
         assertThrows(IllegalArgumentException.class, () -> new KvWrite(Op.PUT, 0, 0, "a", null, "\u0001".repeat(680)));
         assertThrows(IllegalArgumentException.class, () -> new KvWrite(Op.PUT, 0, 0, "k".repeat(257), null, ""));
     }
+
+    /** Nodes of earlier releases store the same text in their session rows. */
+    @Test
+    void storedReplyNeverChanges() {
+        assertEquals(
+                "200 {\"index\":7,\"changed\":true}",
+                CommandResult.applied(7, true).reply());
+    }
 }

@@ -36,7 +36,7 @@ final class ServiceTable implements Table {
     @Override
     public void put(String name, String text) {
         int length = name.length() + text.length();
-        check(length > MAX_LENGTH ? Texts.tooLong(length) : Texts.problem(name));
+        check(length > MAX_LENGTH ? StoredTexts.tooLong(length) : Texts.problem(name));
         check(Texts.problem(text));
         writtenCharacters += length;
         change(name, text);
@@ -44,7 +44,7 @@ final class ServiceTable implements Table {
 
     private static void check(@Nullable String problem) {
         if (problem != null) {
-            throw new Rejection("cannot keep a row: " + problem);
+            throw new Rejection(StoredTexts.invalidRow(problem));
         }
     }
 
@@ -60,8 +60,7 @@ final class ServiceTable implements Table {
         String row = NodeRows.SERVICE.concat(name);
         boolean isFirst = !before.containsKey(row);
         if ((isFirst && before.size() == MAX_CHANGED_ROWS) || writtenCharacters > MAX_WRITTEN_CHARACTERS) {
-            throw new Rejection("expected a command that changes at most " + MAX_CHANGED_ROWS
-                    + " rows and writes at most " + MAX_WRITTEN_CHARACTERS + " characters: split it");
+            throw new Rejection(StoredTexts.tooManyChanges(MAX_CHANGED_ROWS, MAX_WRITTEN_CHARACTERS));
         }
         unfinishedChanges++;
         String old = rows.set(row, text);

@@ -11,22 +11,18 @@ public final class Texts {
     /** Says why a text cannot be kept; null if it can. */
     public static @Nullable String problem(String text) {
         if (text.length() > Table.MAX_LENGTH) {
-            return tooLong(text.length());
+            return StoredTexts.tooLong(text.length());
         }
         for (int k = 0; k < text.length(); k++) {
             if (Character.isSurrogate(text.charAt(k))) {
                 if (Character.isBmpCodePoint(text.codePointAt(k))) {
                     // On disk and in other nodes, it would be another character.
-                    return "expected text, found half of a surrogate pair at position " + k;
+                    return StoredTexts.loneSurrogate(k);
                 }
                 k++;
             }
         }
         return null;
-    }
-
-    static String tooLong(int length) {
-        return "expected at most " + Table.MAX_LENGTH + " characters, found " + length;
     }
 
     /** The message of an exception, made fit to be kept. */
