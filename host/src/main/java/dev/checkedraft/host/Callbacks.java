@@ -4,7 +4,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +15,7 @@ final class Callbacks implements Executor {
     /** So many callbacks may block before others have to wait. */
     private static final int THREADS = 16;
 
+    private final Executor ownThreads;
     private final Executor threads;
 
     /** A user's executor gets a task for each callback. */
@@ -26,7 +26,8 @@ final class Callbacks implements Executor {
 
     /** @param executor null for threads of the host's own */
     Callbacks(@Nullable Executor executor, String node) {
-        threads = executor == null ? ownThreads(node) : executor;
+        ownThreads = ownThreads(node);
+        threads = executor == null ? ownThreads : executor;
         batches = executor == null;
     }
 
@@ -49,7 +50,7 @@ final class Callbacks implements Executor {
         try {
             threads.execute(task);
         } catch (RuntimeException e) {
-            ForkJoinPool.commonPool().execute(task);
+            ownThreads.execute(task);
         }
     }
 

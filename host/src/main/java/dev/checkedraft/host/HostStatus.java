@@ -26,6 +26,14 @@ public final class HostStatus {
         return node.server();
     }
 
+    /**
+     * The index up to which the state machine has applied the log. After a restart, it can be far behind {@code
+     * server().appliedIndex()}, which also counts the entries that are queued for the state machine.
+     */
+    public long appliedIndex() {
+        return node.applied();
+    }
+
     /** Whether the node believes that it is the leader, is running, and has made progress within the last second. */
     public boolean isLeader() {
         return server().role() == Status.Role.LEADER && !isStopped && sinceLastTurn.compareTo(STALLED) < 0;

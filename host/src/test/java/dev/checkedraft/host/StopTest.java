@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.host.disk.DiskFiles;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
@@ -28,7 +29,9 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -201,6 +204,7 @@ class StopTest {
         });
         assertTrue(waited.toSeconds() >= 5 && waited.toSeconds() < 8, waited::toString);
         assertEquals(Reason.UNKNOWN, Hosts.reason(writes.get(39)));
+        assertTrue(host.status().appliedIndex() < host.status().server().appliedIndex());
     }
 
     @Test
@@ -220,5 +224,37 @@ class StopTest {
         Files.delete(data.resolve("a/raft.db-saves"));
         assertNull(checkpointedCount());
         assertFalse(Files.exists(data.resolve("a/distrusted")));
+    }
+
+    @Test
+    void closeOnlyLogsThatTheDirectoryWasDeleted() throws IOException {
+        DiskFiles.delete(data.resolve("a"));
+        host.close();
+        assertTrue(hosts.log.toString().contains("was deleted"), hosts.log::toString);
+    }
+
+    @Test
+    void closeNeedsNoTimerThreadAndKeepsAnInterrupt() throws Exception {
+        node.environment.fsync = log -> node.hang.hit();
+        FutureTask<Boolean> closing = new FutureTask<>(() -> {
+            Thread.currentThread().interrupt();
+            assertThrows(IOException.class, () -> node.closeWhile(() -> node.advance(Duration.ofSeconds(1))));
+            return Thread.interrupted();
+        });
+        // This is the JVM-wide thread that also runs the callbacks of orTimeout.
+        CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run).execute(closing);
+        assertTrue(closing.get(1, TimeUnit.MINUTES));
+    }
+
+    @Test
+    void callbackThatTheExecutorRejectsAvoidsTheCommonPool() throws Exception {
+        node.executor = task -> {
+            throw new RejectedExecutionException();
+        };
+        FutureTask<String> callback =
+                new FutureTask<>(() -> Thread.currentThread().getName());
+        CompletableFuture<?> unused = host.stopped().thenRun(callback);
+        node.loop.stop();
+        assertTrue(callback.get().startsWith("callbacks of a"), callback.get());
     }
 }

@@ -1,5 +1,6 @@
 package dev.checkedraft.cluster.server;
 
+import dev.checkedraft.host.net.EventLoops;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -9,7 +10,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -30,7 +30,7 @@ import java.util.function.IntFunction;
 final class Load implements AutoCloseable {
     private static final int KEYS = 1_000;
 
-    private final EventLoopGroup io = new NioEventLoopGroup(1);
+    private final EventLoopGroup io = EventLoops.named("test");
     private final List<Channel> connections = new ArrayList<>();
 
     /** The requests, by their number. */

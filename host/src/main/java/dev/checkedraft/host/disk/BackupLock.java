@@ -15,7 +15,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  * closing them releases the POSIX locks of the whole process, which the node would share with a backup's connection.
  */
 final class BackupLock implements AutoCloseable {
-    private static final int MAX_WAIT_MINUTES = 10;
+
     private static final Map<String, ReadWriteLock> BY_DATABASE = new ConcurrentHashMap<>();
 
     private final Lock held;
@@ -38,8 +38,9 @@ final class BackupLock implements AutoCloseable {
 
     private static BackupLock take(Lock lock, String holder) throws IOException {
         try {
-            if (!lock.tryLock(MAX_WAIT_MINUTES, TimeUnit.MINUTES)) {
-                throw new IOException(holder + " has not ended in " + MAX_WAIT_MINUTES + " minutes: try again later");
+            if (!lock.tryLock(LockWait.MAX_MINUTES, TimeUnit.MINUTES)) {
+                throw new IOException(
+                        holder + " has not ended in " + LockWait.MAX_MINUTES + " minutes: try again later");
             }
             return new BackupLock(lock);
         } catch (InterruptedException e) {

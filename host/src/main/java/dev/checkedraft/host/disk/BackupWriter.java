@@ -124,13 +124,7 @@ public final class BackupWriter {
 
     /** Opens the database only through SQLite, since closing it in any other way would release the node's locks. */
     private static void copy(Path database, Path copy) throws SQLException, IOException, StoreException {
-        BackupLock start = BackupLock.forBackup(database);
-        try (start) {
-            BackupSummary.read(database);
-            try (Connection db = Sqlite.connectForCheck(database)) {
-                Sqlite.execute(db, "VACUUM INTO ?", copy.toString());
-            }
-        }
+        LockWait.retry(line -> {}, () -> validateAndCopy(database, copy));
         try (Connection db = Sqlite.connect(copy)) {
             BackupMark.set(db);
             if (StagingTables.dropAll(db)) {
@@ -138,6 +132,23 @@ public final class BackupWriter {
             }
         }
         force(copy);
+    }
+
+    private static Path validateAndCopy(Path database, Path copy) throws IOException, StoreException {
+        BackupLock start = BackupLock.forBackup(database);
+        try (start) {
+            BackupSummary.read(database);
+            try (Connection db = Sqlite.connectForCheck(database)) {
+                Sqlite.execute(db, "VACUUM INTO ?", copy.toString());
+            }
+            return copy;
+        } catch (SQLException e) {
+            if (Sqlite.isBusy(e)) {
+                throw Sqlite.refusal(database, e);
+            }
+            throw new IOException(
+                    database + ": cannot be copied to " + copy.resolveSibling("") + ": " + e.getMessage(), e);
+        }
     }
 
     private static void force(Path file) throws IOException {

@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A node's directory that is locked and validated. Its data is not written until a store is opened on it. */
 public final class DataDirectory implements Closeable {
@@ -12,12 +14,15 @@ public final class DataDirectory implements Closeable {
     private final NodeIdentity owner;
     private final DirectoryLock lock;
     private final NodeData data;
+    private final @Nullable Consumer<String> log;
 
-    private DataDirectory(Path path, NodeIdentity owner, DirectoryLock lock, NodeData data) {
+    private DataDirectory(
+            Path path, NodeIdentity owner, DirectoryLock lock, NodeData data, @Nullable Consumer<String> log) {
         this.path = path;
         this.owner = owner;
         this.lock = lock;
         this.data = data;
+        this.log = log;
     }
 
     /**
@@ -30,7 +35,7 @@ public final class DataDirectory implements Closeable {
             Files.createDirectories(path);
             DirectoryLock lock = DirectoryLock.take(path);
             try {
-                return new DataDirectory(path, owner, lock, read(path, owner));
+                return new DataDirectory(path, owner, lock, read(path, owner), null);
             } catch (IOException | StoreException | RuntimeException | Error e) {
                 lock.close();
                 throw e;
@@ -58,6 +63,11 @@ public final class DataDirectory implements Closeable {
             throw new StoreException(file + ": missing, although this node ran here before");
         }
         return NodeData.empty(owner);
+    }
+
+    /** The same directory, whose store logs its warnings here. Only with a log does opening it wait for a lock. */
+    public DataDirectory withLog(Consumer<String> lines) {
+        return new DataDirectory(path, owner, lock, data, lines);
     }
 
     /** Checks that the directory has the trace of all earlier runs. */
@@ -89,6 +99,11 @@ public final class DataDirectory implements Closeable {
 
     NodeData data() {
         return data;
+    }
+
+    @Nullable
+    Consumer<String> log() {
+        return log;
     }
 
     DirectoryLock lock() {

@@ -9,10 +9,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -40,6 +42,9 @@ final class Database implements AutoCloseable {
     /** After a large transaction, the WAL shrinks to this size, which is above its usual one. */
     private static final int MAX_WAL_BYTES = 8 << 20;
 
+    /** A WAL that a reader has let grow to this many frames, or 64 MiB, is logged. */
+    private static final int LONG_WAL_FRAMES = 16_384;
+
     /** With fewer free pages, of 4 KB each, the database is not compacted. */
     private static final int MIN_FREE_PAGES = 2_000;
 
@@ -60,6 +65,9 @@ final class Database implements AutoCloseable {
     private final @Nullable Object walKey;
 
     private final SaveCount saveCount;
+    private final Consumer<String> log;
+    private final PreparedStatement emptyWrite;
+    private boolean hasReportedLongWal = false;
     private long nextKeyCheck = System.nanoTime();
 
     /** A WAL checkpoint is due when the WAL has this many frames. */
@@ -69,14 +77,22 @@ final class Database implements AutoCloseable {
     private boolean mayWrite = true;
 
     private Database(
-            Path file, SyncPolicy policy, Connection db, Connection walKeeper, FileChannel wal, SaveCount saveCount)
-            throws IOException {
+            Path file,
+            SyncPolicy policy,
+            Connection db,
+            Connection walKeeper,
+            FileChannel wal,
+            SaveCount saveCount,
+            Consumer<String> log)
+            throws IOException, SQLException {
         this.file = file;
         this.policy = policy;
         this.db = db;
         this.walKeeper = walKeeper;
         this.wal = wal;
         this.saveCount = saveCount;
+        this.log = log;
+        emptyWrite = db.prepareStatement("DELETE FROM owner WHERE 0");
         walFile = WriteAheadLog.of(file);
         walKey = keyOf(walFile);
         checkpointFrames = policy.checkpointFrames().getAsInt();
@@ -103,8 +119,8 @@ final class Database implements AutoCloseable {
      * @param saves the number of transactions that the validation has found
      * @param migration runs before the first {@link #commit}
      */
-    static Database open(Path file, long saves, SyncPolicy policy, Transaction migration)
-            throws IOException, SQLException, StoreException {
+    static Database open(Path file, long saves, SyncPolicy policy, Transaction migration, Consumer<String> log)
+            throws IOException, StoreException {
         SaveCount saveCount = null;
         Connection walKeeper = null;
         Connection db = null;
@@ -131,10 +147,12 @@ final class Database implements AutoCloseable {
             wal = FileChannel.open(WriteAheadLog.of(file), StandardOpenOption.READ, StandardOpenOption.WRITE);
             DiskFiles.sync(directoryOf(file)); // SQLite also fsyncs the name of a new WAL, but ignores a failure.
 
-            Database database = new Database(file, policy, db, walKeeper, wal, saveCount);
+            Database database = new Database(file, policy, db, walKeeper, wal, saveCount, log);
             database.prepare(migration, isMarked, saves);
             opened = database;
             return opened;
+        } catch (SQLException e) {
+            throw Sqlite.refusal(file, e);
         } finally {
             if (opened == null) {
                 DiskFiles.closeQuietly(db, walKeeper, wal, saveCount);
@@ -189,8 +207,7 @@ final class Database implements AutoCloseable {
         FileMark.set(db);
         db.setAutoCommit(true);
         if (!emptyWal()) {
-            throw new StoreException(file + ": cannot be opened while another program reads it: start the node again"
-                    + " when that has ended");
+            throw new LockWait.LockedException(file + ": cannot be opened while another program reads it");
         }
     }
 
@@ -209,16 +226,44 @@ final class Database implements AutoCloseable {
             throw new StoreException(file + ": cannot write after a failure or a close: start the node again");
         }
         mayWrite = false;
+        LockWait.retry(log, this::takeWriteLock);
         transaction.run(db);
         db.commit();
         policy.fsync().sync(wal);
         checkHasWal();
         saveCount.write(saves);
-        if (WriteAheadLog.hasFrames(wal, checkpointFrames) && checkpoint("PASSIVE")) {
-            syncSaveCount();
-            checkpointFrames = policy.checkpointFrames().getAsInt();
+        if (WriteAheadLog.hasFrames(wal, checkpointFrames)) {
+            checkpointOrWarn();
         }
         mayWrite = true;
+    }
+
+    /**
+     * SQLite does not wait for the write lock once a transaction has read, so each begins with a write of no rows. The driver's
+     * {@code BEGIN IMMEDIATE} mode would hold the lock between transactions.
+     */
+    private int takeWriteLock() throws SQLException, StoreException {
+        try {
+            return emptyWrite.executeUpdate();
+        } catch (SQLException e) {
+            if (!Sqlite.isBusy(e)) {
+                throw e;
+            }
+            db.rollback(); // An earlier read may have left a snapshot open, which the other program makes stale.
+            throw new LockWait.LockedException(file + ": cannot write: the database is locked");
+        }
+    }
+
+    private void checkpointOrWarn() throws SQLException, IOException {
+        if (checkpoint("PASSIVE")) {
+            syncSaveCount();
+            checkpointFrames = policy.checkpointFrames().getAsInt();
+            hasReportedLongWal = false;
+        } else if (!hasReportedLongWal && WriteAheadLog.hasFrames(wal, LONG_WAL_FRAMES)) {
+            hasReportedLongWal = true;
+            log.accept(walFile
+                    + ": the WAL exceeds 64 MiB, and grows until a backup or another reader ends its transaction");
+        }
     }
 
     /**

@@ -33,7 +33,11 @@ final class DirectoryLock implements Closeable {
     static DirectoryLock take(Path directory) throws IOException, StoreException {
         DirectoryLock lock = tryLock(directory, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock == null) {
-            throw new StoreException(directory + ": in use by another node");
+            try (@Nullable DirectoryLock reader = share(directory)) {
+                throw reader == null
+                        ? new StoreException(directory + ": in use by another node")
+                        : new LockWait.LockedException(directory + ": in use by a restore");
+            }
         }
         return lock;
     }

@@ -164,9 +164,15 @@ record NodeData(
                     + " .clone of sqlite3 loses it: give sqlite3 this file and \"PRAGMA application_id = "
                     + APPLICATION_ID + "; PRAGMA user_version = " + VERSION + "\"");
         }
-        if (application != APPLICATION_ID || version < OLDEST_VERSION || version > VERSION) {
-            throw new StoreException(file + ": expected a database of this version " + APPLICATION_ID + "." + VERSION
-                    + ", found " + application + "." + version);
+        if (application != APPLICATION_ID) {
+            throw new StoreException(file + ": is not a node's database: expected application_id " + APPLICATION_ID
+                    + ", found " + application);
+        } else if (version > VERSION) {
+            throw new StoreException(file + ": was written by a newer release (database version " + version
+                    + "; this release reads up to " + VERSION + "): run that release, or restore an older backup");
+        } else if (version < OLDEST_VERSION) {
+            throw new StoreException(file + ": database version " + version
+                    + " is too old: this release reads versions " + OLDEST_VERSION + " to " + VERSION);
         }
     }
 

@@ -136,8 +136,8 @@ public final class Sqlite {
 
     /** Explains why a database cannot be opened. */
     static StoreException refusal(Path file, SQLException e) {
-        return new StoreException(
-                file + ": " + (isDamage(e) ? "damaged database: " : "cannot be opened: ") + oneLine(e));
+        String problem = file + ": " + (isDamage(e) ? "damaged database: " : "cannot be opened: ") + oneLine(e);
+        return isBusy(e) ? new LockWait.LockedException(problem) : new StoreException(problem);
     }
 
     /** Whether the file itself is damaged. A full disk or another program's lock are no reason to give up the data. */
@@ -145,9 +145,9 @@ public final class Sqlite {
         return hasCode(e, SQLiteErrorCode.SQLITE_CORRUPT) || hasCode(e, SQLiteErrorCode.SQLITE_NOTADB);
     }
 
-    /** Whether another connection holds a lock. */
+    /** Whether another connection holds a lock. SQLite reports a protocol error if that keeps it from recovering a WAL. */
     static boolean isBusy(SQLException e) {
-        return hasCode(e, SQLiteErrorCode.SQLITE_BUSY);
+        return hasCode(e, SQLiteErrorCode.SQLITE_BUSY) || hasCode(e, SQLiteErrorCode.SQLITE_PROTOCOL);
     }
 
     private static boolean hasCode(SQLException e, SQLiteErrorCode primary) {

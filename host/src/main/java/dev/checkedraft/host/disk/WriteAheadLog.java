@@ -64,7 +64,11 @@ final class WriteAheadLog {
 
     /** Whether a log is missing, or too short to contain anything. */
     static boolean isEmpty(Path log) throws IOException {
-        return !Files.exists(log) || Files.size(log) < HEADER;
+        try {
+            return !Files.exists(log) || Files.size(log) < HEADER;
+        } catch (NoSuchFileException e) {
+            return true; // Its node has just closed.
+        }
     }
 
     /** Whether a database was in WAL mode when this file was last written, so that its log is a part of it. */
@@ -107,6 +111,8 @@ final class WriteAheadLog {
         }
         try (FileChannel file = FileChannel.open(log)) {
             return new WriteAheadLog(file).damage();
+        } catch (NoSuchFileException e) {
+            return -1; // Its node has just closed.
         }
     }
 

@@ -3,6 +3,7 @@ package dev.checkedraft.host.net;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.host.disk.DataDirectory;
 import dev.checkedraft.host.disk.DiskFiles;
+import dev.checkedraft.host.disk.LockWait;
 import dev.checkedraft.host.disk.NodeTrace;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
@@ -31,7 +32,8 @@ public final class NodeStart {
         NodeTrace trace = null;
         boolean isOpen = false;
         try {
-            directory = environment.checkDirectory(options.data(), node.owner());
+            directory = LockWait.retry(options.log(), () -> environment.checkDirectory(options.data(), node.owner()))
+                    .withLog(options.log());
             checkVoters(directory, options);
             if (node.nodes().size() > 1) {
                 directory.checkIsNoBackup();

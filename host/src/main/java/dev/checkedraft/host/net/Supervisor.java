@@ -19,6 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class Supervisor {
     private static final long PERIOD_MILLIS = 100;
+    private static final int RELOAD_PERIODS = 10;
     private static final int RESERVE_BYTES = 1 << 20;
     private static final int MAX_HEAP_PROBES = 50;
 
@@ -32,6 +33,7 @@ public final class Supervisor {
     /** Is freed for the cleanup. */
     private final AtomicReference<byte @Nullable []> reserve = new AtomicReference<>(new byte[RESERVE_BYTES]);
 
+    private long periods = 0;
     private int heapProbes = 0;
     private boolean hasToldListener = false;
     private boolean hasTriedCheckpoint = false;
@@ -84,6 +86,10 @@ public final class Supervisor {
             loop.stop();
         }
         listener.watch();
+        Tls tls = options.tls();
+        if (tls != null && ++periods % RELOAD_PERIODS == 0) {
+            tls.reload(); // Connections can last for months, and bad files should be logged now.
+        }
     }
 
     private void cleanUp(NodeLoop.Listener listener) throws InterruptedException {

@@ -34,6 +34,12 @@ public record NodeSettings(
     static final int MIN_ELECTION_TIMEOUT = 10;
     static final int MAX_ELECTION_TIMEOUT = 20;
 
+    /** How long a leadership transfer waits for the successor's state machine. */
+    static final int SUCCESSOR_TIMEOUT = 60;
+
+    /** The longest leadership transfer, including that wait. */
+    public static final Duration MAX_TRANSFER = TICK.multipliedBy(SUCCESSOR_TIMEOUT + MAX_ELECTION_TIMEOUT);
+
     /** How long an operator waits for a decision. A new voter first has to receive all rows. */
     private static final int OPERATOR_TIMEOUT = 200;
 

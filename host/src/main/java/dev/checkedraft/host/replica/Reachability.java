@@ -1,5 +1,6 @@
 package dev.checkedraft.host.replica;
 
+import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.server.Status;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +13,9 @@ import java.util.function.Consumer;
 final class Reachability {
     /** Shorter outages, such as an election or a quick restart, are not reported. */
     private static final int LONG_TICKS = 40;
+
+    /** What a node sends although it receives nothing, for example because the leader has its old address. */
+    private static final Set<String> UNPROMPTED = Set.of("PreVote", "RequestVote", "StateRequest");
 
     private final List<String> peers;
     private final Consumer<String> notices;
@@ -26,11 +30,20 @@ final class Reachability {
         this.notices = notices;
     }
 
-    void heard(String peer) {
+    void heard(PeerMessage message) {
+        if (leadingTicks > 0 && UNPROMPTED.contains(message.type())) {
+            return;
+        }
+        String peer = message.from();
         heardAt.put(peer, tick);
         if (unreachable.remove(peer)) {
             notices.accept(peer + " is reachable again");
         }
+    }
+
+    /** Whether a peer was heard within the minimum election timeout. */
+    boolean responds(String peer) {
+        return tick - heardAt.getOrDefault(peer, 0L) <= NodeSettings.MIN_ELECTION_TIMEOUT;
     }
 
     void tick(Status status) {

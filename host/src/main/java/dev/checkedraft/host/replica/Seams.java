@@ -29,4 +29,9 @@ public interface Seams {
     default boolean confirmsReads() {
         return true;
     }
+
+    /** Whether leadership transfers wait for the successor's state machine. */
+    default boolean probesSuccessors() {
+        return true;
+    }
 }

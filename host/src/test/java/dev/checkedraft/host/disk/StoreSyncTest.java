@@ -140,4 +140,14 @@ class StoreSyncTest extends StoreFixture {
             assertThrows(StoreException.class, () -> store.save(changes(1, List.of())));
         }
     }
+
+    /** The flight recorder in {@code FsyncTest} does not see SQLite's own fsyncs. */
+    @Test
+    void sqliteFsyncsItsWalCheckpoints() throws Exception {
+        open().close();
+        SyncPolicy policy = new SyncPolicy(true, SqliteStore.Fsync.REAL, () -> 1);
+        try (Database database = Database.open(directory.resolve("raft.db"), 0, policy, db -> {}, line -> {})) {
+            assertEquals("1", Sqlite.text(database.connection(), "PRAGMA synchronous"));
+        }
+    }
 }

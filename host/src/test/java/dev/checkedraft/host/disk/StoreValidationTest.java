@@ -259,4 +259,14 @@ class StoreValidationTest extends StoreFixture {
             assertEquals(Set.of("n1", "n2", "n3", "n4"), checked.voters());
         }
     }
+
+    @Test
+    void explainsThatANewerReleaseWroteTheFile() throws Exception {
+        fill();
+        try (Connection db = Sqlite.connect(directory.resolve("raft.db"))) {
+            Sqlite.execute(db, "PRAGMA user_version = " + (NodeData.VERSION + 1));
+        }
+        String problem = assertThrows(StoreException.class, this::open).getMessage();
+        assertTrue(problem.contains("newer release") && problem.contains("older backup"), problem);
+    }
 }

@@ -9,7 +9,6 @@ import dev.checkedraft.host.replica.Metrics;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -112,7 +111,7 @@ class ConnectionGuardTest {
     void closesConnectionsThatHaveExpiredOrAreAbandoned() throws Exception {
         AtomicLong clock = new AtomicLong();
         ConnectionGuard guard = new ConnectionGuard(9, 5, clock::get, new Metrics(), line -> {});
-        EventLoopGroup io = new NioEventLoopGroup(1);
+        EventLoopGroup io = EventLoops.named("test");
         BlockingQueue<Channel> accepted = new LinkedBlockingQueue<>();
         try (Socket old = new Socket();
                 Socket young = new Socket()) {

@@ -24,7 +24,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -39,6 +38,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -56,7 +56,7 @@ class PeersTest {
     private static final ClusterStamp STAMP = new ClusterStamp(1, 0, 1);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-    private final EventLoopGroup io = new NioEventLoopGroup(1);
+    private final EventLoopGroup io = EventLoops.named("test");
 
     private final Metrics metrics = new Metrics();
     private final AtomicLong clock = new AtomicLong(-1L << 50);
@@ -66,6 +66,7 @@ class PeersTest {
 
     private final BlockingQueue<Input> inputs = new LinkedBlockingQueue<>();
 
+    private final List<String> log = new CopyOnWriteArrayList<>();
     private final Semaphore drained = new Semaphore(0);
 
     PeersTest() throws IOException {
@@ -73,7 +74,7 @@ class PeersTest {
     }
 
     private Peers peers(String id, int otherPort) {
-        return peers(id, new InetSocketAddress(LOOPBACK, otherPort), InetAddress::getByName);
+        return peers(id, new InetSocketAddress(LOOPBACK, otherPort), InetAddress::getAllByName);
     }
 
     /** The connections of n1 or n2, which reaches the other at this address. */
@@ -83,7 +84,7 @@ class PeersTest {
         NodeSettings node = new NodeSettings(
                 new NodeIdentity("c", id, ids), ids, 1, 100, MemoryLimits.of(1 << 30), false, true, false);
         Map<String, InetSocketAddress> members = Map.of(id.equals("n1") ? "n2" : "n1", other);
-        HostOptions options = new HostOptions(node, members, other, Path.of("none"), null, null, line -> {});
+        HostOptions options = new HostOptions(node, members, other, Path.of("none"), null, null, log::add);
         return new Peers(options, io, guard, metrics, clock::get, new NameLookup(names));
     }
 
@@ -202,7 +203,7 @@ class PeersTest {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
-            return InetAddress.getLoopbackAddress();
+            return new InetAddress[] {LOOPBACK};
         });
         io.submit(() -> sender.send(stamped(message(1)))).sync();
         assertTrue(io.submit(() -> {}).await(30, TimeUnit.SECONDS));
@@ -318,7 +319,7 @@ class PeersTest {
             if (lookups.incrementAndGet() == 1) {
                 throw new UnknownHostException(host);
             }
-            return LOOPBACK;
+            return new InetAddress[] {LOOPBACK};
         });
         send(sender, 1);
         for (int attempt : List.of(2, 3)) {
@@ -359,5 +360,21 @@ class PeersTest {
             assertEquals(-1, connection.getInputStream().read());
         }
         assertEquals(1, metrics.refusals("size"));
+    }
+
+    @Test
+    void triesEachAddressOfANameAndLogsWhyOneFails() throws Exception {
+        InetAddress unused = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+        InetSocketAddress named =
+                InetSocketAddress.createUnresolved("peer.example", listen(peers("n2", peer.getLocalPort())));
+        Peers sender = peers(
+                "n1", named, host -> log.isEmpty() ? new InetAddress[] {unused} : new InetAddress[] {unused, LOOPBACK});
+        Hosts.await(() -> {
+            clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
+            send(sender, 1);
+            return !inputs.isEmpty();
+        });
+        assertEquals(1, log.size(), log::toString);
+        assertTrue(log.get(0).startsWith("cannot connect to n2 at 127.0.0.2:" + named.getPort()), log::toString);
     }
 }

@@ -16,7 +16,6 @@ import dev.checkedraft.host.replica.NodeSettings;
 import dev.checkedraft.host.snapshot.MemoryLimits;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -44,7 +43,7 @@ class PeersTlsTest {
     @TempDir
     Path directory;
 
-    private final EventLoopGroup io = new NioEventLoopGroup(1);
+    private final EventLoopGroup io = EventLoops.named("test");
     private final AtomicLong clock = new AtomicLong();
     private final List<Input> received = new CopyOnWriteArrayList<>();
     private final List<String> log = new CopyOnWriteArrayList<>();
@@ -71,7 +70,7 @@ class PeersTlsTest {
         HostOptions options = new HostOptions(
                 node, Map.of("n1", address, "n2", address, "n3", address), address, directory, null, tls, log::add);
         ConnectionGuard guard = new ConnectionGuard(10, 1, () -> 0, new Metrics(), line -> log.add(id + " " + line));
-        return new Peers(options, io, guard, new Metrics(), clock::get, new NameLookup(InetAddress::getByName));
+        return new Peers(options, io, guard, new Metrics(), clock::get, new NameLookup(InetAddress::getAllByName));
     }
 
     private void start(Tls ofSender, Tls ofReceiver) throws InterruptedException {

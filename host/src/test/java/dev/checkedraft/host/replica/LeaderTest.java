@@ -222,4 +222,15 @@ class LeaderTest {
         assertEquals(1, cluster.notices.size(), cluster.notices::toString);
         assertEquals(Map.of(), cluster.failures);
     }
+
+    @Test
+    void peerThatOnlySendsIsNotReportedAsReachable() {
+        cluster.passes = message -> !message.to().equals("c");
+        cluster.run(150);
+        assertTrue(cluster.notices.toString().contains("a: c is unreachable"), cluster.notices::toString);
+        assertFalse(cluster.notices.contains("a: c is reachable again"), cluster.notices::toString);
+        cluster.heal();
+        cluster.run(10);
+        assertTrue(cluster.notices.contains("a: c is reachable again"), cluster.notices::toString);
+    }
 }

@@ -32,6 +32,7 @@ final class Leaks {
             Map.entry("DigestRound.digests", ANY),
             Map.entry("LeaderRequests.origins", ANY),
             Map.entry("LeaderRequests.reads", ANY),
+            Map.entry("LeadershipTransfers.nodes", ANY),
             Map.entry("MemoryBudget.used", ANY),
             Map.entry("MemoryStore.log", ANY),
             Map.entry("MemoryStore.rows", ANY),

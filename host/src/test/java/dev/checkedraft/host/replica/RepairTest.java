@@ -141,7 +141,7 @@ class RepairTest {
 
     @Test
     void commandsAfterARepairWaitForItsLastPart() {
-        cluster.passes = message -> !(message instanceof DigestRequest);
+        cluster.passes = message -> !(message instanceof DigestRequest request && request.round() > 0);
         cluster.start().run(5);
         ReplicatedState state = cluster.node("e").state();
         long index = state.applied() + 1;

@@ -1,0 +1,207 @@
+package dev.checkedraft.host.replica;
+
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.host.message.PeerMessage.StateDigest;
+import dev.checkedraft.host.message.Transport;
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.table.ReplicatedState;
+import dev.checkedraft.host.table.Result;
+import dev.checkedraft.server.Answer;
+import dev.checkedraft.server.Answer.Outcome;
+import dev.checkedraft.server.Status;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Transfers leadership to a node that can serve. The server knows only what a follower has replicated, but a leader answers
+ * no request until it has applied its log. So the server's transfer, which pauses writes, begins only once the successor's
+ * state machine has caught up. A node that is elected with a long backlog passes leadership on in the same way.
+ */
+final class LeadershipTransfers {
+    private enum Cause {
+        OPERATOR,
+        SHUTDOWN,
+        OWN_BACKLOG
+    }
+
+    /** A transfer that waits for one of its candidates to catch up. */
+    private record Pending(Cause cause, List<String> candidates, long term, long since, Consumer<Result> reply) {}
+
+    private final List<String> nodes;
+    private final ReplicatedState state;
+    private final ServerDriver driver;
+    private final Answers answers;
+    private final Reachability reachability;
+    private final ApplyProbes probes;
+    private final boolean probesSuccessors;
+    private @Nullable Pending pending = null;
+    private long tick = 0;
+    private long backlogTicks = 0;
+
+    LeadershipTransfers(
+            NodeSettings settings,
+            ReplicatedState state,
+            ServerDriver driver,
+            Answers answers,
+            Reachability reachability,
+            Transport transport,
+            boolean probesSuccessors) {
+        this.state = state;
+        this.driver = driver;
+        this.answers = answers;
+        this.reachability = reachability;
+        this.probesSuccessors = probesSuccessors;
+        nodes = settings.nodes();
+        probes = new ApplyProbes(settings, transport);
+    }
+
+    void ask(Input.TransferLeadership request) {
+        Status status = driver.server().status();
+        String to = request.to();
+        if (status.role() != Status.Role.LEADER) {
+            request.reply().accept(Result.notLeader(status.leader()));
+            return;
+        } else if (to != null && !to.equals(status.id()) && !(nodes.contains(to) && isVoter(to, status))) {
+            request.reply().accept(noVoter(to, status));
+            return;
+        }
+        end(Result.failed(Reason.BUSY, "a later leadership transfer has replaced this one"));
+        List<String> candidates = to == null ? otherVoters(status) : List.of(to);
+        if (!probesSuccessors || candidates.isEmpty() || candidates.contains(status.id())) {
+            transfer(best(candidates, status), status, request.reply());
+        } else {
+            Cause cause = to == null ? Cause.SHUTDOWN : Cause.OPERATOR;
+            pending = new Pending(cause, candidates, status.term(), tick, request.reply());
+            // Later entries take no time to apply, and followers may need a heartbeat to learn of their commit.
+            probes.send(candidates, Math.min(goal(status), driver.log().lastCommand()), tick);
+        }
+    }
+
+    void tick(Status status) {
+        tick++;
+        backlogTicks = hasInheritedBacklog(status) ? backlogTicks + 1 : 0;
+        if (probesSuccessors
+                && pending == null
+                && status.successor() == null
+                && backlogTicks > NodeSettings.MIN_ELECTION_TIMEOUT) {
+            pending = new Pending(Cause.OWN_BACKLOG, otherVoters(status), status.term(), tick, result -> {});
+        }
+        Pending waiting = stillPending(status);
+        if (waiting == null) {
+            return;
+        }
+        long waited = tick - waiting.since;
+        String best = best(waiting.candidates, status);
+        if (waited > NodeSettings.HEARTBEAT && waiting.candidates.stream().noneMatch(reachability::responds)) {
+            end(unresponsive(best));
+        } else if (waited < NodeSettings.SUCCESSOR_TIMEOUT) {
+            probes.send(waiting.candidates, goal(status), tick);
+        } else if (waiting.cause == Cause.SHUTDOWN) {
+            transfer(best, status, waiting.reply); // An election would find no better leader.
+        } else {
+            end(Result.failed(
+                    Reason.BUSY,
+                    "cannot transfer leadership: " + best + " is still applying its log; try again later"));
+        }
+    }
+
+    void handle(StateDigest answer) {
+        if (!probes.showsReady(answer, driver.log().lastCommand(), tick)) {
+            return;
+        }
+        Status status = driver.server().status();
+        Pending waiting = stillPending(status);
+        if (waiting != null && (waiting.cause == Cause.OPERATOR || keepsUp(answer.from(), status))) {
+            transfer(answer.from(), status, waiting.reply);
+        }
+    }
+
+    /** Ends a transfer that has become pointless. Returns the one that remains. */
+    private @Nullable Pending stillPending(Status status) {
+        Pending waiting = pending;
+        if (waiting != null && (status.role() != Status.Role.LEADER || status.term() != waiting.term)) {
+            end(Result.notLeader(status.leader()));
+        } else if (waiting != null && waiting.cause == Cause.OWN_BACKLOG && !hasInheritedBacklog(status)) {
+            end(Result.done(status.id()));
+        }
+        return pending;
+    }
+
+    /** Whether this node leads, and only the unapplied entries of earlier terms keep it from serving. */
+    private boolean hasInheritedBacklog(Status status) {
+        return status.role() == Status.Role.LEADER
+                && driver.log().termUpTo(state.applied()) < status.term()
+                && driver.log().termUpTo(status.appliedIndex()) == status.term();
+    }
+
+    /** The index that a successor must have applied. */
+    private long goal(Status status) {
+        return driver.log().termUpTo(state.applied()) < status.term() ? status.commitIndex() : state.applied();
+    }
+
+    private void end(Result result) {
+        Pending ended = pending;
+        pending = null;
+        probes.clear();
+        if (ended != null) {
+            ended.reply.accept(result);
+        }
+    }
+
+    private void transfer(String to, Status status, Consumer<Result> reply) {
+        pending = null;
+        probes.clear();
+        answers.await(driver.server().transferLeadership(to), answer -> reply.accept(transferred(answer, to, status)));
+    }
+
+    /** The candidate that is furthest ahead; this node if there is none. */
+    private String best(List<String> candidates, Status status) {
+        return candidates.stream()
+                .max(Comparator.comparing((String peer) -> reachability.responds(peer) && keepsUp(peer, status))
+                        .thenComparingLong(probes::applied)
+                        .thenComparingLong(peer -> status.matchIndexes().getOrDefault(peer, 0L)))
+                .orElse(status.id());
+    }
+
+    private static boolean keepsUp(String peer, Status status) {
+        return status.followers().get(peer) == Status.FollowerState.KEEPS_UP;
+    }
+
+    private static List<String> otherVoters(Status status) {
+        return status.voters().stream()
+                .filter(voter -> !voter.equals(status.id()))
+                .toList();
+    }
+
+    private static boolean isVoter(String node, Status status) {
+        Set<String> next = status.nextVoters();
+        return status.voters().contains(node) || (status.isJoint() && next != null && next.contains(node));
+    }
+
+    private static Result transferred(Answer answer, String to, Status status) {
+        if (answer.outcome() == Outcome.DONE) {
+            return Result.done(to);
+        } else if (answer.outcome() == Outcome.UNKNOWN) {
+            return Result.failed(Reason.UNKNOWN, to + " did not take over, try again");
+        } else if (answer.reason() == Answer.Reason.NOT_LEADER) {
+            return Result.notLeader(answer.leader());
+        } else if (answer.reason() == Answer.Reason.NOT_A_VOTER) {
+            return noVoter(to, status);
+        }
+        return answer.reason() == Answer.Reason.UNAVAILABLE
+                ? unresponsive(to)
+                : Result.failed(Reason.BUSY, to + " did not take over, try again");
+    }
+
+    private static Result noVoter(String node, Status status) {
+        return Result.failed(
+                Reason.INVALID, "expected one of the voters " + Voters.of(status.voters()) + ", found " + node);
+    }
+
+    private static Result unresponsive(String node) {
+        return Result.failed(Reason.CONFLICT, node + " does not respond and cannot lead");
+    }
+}
