@@ -37,9 +37,8 @@ jobs:
         with:
           go-version: "1.25"
           cache: false
-      # For Lean, and for Ra, which conda-forge's RabbitMQ contains.
-      - if: inputs.part == '' || inputs.part == 'rafts' || startsWith(inputs.part, 'lean')
-        uses: mamba-org/setup-micromamba@v3
+      # For Lean, Rust, and Ra, which conda-forge's RabbitMQ contains.
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           generate-run-shell: false

@@ -1,5 +1,6 @@
 package dev.checkedraft.scripts;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -111,5 +112,13 @@ class LaneScriptTest {
             assertTrue(shell(".ci/run --part " + part).get(0).startsWith("maven: seed=1 "), part);
         }
         assertEquals(List.of("maven: seed= -B verify"), shell("RAFT_SEED=7 .ci/run --part new-seeds"));
+    }
+
+    /** The script installs all other tools itself, with apt-get or micromamba. */
+    @Test
+    void workflowInstallsItsToolsForEveryPart() throws IOException {
+        String workflow = Files.readString(Path.of("../.github/workflows/lane.yml"));
+        List.of("setup-java", "setup-go", "setup-micromamba", "maven").forEach(tool -> assertTrue(workflow.contains(tool), tool));
+        assertFalse(workflow.contains(" if:"), "a conditional step leaves some part without its tool");
     }
 }
