@@ -22,7 +22,7 @@ final class LostTraces {
     private LostTraces() {}
 
     static String lost(Path directory) {
-        return directory + " no longer has the trace of its earlier steps, as after a change of its disk";
+        return "the start of the trace in " + directory + " is missing; the disk may have been replaced";
     }
 
     static String ended(Path directory) {

@@ -1,8 +1,8 @@
 package dev.checkedraft.scripts;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -118,7 +118,8 @@ class LaneScriptTest {
     @Test
     void workflowInstallsItsToolsForEveryPart() throws IOException {
         String workflow = Files.readString(Path.of("../.github/workflows/lane.yml"));
-        List.of("setup-java", "setup-go", "setup-micromamba", "maven").forEach(tool -> assertTrue(workflow.contains(tool), tool));
+        List.of("setup-java", "setup-go", "setup-micromamba", "maven")
+                .forEach(tool -> assertTrue(workflow.contains(tool), tool));
         assertFalse(workflow.contains(" if:"), "a conditional step leaves some part without its tool");
     }
 }

@@ -127,7 +127,7 @@ class StopTest {
         };
         assertEquals(Reason.UNKNOWN, Hosts.reason(host.write("x")));
         assertInstanceOf(OutOfMemoryError.class, failure());
-        assertTrue(hosts.log.get(0).contains("has no last checkpoint"), hosts.log::toString);
+        assertTrue(hosts.log.get(0).contains("without a final checkpoint"), hosts.log::toString);
         host.close();
     }
 

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * restart.
  */
 class FailingDiskTest {
-    private static final String STOPS = "the node stops, because it could save nothing more";
+    private static final String STOPS =
+            "the node stops, because it cannot persist its state: fix the cause and restart it";
 
     @TempDir
     Path directory;

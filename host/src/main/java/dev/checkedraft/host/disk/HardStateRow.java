@@ -58,7 +58,8 @@ record HardStateRow(
                     : new TraceTail(row.getInt(6), row.getLong(7), row.getInt(8), row.getLong(9));
             HardStateRow read = new HardStateRow(hardState, row.getBytes(5), tail, savesIn(db));
             if (row.getLong(3) != log.lastIndex() || row.getLong(4) != read.checksum(log.lastIndex(), log.last())) {
-                throw new StoreException(file + ": term, vote, last index or end of the trace was changed: found term "
+                throw new StoreException(file
+                        + ": damaged database: the checksum shows that the term, vote, last index or trace position was changed: found term "
                         + hardState.currentTerm() + ", vote " + hardState.votedFor() + " and last index "
                         + log.lastIndex());
             }

@@ -111,7 +111,8 @@ public final class Supervisor {
             Throwable cause = failure.getCause() instanceof OutOfMemoryError full ? full : failure;
             if (failure instanceof ReplicatedState.ApplyFailure && !isCheckpointed) {
                 options.log()
-                        .accept("has no last checkpoint: the next start replays about a second of earlier commands");
+                        .accept(
+                                "stopped without a final checkpoint: about one second of commands will be reapplied on restart");
             }
             options.log().accept(explanation(cause));
             stopped.completeExceptionally(
@@ -163,20 +164,23 @@ public final class Supervisor {
         NodeStatus last = loop.status();
         if (last.applied() < last.lastCommand()) {
             options.log()
-                    .accept("has stopped with unapplied commands after index " + last.applied()
-                            + ": the next start may apply them, so its state machine must treat them alike");
+                    .accept(
+                            "has stopped with unapplied commands after index " + last.applied()
+                                    + ": the next start may apply them, so restart it with a state machine that gives them the same results");
         }
     }
 
     private static String explanation(Throwable cause) {
         if (cause instanceof StoreException) {
-            return cause.getMessage() + "; the node stops, because it could save nothing more";
+            return cause.getMessage()
+                    + "; the node stops, because it cannot persist its state: fix the cause and restart it";
         } else if (cause instanceof NodeFailure) {
             return String.valueOf(cause.getMessage());
         } else if (cause instanceof ReplicatedState.ApplyFailure) {
             return cause.getMessage() + "; the node stops: start it with a state machine that applies or rejects it";
         } else if (cause instanceof OutOfMemoryError) {
-            return "out of memory, which has to hold all rows: " + cause.getMessage() + "; give the JVM a larger heap";
+            return "out of memory (all rows must fit in the heap): " + cause.getMessage()
+                    + "; give the JVM a larger heap";
         }
         StringWriter stack = new StringWriter();
         cause.printStackTrace(new PrintWriter(stack));

@@ -121,7 +121,7 @@ final class ClientRequests {
 
     private static Result timedOut(Request request) {
         return request.isWrite && request.term != 0
-                ? Result.failed(Reason.UNKNOWN, "not decided in time")
+                ? Result.failed(Reason.UNKNOWN, "the write timed out before its result was known")
                 : Result.failed(Reason.BUSY, "no leader has answered in time, try again");
     }
 
@@ -201,8 +201,8 @@ final class ClientRequests {
         answeredWrites += request.isWrite ? 1 : 0;
         if (result.text().length() > MemoryBudget.SHORT_REPLY && budget.isOverdrawn(Use.REPLIES)) {
             Reason reason = request.isWrite ? Reason.UNKNOWN : Reason.BUSY;
-            request.reply.accept(
-                    Result.failed(reason, "no memory for the reply: earlier ones wait for their callbacks"));
+            request.reply.accept(Result.failed(
+                    reason, "no memory for the reply: earlier replies are queued behind slow or blocked callbacks"));
         } else {
             request.reply.accept(result);
         }

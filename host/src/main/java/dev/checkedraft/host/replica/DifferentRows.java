@@ -127,7 +127,7 @@ final class DifferentRows {
             reported.remove(peer);
         } else if (reported.add(peer)) {
             notices.accept(peer + " has other rows than this leader: " + CAUSES
-                    + (settings.repairs() ? "; what a majority of the voters has will replace the others" : ""));
+                    + (settings.repairs() ? "; the majority's rows will replace the diverged ones" : ""));
         }
     }
 
@@ -135,7 +135,7 @@ final class DifferentRows {
         if (!settings.repairs()) {
             transport.send(new Outvoted(settings.id(), peer, index, digest));
         } else if (betterLeader() == null && snapshots.sendRepair(peer)) {
-            notices.accept("sends its rows to " + peer + ", which has others than a majority of the voters");
+            notices.accept("sends its rows to " + peer + ", which has diverged from a majority of the voters");
         }
     }
 

@@ -88,8 +88,7 @@ public final class ReceivedSnapshots {
     public void restore(String name, long index) {
         NodeRows rows = installed.remove(name);
         if (rows == null) {
-            throw new IllegalStateException(
-                    "the server restores the snapshot " + name + ", which this node does not have");
+            throw new IllegalStateException("cannot restore snapshot " + name + ": its data is missing");
         }
         state.load(index, rows);
         repair = null;

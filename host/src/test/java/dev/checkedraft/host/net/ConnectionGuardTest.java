@@ -49,7 +49,7 @@ class ConnectionGuardTest {
         assertTrue(log.get(0).contains("java.lang.IllegalStateException: unforeseen"), log::toString);
         guard.failed(channel, new DecoderException(new IllegalStateException("maxPipelineDepth exceeded: 128")));
         assertEquals(1, metrics.refusals("requests"));
-        assertTrue(log.get(1).contains("expected fewer requests before the first is answered"), log::toString);
+        assertTrue(log.get(1).contains("too many pipelined requests"), log::toString);
     }
 
     private static SslHandshakeCompletionEvent expired(String owner) throws IOException, CertificateException {

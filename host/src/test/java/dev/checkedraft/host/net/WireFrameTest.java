@@ -176,7 +176,7 @@ class WireFrameTest {
 
     @Test
     void refusesMessagesThatNoNodeSends() {
-        assertRefused(bytes(new RaftPacket(SNAPSHOT)), "the rows that belong to a snapshot");
+        assertRefused(bytes(new RaftPacket(SNAPSHOT)), "to arrive in a snapshot chunk");
         assertRefused(bytes(new SnapshotPart("a", "b", 1, 5, VOTE, 0, List.of(), true)), "the packet of a snapshot");
         assertRefused(bytes(new SnapshotPart("c", "b", 1, 5, SNAPSHOT, 0, List.of(), true)), "from this sender");
         assertRefused(bytes(new SnapshotPart("a", "c", 1, 5, SNAPSHOT, 0, List.of(), true)), "from this sender");
@@ -185,9 +185,9 @@ class WireFrameTest {
                 "@5.6.z drop",
                 "write, session, open or expire",
                 "@5.7.z write x",
-                "the entry of this request",
+                "the same request ID",
                 "{\"op\":\"session\"}",
-                "the entry of this request",
+                "the same request ID",
                 "@5.6.z write " + "x".repeat(Table.MAX_LENGTH + 1),
                 "a shorter command");
         entries.forEach(

@@ -69,7 +69,8 @@ public final class Output {
      */
     public @Nullable Save save() {
         if (!asyncWrites) {
-            throw new UnsupportedOperationException("this server was started, not opened: write its record()");
+            throw new UnsupportedOperationException(
+                    "save() is not available after ServerBuilder.start(): use record()");
         }
         return save;
     }
@@ -83,7 +84,8 @@ public final class Output {
      */
     public byte @Nullable [] record() {
         if (asyncWrites) {
-            throw new UnsupportedOperationException("this server was opened, not started: write its save()");
+            throw new UnsupportedOperationException(
+                    "record() requires a server from ServerBuilder.start(): use save()");
         }
         return save == null ? null : save.encode();
     }

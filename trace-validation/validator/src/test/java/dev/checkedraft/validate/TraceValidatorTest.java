@@ -371,4 +371,14 @@ public class TraceValidatorTest {
         state.remove("log");
         return new TraceEvent(event.action(), event.node(), event.msg(), event.sent(), event.value(), state);
     }
+
+    @Test
+    void namesAFieldOfTheWrongType() {
+        TraceValidator validator = TraceValidator.open(TestRuns.header(3));
+        TraceEvent event = new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of("currentTerm", 1));
+        assertEquals(
+                "currentTerm must be a Long, not Integer 1",
+                assertThrows(IllegalArgumentException.class, () -> validator.feed(event))
+                        .getMessage());
+    }
 }
