@@ -177,9 +177,9 @@ class WireFrameTest {
     @Test
     void refusesMessagesThatNoNodeSends() {
         assertRefused(bytes(new RaftPacket(SNAPSHOT)), "to arrive in a snapshot chunk");
-        assertRefused(bytes(new SnapshotPart("a", "b", 1, 5, VOTE, 0, List.of(), true)), "the packet of a snapshot");
-        assertRefused(bytes(new SnapshotPart("c", "b", 1, 5, SNAPSHOT, 0, List.of(), true)), "from this sender");
-        assertRefused(bytes(new SnapshotPart("a", "c", 1, 5, SNAPSHOT, 0, List.of(), true)), "from this sender");
+        assertRefused(bytes(new SnapshotPart("a", "b", 1, 5, VOTE, 0, List.of(), true)), "sender and recipient");
+        assertRefused(bytes(new SnapshotPart("c", "b", 1, 5, SNAPSHOT, 0, List.of(), true)), "sender and recipient");
+        assertRefused(bytes(new SnapshotPart("a", "c", 1, 5, SNAPSHOT, 0, List.of(), true)), "sender and recipient");
         assertRefused(bytes(new SnapshotTaken("a", "b", 1, 0, -1)), "not below 0");
         Map<String, String> entries = Map.of(
                 "@5.6.z drop",
