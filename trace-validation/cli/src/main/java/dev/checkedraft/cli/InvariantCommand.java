@@ -1,6 +1,5 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.invariant.ClusterSearch;
@@ -98,9 +97,7 @@ final class InvariantCommand implements Callable<Integer> {
         if (formulas.isOfCluster()) {
             return new ClusterSearch(formulas, runs, this::print).answers();
         }
-        boolean isEdited = folder != null || SpecEvaluator.isEdited();
-        return new InvariantSearch(formulas, folder == null ? runs : Integer.valueOf(0), isEdited, this::print)
-                .answers();
+        return new InvariantSearch(formulas, runs, folder == null, this::print).answers();
     }
 
     private void print(FormulaAnswer answer) {

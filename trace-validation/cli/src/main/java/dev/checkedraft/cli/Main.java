@@ -7,6 +7,7 @@ import dev.checkedraft.report.OutputException;
 import dev.checkedraft.report.verify.HangReport;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.text.PrintableText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -152,6 +153,10 @@ public final class Main {
             if (cause instanceof SpecTree.Unreadable || cause instanceof UntranslatableException) {
                 // An error in an edited spec, which another thread has found.
                 return failed(cause);
+            }
+            if (cause instanceof NotEvaluated edit) {
+                System.err.println("raft: undecided: " + oneLine(edit.reason()));
+                return ExitCode.UNDECIDED;
             }
             if (cause instanceof OutOfMemoryError) {
                 System.err.println("raft: no verdict, out of memory (" + cause.getMessage()

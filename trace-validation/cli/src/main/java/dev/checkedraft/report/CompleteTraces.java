@@ -4,6 +4,7 @@ import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.recorded.MessageLogRules;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceInput;
@@ -99,6 +100,8 @@ public final class CompleteTraces {
                     input.close();
                 }
             }
+        } catch (NotEvaluated e) {
+            return TraceReport.undecided(name, e.reason(), secondsSince(began));
         } catch (IOException | IllegalArgumentException e) {
             return TraceReport.unreadable(name, ErrorText.ofTrace(e), secondsSince(began));
         }

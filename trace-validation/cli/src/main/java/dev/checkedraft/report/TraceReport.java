@@ -82,7 +82,11 @@ public record TraceReport(
 
     /** Reports a trace whose validation ran out of memory. */
     public static TraceReport outOfMemory(String name, double seconds) {
-        String limit = "out of memory: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g";
+        return undecided(name, "out of memory: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g", seconds);
+    }
+
+    /** Reports a trace whose validation could not be completed, for this reason. */
+    static TraceReport undecided(String name, String limit, double seconds) {
         String line = name + ": undecided: " + limit;
         return withoutVerdict(name, Kind.UNDECIDED, line, Map.of("limit", limit), seconds, ExitCode.UNDECIDED);
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.spec.invariant.FormulaModel;
 import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.substitute.Substitutes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,8 +168,8 @@ class InvariantCommandTest {
             Formulas alone = FormulaArgument.of(text).parse(SpecFolder.of(null), members);
             Formulas both =
                     FormulaArgument.of(text + "NoCommit == Len(committed) = 0").parse(SpecFolder.of(null), members);
-            FormulaModel model = FormulaModel.of(both, "NoTerm");
-            assertEquals(FormulaModel.of(alone, "NoTerm"), model);
+            FormulaModel model = FormulaModel.of(both, "NoTerm", Substitutes.of(both.files()));
+            assertEquals(FormulaModel.of(alone, "NoTerm", Substitutes.of(alone.files())), model);
             var result = model.check(both, List.of("NoTerm"));
             assertNotNull(result.counterexample(), result::toString);
         }

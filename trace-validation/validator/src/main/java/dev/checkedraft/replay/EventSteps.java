@@ -42,6 +42,7 @@ final class EventSteps {
     private final boolean all;
     private @Nullable String choice;
     private boolean compared;
+    private boolean agreesWithRaft;
 
     /**
      * Prepares to find the steps of an event.
@@ -76,6 +77,11 @@ final class EventSteps {
         return compared;
     }
 
+    /** Whether a step of Raft.tla agreed with the event, even if only AnyRaft.tla could tell what it writes to disk. */
+    boolean agreesWithRaft() {
+        return agreesWithRaft;
+    }
+
     List<AnyStep> byRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
         List<TLCState> steps = spec.steps(values, from, message, visits);
         List<AnyStep> explained = new ArrayList<>(1);
@@ -86,6 +92,7 @@ final class EventSteps {
             if (!agreement.holds(values, from, after, sent)) {
                 continue;
             }
+            agreesWithRaft = true;
             Variables.unbind(after);
             TLCState kept = strict ? after : DiskVariables.withRequiredFlush(spec, values, from, after, message, sent);
             kept = kept == null || strict ? kept : DiskVariables.withReportedFlush(spec, values, kept);

@@ -1,17 +1,23 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.replay.messages.MemoryEstimates;
+import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.safety.InitialStateCheck;
+import dev.checkedraft.replay.safety.PropertyMonitor;
+import dev.checkedraft.replay.safety.PropertyMonitor.Violation;
 import dev.checkedraft.replay.safety.ReadSafety;
 import dev.checkedraft.replay.safety.TraceSafety;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -21,6 +27,10 @@ import tlc2.tool.TLCState;
 final class SafetyChecks {
     private final SpecEvaluator spec;
     private final ValidatorOptions options;
+    private final EditedProperties edited;
+
+    /** Evaluates the properties for which {@link #steps} has no valid copy; null if there is none, or it has ended. */
+    private @Nullable PropertyMonitor monitor;
 
     /** Null once several states explain the trace, because then it is unknown which of them occurred. */
     private @Nullable TraceSafety steps;
@@ -40,11 +50,10 @@ final class SafetyChecks {
         }
     }
 
-    private record Violation(String property, String what) {}
-
     /** Creates checks that are off until {@link #begin}. */
-    SafetyChecks(SpecEvaluator spec, ValidatorOptions options) {
+    SafetyChecks(SpecEvaluator spec, ValidatorOptions options, EditedProperties edited) {
         this.spec = spec;
+        this.edited = edited;
         this.options = options;
     }
 
@@ -54,6 +63,11 @@ final class SafetyChecks {
         if (isSafe(InitialStateCheck.contradiction(header))) {
             checkStepsFrom(initial);
         }
+        PropertyMonitor started = violation == null ? PropertyMonitor.start(edited, spec, header, initial) : null;
+        if (started != null) {
+            violation = started.checkStart();
+        }
+        monitor = started;
     }
 
     /** Checks reads without relying on the order of events at different servers. */
@@ -62,8 +76,16 @@ final class SafetyChecks {
     }
 
     void end() {
+        endMonitor();
         steps = null;
         reads = null;
+    }
+
+    private void endMonitor() {
+        if (monitor != null) {
+            edited.requireUnedited("several spec states are consistent with the trace: report more fields");
+            monitor = null;
+        }
     }
 
     /** Begins new checks of steps in this state, if they are possible. */
@@ -71,7 +93,8 @@ final class SafetyChecks {
         // If members change, committed entries need not survive on a majority of all servers.
         // Nor can checks that begin after the loss of a disk count its log.
         boolean hasAll = options.strict() && spec.isFixed() && !hasLostDisk;
-        Set<Property> properties = hasAll ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY;
+        Set<Property> properties = EnumSet.copyOf(hasAll ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY);
+        properties.removeIf(property -> !edited.hasCopy(property));
         try {
             steps = TraceSafety.from(state, spec.cluster(), properties, options.bytes() / 8 / MemoryEstimates.ENTRY);
         } catch (SafetyViolation e) {
@@ -80,7 +103,11 @@ final class SafetyChecks {
     }
 
     private boolean isSafe(@Nullable SafetyViolation found) {
-        if (found != null) {
+        if (found != null && !edited.hasCopy(found.property()) && violation == null) {
+            // The Java checks cannot continue without LogMatching and StateMachineSafety.
+            throw new NotEvaluated("the original " + found.property().label() + " does not hold (" + found.what()
+                    + "), so the other properties cannot be checked: " + TraceSpec.ADVICE);
+        } else if (found != null && edited.hasCopy(found.property())) {
             violation = new Violation(found.property().label(), found.what());
         }
         return found == null;
@@ -98,14 +125,21 @@ final class SafetyChecks {
      *
      * @param isOnlyStep whether no other step may explain the event
      */
-    boolean checkStep(EventValues values, TLCState before, TLCState after, boolean isOnlyStep) {
+    boolean checkStep(EventValues values, TLCState before, TLCState after, EventTrial trial, boolean isOnlyStep) {
         hasLostDisk |= values.event.action() == TraceAction.LOSE_DISK;
         if (reads != null) {
             reads.record(values, after);
         }
+        if (!isOnlyStep) {
+            endMonitor();
+        }
         TraceSafety checks = isOnlyStep ? steps : null;
         steps = checks;
-        if (checks == null || !isSafe(checks.check(values, before, after))) {
+        SafetyViolation found = checks == null ? null : checks.check(values, before, after);
+        if (found == null || !edited.hasCopy(found.property())) {
+            checkEdited(after, trial);
+        }
+        if (!isSafe(found) || checks == null || violation != null) {
             return false;
         }
         if (checks.isOutdated(values, after)) {
@@ -114,9 +148,20 @@ final class SafetyChecks {
         return true;
     }
 
+    private void checkEdited(TLCState after, EventTrial trial) {
+        PropertyMonitor checks = monitor;
+        if (checks != null) {
+            if (hasLostDisk || !trial.isAllowedByRaft()) {
+                checks.leaveSpec(hasLostDisk ? "a server lost its disk" : "it has a step that only AnyRaft.tla allows");
+            }
+            violation = checks.checkStep(after, trial.found().firstSent());
+        }
+    }
+
     /** Checks an event of a read. Returns why it is no step of Reads.tla; null if it is one, or is stale. */
     @Nullable
     String checkRead(EventValues values, List<SpecState> states, TraceLocation where, EvidenceCount evidence) {
+        spec.modules().require("read-rules");
         ReadSafety checks = reads;
         ReadSafety.Wrong wrong = checks == null ? null : checks.check(values, vars(states));
         if (wrong != null && !wrong.isStale()) {
@@ -162,6 +207,6 @@ final class SafetyChecks {
         Violation found = violation;
         return found == null
                 ? null
-                : new Verdict.Unsafe(where, values.event, found.property, found.what, evidence.soFar());
+                : new Verdict.Unsafe(where, values.event, found.property(), found.what(), evidence.soFar());
     }
 }

@@ -74,6 +74,11 @@ final class Successors {
         return first == null;
     }
 
+    /** The messages that the first step sent. */
+    List<PackedMessage> firstSent() {
+        return first == null ? List.of() : first.sent;
+    }
+
     /** The limit that was exceeded, on one line; null if none was. Nothing is added after that. */
     @Nullable
     String exceeded() {

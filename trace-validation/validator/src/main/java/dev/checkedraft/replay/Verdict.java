@@ -16,7 +16,8 @@ public sealed interface Verdict {
 
     /**
      * Every event is a step of the spec, but the last one is a stale answer to a read, or a safety property does not hold.
-     * The spec is proved safe from empty logs on, so the cause of the latter is in the initial states of the header.
+     * The spec is proved safe from empty logs on, so the cause of the latter is in the initial states of the header,
+     * or in an edit of the spec.
      *
      * @param where the event after which the property does not hold
      * @param property the name of the property in RaftProperties.tla or Reads.tla, or of a rule

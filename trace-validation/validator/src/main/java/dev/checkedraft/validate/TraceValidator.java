@@ -4,6 +4,7 @@ import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.anyraft.UnknownValues;
+import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
@@ -55,6 +56,7 @@ public final class TraceValidator {
     private final TraceHeader header;
     private final ValidatorOptions options;
     private final SpecEvaluator spec;
+    private final EditedProperties edited;
     private final TlcValues cluster;
     private final UnknownValues unknownValues;
     private final RepeatedVoters repeatedVoters = new RepeatedVoters();
@@ -82,13 +84,15 @@ public final class TraceValidator {
 
     private final boolean lacksServers;
 
+    /** @param reportsTheorems whether an accepted trace is reported to satisfy every property of the spec's theorems */
     private TraceValidator(
             TraceHeader header,
             ValidatorOptions options,
             String name,
             SpecEvaluator spec,
             int likely,
-            boolean lacksServers) {
+            boolean lacksServers,
+            boolean reportsTheorems) {
         Membership membership = spec.membership();
         boolean asInRaft =
                 spec.isFixed() || (membership.onAppend() && membership.quorums().isEmpty());
@@ -105,7 +109,8 @@ public final class TraceValidator {
         this.likely = likely;
         this.lacksServers = lacksServers;
         rules = header.initial().isEmpty() ? null : new TraceRules(header, name, false, lacksServers);
-        replay = new Replay(header, options, spec, likely);
+        edited = EditedProperties.of(spec, reportsTheorems && options.strict());
+        replay = new Replay(header, options, spec, edited, likely);
         boolean reportsDisks = header.observes().contains(TraceEvent.STORED);
         triesRaftFirst = !options.strict() && spec.hasMajorities() && !reportsDisks;
         retry = new ReplayRetry(options, triesRaftFirst, header.late().contains("commitIndex"));
@@ -136,20 +141,26 @@ public final class TraceValidator {
      */
     public static TraceValidator open(
             TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec, int likely) {
-        return new TraceValidator(header, options, name, spec, likely, false);
+        return new TraceValidator(header, options, name, spec, likely, false, true);
     }
 
     /** Opens a validator for the events of this reader. */
     public static TraceValidator open(TraceReader reader, ValidatorOptions options) {
         TraceHeader header = reader.header();
         return new TraceValidator(
-                header, options, reader.name(), SpecEvaluator.of(header), Replay.LIKELY, reader.lacksServers());
+                header, options, reader.name(), SpecEvaluator.of(header), Replay.LIKELY, reader.lacksServers(), true);
+    }
+
+    /** Opens a validator for a simulated run, which is checked for the simulator's properties and for edited ones. */
+    public static TraceValidator ofSimulation(TraceHeader header) {
+        return new TraceValidator(
+                header, ValidatorOptions.DEFAULT, "trace", SpecEvaluator.of(header), Replay.LIKELY, false, false);
     }
 
     /** Opens a validator that only replays the steps, for a caller that checks the rules itself. */
     public static TraceValidator ofSteps(
             TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec) {
-        TraceValidator validator = open(header, options, name, spec);
+        TraceValidator validator = new TraceValidator(header, options, name, spec, Replay.LIKELY, false, false);
         validator.forgetRules();
         return validator;
     }
@@ -169,7 +180,7 @@ public final class TraceValidator {
         Replay last = divergedReplay;
         return last != null && last.finalVerdict() instanceof Verdict.Diverged diverged
                 ? last.resumeAfter(diverged.divergence(), newOptions, tried)
-                : new Replay(header, newOptions, spec, tried);
+                : new Replay(header, newOptions, spec, edited, tried);
     }
 
     /**

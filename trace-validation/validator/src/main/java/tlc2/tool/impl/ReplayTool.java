@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpApplNode;
@@ -22,6 +23,8 @@ import tlc2.value.impl.Applicable;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.MethodValue;
 import tlc2.value.impl.ModelValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Sides;
 import tlc2.value.impl.Value;
 import util.FilenameToStream;
@@ -43,6 +46,9 @@ public final class ReplayTool extends Tool {
 
     private transient int leastUid;
 
+    /** Converts a configuration to the form in which entries store it. */
+    private transient UnaryOperator<Value> storedConfiguration = UnaryOperator.identity();
+
     public ReplayTool(String dir, String module, String config, FilenameToStream resolver) {
         super(dir, module, config, resolver);
         override("Append", LogValue.class, "append", 2);
@@ -51,10 +57,17 @@ public final class ReplayTool extends Tool {
         override("\\o", LogValue.class, "concat", 2);
         override("AnyRaft!LastConfig", LogValue.class, "lastConfig", 2);
         override("AnyRaft!Sides", Sides.class, "of", 2);
-        if (defines("Membership!LastConfig")) {
-            override("Membership!LastConfig", LogValue.class, "lastConfig", 1);
-            override("Membership!Sides", Sides.class, "of", 2);
-        }
+    }
+
+    /** Replaces two operators of RaftMembership.tla by their Java copies. */
+    public void overrideMembershipOperators() {
+        override("Membership!LastConfig", LogValue.class, "lastConfig", 1);
+        override("Membership!Sides", Sides.class, "of", 2);
+    }
+
+    /** Lets interpreted actions append configurations, which {@link #eval} has turned into sets. */
+    public void storeConfigurationsAs(UnaryOperator<Value> conversion) {
+        storedConfiguration = conversion;
     }
 
     public boolean defines(String name) {
@@ -294,7 +307,15 @@ public final class ReplayTool extends Tool {
                 return applicable.apply(eval(args[1], c, s0, s1, control, cm), control);
             }
         }
-        return evalApplImpl(expr, c, s0, s1, control, cm);
+        Value value = evalApplImpl(expr, c, s0, s1, control, cm);
+        if (value instanceof RecordValue record) {
+            for (int k = 0; k < record.names.length; k++) {
+                if (record.values[k] instanceof SetEnumValue && record.names[k].equals("value")) {
+                    record.values[k] = storedConfiguration.apply(record.values[k]);
+                }
+            }
+        }
+        return value;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.validate.TraceValidator;
 import java.util.HashMap;
@@ -9,16 +10,16 @@ import java.util.Map;
 
 /** Validates traces against an altered Raft.tla. */
 public final class AlteredSpec {
-    private final String raft;
+    private final TraceSpec modules;
     private final Map<List<String>, SpecEvaluator> evaluators = new HashMap<>();
 
     /** Uses this text of Raft.tla. */
     public AlteredSpec(String raft) {
-        this.raft = raft;
+        modules = TraceSpec.BUILT_IN.with("Raft", raft);
     }
 
     public TraceValidator open(TraceHeader header) {
-        SpecEvaluator spec = evaluators.computeIfAbsent(header.servers(), servers -> SpecEvaluator.of(servers, raft));
-        return TraceValidator.open(header, ValidatorOptions.DEFAULT, "trace", spec);
+        SpecEvaluator spec = evaluators.computeIfAbsent(header.servers(), servers -> SpecEvaluator.of(header, modules));
+        return TraceValidator.ofSteps(header, ValidatorOptions.DEFAULT, "trace", spec);
     }
 }

@@ -8,6 +8,7 @@ import dev.checkedraft.plantedbugs.SpecMutant;
 import dev.checkedraft.replay.eval.CompiledAction;
 import dev.checkedraft.replay.tlc.Branches;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
 import java.io.IOException;
@@ -166,12 +167,9 @@ class CompiledActionTest {
         Walk(int size, String raft, long seed) {
             servers = TestRuns.header(size).servers();
             random = new Random(seed);
-            tool = SpecEvaluator.load(
-                    servers,
-                    SpecEvaluator.fixed(servers, Quorums.majorities(size)),
-                    raft,
-                    true,
-                    (folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver));
+            tool = TraceSpec.BUILT_IN
+                    .with("Raft", raft)
+                    .load(servers, SpecEvaluator.fixed(servers, Quorums.majorities(size)), true);
             List<OpDefNode> steps = new ArrayList<>();
             for (Action action : Action.OF_RAFT) {
                 definitions.put(action, definition(action.label()));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceEvent;
@@ -61,10 +62,9 @@ class ReplayAgainstTlcTest {
 
     /** Plain TLC with RaftTrace.tla for this many servers. */
     private static FastTool plainTlc(int servers) {
-        return SpecEvaluator.load(
+        return TraceSpec.BUILT_IN.load(
                 TestRuns.header(servers).servers(),
                 SpecEvaluator.fixed(TestRuns.header(servers).servers(), Quorums.majorities(servers)),
-                SpecEvaluator.raft(),
                 true,
                 (folder, resolver) -> new FastTool(folder, "RaftTrace", "RaftTrace", resolver));
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.Replay.Readiness;
+import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceEvent;
@@ -24,7 +25,8 @@ class ReplayTest {
     void backtrackingRemovesMessagesSentAfterMark() {
         TraceHeader header = new TraceHeader(TestRuns.header(3).servers(), Set.of(), Map.of());
         SpecEvaluator spec = SpecEvaluator.of(header.servers());
-        Replay replay = new Replay(header, ValidatorOptions.DEFAULT, spec, Replay.LIKELY);
+        Replay replay =
+                new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec, true), Replay.LIKELY);
         EventValues election = new EventValues(
                 new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of()), spec.cluster());
         Map<String, Object> request =
@@ -52,7 +54,8 @@ class ReplayTest {
                 null,
                 Map.of("n1", Map.of("currentTerm", 1L, "votedFor", Optional.of("n1"))));
         SpecEvaluator spec = SpecEvaluator.of(header);
-        Replay replay = new Replay(header, ValidatorOptions.DEFAULT, spec, Replay.LIKELY);
+        Replay replay =
+                new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec, true), Replay.LIKELY);
         EventValues proposal =
                 new EventValues(new TraceEvent(Action.PROPOSE, "n1", null, null, "v", Map.of()), spec.cluster());
 

@@ -52,7 +52,7 @@ public interface Evaluator {
     /** Defines its own copies of TLC's classes, and of those that use them. */
     final class Loader extends ClassLoader {
         /** How the name of each class in this package that uses TLC must begin. */
-        private static final String INSIDE = "dev.checkedraft.spec.evaluation.Tlc";
+        static final String INSIDE = "dev.checkedraft.spec.evaluation.Tlc";
 
         private static final List<String> OWN =
                 List.of("tlc2.", "tla2sany.", "util.", "pcal.", INSIDE, "dev.checkedraft.spec.proof.syntax.");

@@ -49,6 +49,15 @@ public interface State {
      */
     boolean premises(String formula, State after, Set<Place> met);
 
+    /**
+     * Why a property of a theorem does not hold in this state, or of the step to another; null if it does.
+     *
+     * @param module the module with the theorem, which the evaluator's module extends, or whose Spec it instantiates
+     * @param index the property's position in {@code TheoremProperty.of}
+     */
+    @Nullable
+    FailingPart failureOfProperty(String module, int index, State after);
+
     /** A state with the same values. The two share their constants. */
     State copy();
 

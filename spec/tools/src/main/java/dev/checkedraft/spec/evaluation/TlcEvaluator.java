@@ -2,6 +2,7 @@ package dev.checkedraft.spec.evaluation;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.syntax.TheoremProperty;
 import dev.checkedraft.spec.result.ReadingOrder;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.SourceText.Place;
@@ -25,6 +26,7 @@ import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
+import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 import tlc2.tool.Action;
 import tlc2.tool.StateVec;
@@ -47,6 +49,8 @@ public final class TlcEvaluator implements Evaluator {
     private final SourceText sources;
     private final Map<String, OpDeclNode> variables = new LinkedHashMap<>();
     private final Map<String, OpDefNode> definitions = new HashMap<>();
+
+    private final Map<String, List<TheoremProperty>> properties = new HashMap<>();
 
     /** The constants that the tool has. */
     private @Nullable Map<String, Value> current;
@@ -172,6 +176,20 @@ public final class TlcEvaluator implements Evaluator {
             throw new IllegalArgumentException(tool.getRootName() + " has no operator " + name);
         }
         return definition;
+    }
+
+    /** The properties of a module's theorems. If the module is instantiated, they have that instance's substitutions. */
+    private List<TheoremProperty> propertiesOf(String module) {
+        List<TheoremProperty> own = TheoremProperty.of(
+                tool.getSpecProcessor().getModuleTbl().getModuleNode(UniqueString.uniqueStringOf(module)));
+        for (OpDefNode definition : definitions.values()) {
+            if (definition.getName().toString().matches("\\w+!Spec")
+                    && definition.getBody() instanceof SubstInNode instance
+                    && instance.getInstantiatedModule().getName().equals(module)) {
+                return own.stream().map(property -> property.within(instance)).toList();
+            }
+        }
+        return own;
     }
 
     private SymbolNode symbol(String name) {
@@ -308,6 +326,16 @@ public final class TlcEvaluator implements Evaluator {
         }
 
         @Override
+        public @Nullable FailingPart failureOfProperty(String module, int index, State after) {
+            synchronized (tool) {
+                TheoremProperty property = properties
+                        .computeIfAbsent(module, TlcEvaluator.this::propertiesOf)
+                        .get(index);
+                return formulas(((TlcState) after).state).failure(property);
+            }
+        }
+
+        @Override
         public boolean premises(String formula, State after, Set<Place> met) {
             synchronized (tool) {
                 formulas(TLCState.Empty);
@@ -323,9 +351,11 @@ public final class TlcEvaluator implements Evaluator {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // most values are the same object, which saves comparing them
         public boolean hasSame(String variable, State other) {
             synchronized (tool) {
-                return get(variable).equals(((TlcState) other).get(variable));
+                Value theirs = ((TlcState) other).get(variable);
+                return get(variable) == theirs || get(variable).equals(theirs);
             }
         }
 

@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.evaluation;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.TheoremProperty;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.TlaValue;
 import java.util.LinkedHashMap;
@@ -82,6 +83,15 @@ public final class TlcFormulas {
     @Nullable
     FailingPart failure(SemanticNode formula) {
         return failure(formula, Context.Empty, Map.of());
+    }
+
+    @Nullable
+    FailingPart failure(TheoremProperty property) {
+        Context context = Context.Empty;
+        for (SubstInNode instance : property.instances()) {
+            context = within(tool, instance, context);
+        }
+        return failure(property.formula(), context, Map.of());
     }
 
     @Nullable

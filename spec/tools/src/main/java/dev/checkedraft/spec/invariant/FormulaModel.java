@@ -4,6 +4,7 @@ import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
+import dev.checkedraft.spec.substitute.Substitutes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -39,17 +41,19 @@ public record FormulaModel(String module, String config, List<String> with, Stri
 
     /**
      * The model for a formula; null if there is none, because all models of changing members have reduced networks. These
-     * have other messages and steps than the spec, and not all of its history.
+     * have other messages and steps than the spec, and not all of its history. After an edit, a model is used only if it
+     * still describes the spec.
      */
-    public static @Nullable FormulaModel of(Formulas formulas, String name) {
+    public static @Nullable FormulaModel of(Formulas formulas, String name, Substitutes substitutes) {
         Formula formula = formulas.formula(name);
         boolean fitsReduced = !formula.reads().contains("messages")
                 && !formula.isOfSteps()
                 && Collections.disjoint(formula.reads(), formulas.history());
-        if (formulas.isOfMembers()) {
-            return fitsReduced ? OF_MEMBERS : null;
-        }
-        return fitsReduced ? OF_SERVERS : OF_MESSAGES;
+        return (formulas.isOfMembers() ? Stream.of(OF_MEMBERS) : Stream.of(OF_SERVERS, OF_MESSAGES))
+                .filter(model -> fitsReduced || model.equals(OF_MESSAGES))
+                .filter(model -> substitutes.ofModel(model.module).stream().allMatch(substitutes::isValid))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Checks formulas, until one is violated. The run that violates it is a shortest one. */

@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.manifest;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -90,7 +91,10 @@ public final class SpecFiles {
             Path target = Files.createDirectories(directory.resolve(root.relativize(folder)));
             try (Stream<Path> files = Files.list(folder)) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    Files.copy(file, target.resolve(folder.relativize(file)));
+                    // Files.copy would keep a read-only file's mode.
+                    try (InputStream in = Files.newInputStream(file)) {
+                        Files.copy(in, target.resolve(folder.relativize(file)));
+                    }
                 }
             }
         }

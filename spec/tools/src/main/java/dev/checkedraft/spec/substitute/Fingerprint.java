@@ -143,6 +143,9 @@ final class Fingerprint {
         boolean isAction = definition.getArity() > 0 && definition.getLevel() == LevelConstants.ActionLevel;
         return !substitute.replaces().contains(name(definition))
                 && (substitute.evaluates().contains(name(definition))
+                        || substitute
+                                .evaluates()
+                                .contains(definition.getLocation().source() + "!*")
                         || (isAction && substitute.evaluates().contains("actions")));
     }
 

@@ -5,9 +5,9 @@ import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.invariant.FormulaProof;
 import dev.checkedraft.spec.invariant.Formulas;
-import dev.checkedraft.spec.invariant.ProvedCluster;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.spec.walk.Violation;
 import dev.checkedraft.spec.walk.WalkModel;
 import dev.checkedraft.spec.walk.WalkSearch;
@@ -46,7 +46,7 @@ public final class ClusterSearch {
         Path folder = formulas.files().root();
         this.formulas = formulas;
         this.walkCount = walks == null ? ALL_WALKS : walks;
-        this.isEdited = !ProvedCluster.isIn(folder);
+        this.isEdited = !Substitutes.of(formulas.files()).isValid("Cluster-proof");
         this.answers = new FormulaAnswers(formulas, isEdited, line, listener);
         this.model = WalkModel.load(folder, Formulas.MODULE, formulas.constants(), formulas.names());
     }

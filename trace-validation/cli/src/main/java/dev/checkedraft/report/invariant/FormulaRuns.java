@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The random runs for one formula. Each formula has its own budget, so that a slow one does not starve the others. */
@@ -31,6 +32,7 @@ final class FormulaRuns {
     private final RunSearch core;
     private final String name;
     private final @Nullable Integer given;
+    private final Predicate<FailingRun> isRunOfSpec;
     private final ProgressLine line;
 
     /** The premises that the first runs have met. */
@@ -44,8 +46,17 @@ final class FormulaRuns {
     private Extent extent = Extent.NONE;
     private @Nullable FailingRun failing = null;
 
+    /** Whether the formula has failed in a run that an edited spec may not allow. No more runs are made then. */
+    private boolean failsOnlyInCore;
+
     /** @param given the number of runs; null for as many as there is time for */
-    FormulaRuns(RunSearch core, String name, @Nullable Integer given, ProgressLine line) {
+    FormulaRuns(
+            RunSearch core,
+            String name,
+            @Nullable Integer given,
+            Predicate<FailingRun> isRunOfSpec,
+            ProgressLine line) {
+        this.isRunOfSpec = isRunOfSpec;
         this.core = core;
         this.name = name;
         this.given = given;
@@ -68,7 +79,7 @@ final class FormulaRuns {
 
     private void run(int most, Duration time) {
         long end = cpuTime() + time.toNanos();
-        while (failing == null && made < most && (given == null ? cpuTime() < end : made < given)) {
+        while (failing == null && !failsOnlyInCore && made < most && (given == null ? cpuTime() < end : made < given)) {
             line.show("%s: %,d random runs", name, made);
             boolean isFirst = ++made <= FIRST_RUNS;
             Set<Place> premises = isFirst ? met : null;
@@ -77,7 +88,9 @@ final class FormulaRuns {
                     : core.electionRun(made, List.of(name), premises);
             extent = extent.max(outcome.extent());
             incomplete += outcome.omitted().size();
-            failing = outcome.failing().get(name);
+            FailingRun found = outcome.failing().get(name);
+            failsOnlyInCore = found != null && !isRunOfSpec.test(found);
+            failing = failsOnlyInCore ? null : found;
         }
     }
 
@@ -90,7 +103,9 @@ final class FormulaRuns {
     /** Says how far the formula was found to hold. */
     List<String> summary() {
         List<String> lines = new ArrayList<>();
-        if (made > incomplete) {
+        if (failsOnlyInCore) {
+            lines.add("It fails in a run of the core, but the edited spec is not known to allow that run.");
+        } else if (made > incomplete) {
             lines.add(String.format(
                     Locale.ROOT,
                     "It holds after each step of %,d random runs of the core, with up to %d servers, %d terms and %d entries.",
@@ -104,7 +119,7 @@ final class FormulaRuns {
     }
 
     List<String> premisesNeverMet() {
-        if (made == 0 || failing != null) {
+        if (made == 0 || failing != null || failsOnlyInCore) {
             return List.of();
         }
         String where = " in " + Plurals.of(Math.min(made, FIRST_RUNS), "random runs");

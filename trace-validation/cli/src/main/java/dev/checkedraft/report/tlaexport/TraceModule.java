@@ -1,7 +1,7 @@
 package dev.checkedraft.report.tlaexport;
 
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -102,18 +102,22 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
 
     /** Writes everything that TLC needs to a directory: the module, its configuration and the modules it extends. */
     public void writeTo(Path folder) throws IOException {
-        String text = text();
+        TraceSpec spec = TraceSpec.BUILT_IN;
+        spec.requireTraceState();
+        // EventStep restates Next, which takes far longer to evaluate.
+        String text = text(spec.substitutes().isValid("event-actions") ? "EventStep" : "EventStep /\\ IsStepOfNext");
         Files.createDirectories(folder);
         Files.writeString(folder.resolve(NAME + ".tla"), text);
         Files.writeString(
                 folder.resolve(NAME + ".cfg"),
-                SpecEvaluator.writeModules(folder, header.servers())
+                spec.writeModules(folder, header.servers())
+                                .replace("Value = {}", "Value <- TraceValues")
                                 .replace("TraceInit", "ExportInit")
                                 .replace("TraceNext", "ExportNext")
                         + "INVARIANT IsUnfinished\n");
     }
 
-    private String text() {
+    private String text(String step) {
         TlcValues cluster = new TlcValues(header.servers());
         Value observes = cluster.observes(header.observes());
         String trace = events.stream()
@@ -133,11 +137,15 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
             %s
             >>
 
+            TraceValues == {Trace[k].value : k \\in DOMAIN Trace} \\ {NoOp}
+
+            IsStepOfNext == IF event.event \\in Reads THEN TRUE ELSE Next = TRUE
+
             ExportInit == Init /\\ stored = log /\\ explained = 0 /\\ event = IF Trace = <<>> THEN "none" ELSE Trace[1]
 
             ExportNext ==
                 /\\ explained < Len(Trace)
-                /\\ EventStep
+                /\\ %s
                 /\\ Observed
                 /\\ stored' = stored
                 /\\ explained' = explained + 1
@@ -146,6 +154,6 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
             \\* Violated when TLC reaches the end of the trace.
             IsUnfinished == explained < Len(Trace)
             ====
-            """.formatted(NAME, NAME, NAME, trace);
+            """.formatted(NAME, NAME, NAME, trace, step);
     }
 }

@@ -7,8 +7,11 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.validate.TraceValidator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -50,13 +53,21 @@ public record CheckedRun(
 
     /** Replays the events of a simulation against the spec while it runs. */
     private static CheckedRun of(Setup setup, Function<TraceSink, RunOutcome> simulation) {
-        TraceValidator validator = TraceValidator.open(setup.traceHeader(Map.of()));
+        TraceValidator validator = TraceValidator.ofSimulation(setup.traceHeader(Map.of()));
         AtomicBoolean isDecided = new AtomicBoolean();
+        List<NotEvaluated> notEvaluated = new ArrayList<>();
         RunOutcome outcome = simulation.apply(event -> {
-            if (!isDecided.get() && !validator.feed(event)) {
+            try {
+                isDecided.set(isDecided.get() || !validator.feed(event));
+            } catch (NotEvaluated e) {
+                // The simulation would blame the core for it.
+                notEvaluated.add(e);
                 isDecided.set(true);
             }
         });
+        if (!notEvaluated.isEmpty() && outcome.failure() == null) {
+            throw notEvaluated.get(0);
+        }
         Verdict verdict = validator.verdict();
         return new CheckedRun(outcome, verdict, failureOf(outcome, verdict));
     }

@@ -12,6 +12,7 @@ import dev.checkedraft.safety.HangDetector;
 import dev.checkedraft.safety.InvalidInputs;
 import dev.checkedraft.schedule.DeepCopies;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -310,6 +311,9 @@ final class LocalSteps {
 
     /** Describes a core whose state or output is so wrong that the check itself failed. */
     static String checkFailed(Throwable failure) {
+        if (failure instanceof NotEvaluated edit) {
+            throw edit;
+        }
         return "the core's state or output is invalid, and its check failed: " + failure;
     }
 
@@ -332,6 +336,8 @@ final class LocalSteps {
                     ? check.mismatch(node, null, null, node, node.copy().sendHeartbeats())
                     : null;
             return failure == null ? refusalFailure(node) : failure;
+        } catch (NotEvaluated e) {
+            throw e;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             return "the core fails: " + e;
         }

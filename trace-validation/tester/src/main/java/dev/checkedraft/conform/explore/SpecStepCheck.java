@@ -8,6 +8,7 @@ import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
+import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.Agreement;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
@@ -44,6 +45,9 @@ final class SpecStepCheck implements StepCheck {
     SpecStepCheck(Bounds bounds) {
         spec = SpecEvaluator.of(bounds.setup().traceHeader(Map.of(), Set.of()));
         cluster = spec.cluster();
+        spec.requireLocalActions("the exploration");
+        EditedProperties.of(spec, false)
+                .requireUnedited("the exploration has only the original properties: run `raft fuzz`");
     }
 
     @Override

@@ -1,11 +1,13 @@
 package dev.checkedraft.replay.eval;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.OpDefNode;
 import tlc2.tool.TLCState;
 import tlc2.tool.impl.ReplayTool;
+import tlc2.value.impl.MethodValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -16,6 +18,7 @@ import tlc2.value.impl.Value;
 public final class CompiledAction {
     private final ExpressionTree tree;
     private final CompiledExpression body;
+    private final Map<String, Value> constants;
     /** The number of parameters. */
     private final int parameters;
     /** The number of slots that an evaluation needs. */
@@ -25,6 +28,7 @@ public final class CompiledAction {
         this.tree = tree;
         this.parameters = parameters;
         this.slots = slots;
+        this.constants = constants;
         body = new Linker(constants, slots).link(tree);
     }
 
@@ -54,9 +58,23 @@ public final class CompiledAction {
         }
     }
 
-    /** Compiles the definition of the initial state. */
-    public static CompiledAction ofInitial(ReplayTool tool, OpDefNode definition) {
-        return new Compiler(tool, false, true).action(definition);
+    /** Compiles the definition of the initial state; empty if it contains an unsupported expression. */
+    public static Optional<CompiledAction> ofInitial(ReplayTool tool, OpDefNode definition) {
+        try {
+            return Optional.of(new Compiler(tool, false, true).action(definition));
+        } catch (NotCompiled e) {
+            return Optional.empty();
+        }
+    }
+
+    /** This action with other values for its constants; empty if one is missing. */
+    public Optional<CompiledAction> with(Map<String, Value> values) {
+        Map<String, Value> all = new HashMap<>(constants);
+        all.values().removeIf(value -> !(value instanceof MethodValue));
+        all.putAll(values);
+        return all.keySet().containsAll(constants.keySet())
+                ? Optional.of(new CompiledAction(tree, parameters, slots, all))
+                : Optional.empty();
     }
 
     /**
@@ -74,13 +92,11 @@ public final class CompiledAction {
         return body.holds(frame) ? after : null;
     }
 
-    /** The initial state, if this is what defines it. */
-    public TLCState initial() {
+    /** The initial state, if this is what defines it; empty if there is none. */
+    public Optional<TLCState> initial() {
         TLCState state = TLCState.Empty.createEmpty();
-        if (!body.holds(new EvaluationFrame(state, state, new ReplayTool.Visits(0), slots))) {
-            throw new IllegalStateException("there is no initial state");
-        }
-        return state;
+        boolean exists = body.holds(new EvaluationFrame(state, state, new ReplayTool.Visits(0), slots));
+        return exists ? Optional.of(state) : Optional.empty();
     }
 
     /** Thrown for a part of a definition that only TLC can evaluate. */

@@ -30,6 +30,9 @@ import tlc2.value.impl.Value;
  * class determines which leader could have sent it.
  */
 public final class UnloggedSends {
+    /** The kinds of send that a trace's header may omit. */
+    public static final Set<String> EVENTS = Set.of("SendAppendEntries", "Heartbeat");
+
     /** The maximum number of past leaderships remembered in a spec state. */
     private static final int MAX_LEADERSHIPS = 64;
 
@@ -76,7 +79,7 @@ public final class UnloggedSends {
         this.spec = spec;
         this.cluster = spec.cluster();
         this.omitsAllSends = omits.contains("SendAppendEntries");
-        this.omitsHeartbeats = omitsAllSends || omits.contains("Heartbeat");
+        this.omitsHeartbeats = !Collections.disjoint(omits, EVENTS);
         this.nothingObserved = cluster.observes(Set.of());
     }
 
@@ -125,6 +128,7 @@ public final class UnloggedSends {
         if (!omitsAllSends && pattern.entries != null && pattern.entries.size() > 0) {
             return Matches.NONE;
         }
+        spec.modules().require("unlogged-sends");
         boolean isComplete = leaderships.size() < MAX_LEADERSHIPS;
         Set<PackedMessage> found = new LinkedHashSet<>();
         long bytes = 0;

@@ -3,15 +3,19 @@ package dev.checkedraft.replay.tlc;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.eval.CompiledAction;
 import dev.checkedraft.trace.Membership;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.zip.CRC32;
+import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.parser.SyntaxTreeNode;
 import tla2sany.semantic.ASTConstants;
@@ -21,7 +25,6 @@ import tlc2.tool.TLCState;
 import tlc2.tool.TLCStateMut;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
-import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
@@ -33,16 +36,18 @@ import util.UniqueString;
  *
  * <p>{@code Raft.compiled} is for clusters in which all servers always vote, {@code RaftMembership.compiled} for those
  * with membership changes. CompiledSpecTest writes both files, and compares them with what TLC parses. A file has the
- * checksum of the spec, a line with the variables, one for each branch, and one for each action.
+ * hash of the spec, a line with the variables, one for each branch, and one for each action.
  *
  * @param branches the branches of the spec, indexed by their marks
  * @param actions the actions of Raft.tla that could be compiled
  * @param any compiles an action of AnyRaft.tla, by its name; few traces need more than one
+ * @param init the initial predicate; null if it could not be compiled
  */
 record CompiledSpec(
         List<Branch> branches,
         Map<Action, CompiledAction> actions,
         Function<String, CompiledAction> any,
+        @Nullable CompiledAction init,
         TLCState initial) {
     /** The prefix of the names of AnyRaft.tla's actions in RaftTrace.tla. */
     static final String ANY = "AnyRaft!";
@@ -50,18 +55,15 @@ record CompiledSpec(
     /** The name of the line with the initial state. */
     static final String INITIAL = "TraceInit";
 
-    private static final List<String> MODULES = List.of("RaftTrace", "AnyRaft", "RaftMembership", "RaftTraceMembers");
-
     /**
      * Loads the compiled spec for these servers; null if the file was compiled from another version of the spec.
      *
      * @param isFixed whether all servers vote from the beginning to the end
      */
-    static @Nullable CompiledSpec load(TlcValues cluster, Membership membership, boolean isFixed, String raft) {
+    static @Nullable CompiledSpec load(TlcValues cluster, Membership membership, boolean isFixed, String hash) {
         String file = file(isFixed);
-        List<String> lines =
-                SpecEvaluator.resource("replay/tlc/" + file).lines().toList();
-        if (lines.isEmpty() || !lines.get(0).equals(checksum(raft))) {
+        List<String> lines = lines(file);
+        if (lines.isEmpty() || !lines.get(0).equals(hash)) {
             return null;
         }
         declare(lines.get(1).split(" "));
@@ -87,19 +89,25 @@ record CompiledSpec(
         for (Action action : isFixed ? Action.OF_RAFT : List.of(Action.values())) {
             raftActions.put(action, actions.apply(action.label()));
         }
+        CompiledAction init = actions.apply(INITIAL);
         return new CompiledSpec(
                 List.copyOf(branches),
                 raftActions,
                 name -> actions.apply(ANY + name),
-                actions.apply(INITIAL).initial());
+                init,
+                init.initial().orElseThrow());
     }
 
-    /** Whether the files were compiled from this spec. */
-    static boolean isOf(String raft) {
-        return SpecEvaluator.resource("replay/tlc/" + file(true))
-                .lines()
-                .limit(1)
-                .anyMatch(checksum(raft)::equals);
+    /** This spec for another cluster. The spec is parsed for that cluster only if some part needs it. */
+    CompiledSpec forCluster(TlcValues cluster, Membership membership, Supplier<ParsedSpec> parsed) {
+        Map<String, Value> constants = constants(cluster, membership);
+        Map<Action, CompiledAction> linked = new EnumMap<>(Action.class);
+        actions.forEach((action, code) -> code.with(constants).ifPresent(its -> linked.put(action, its)));
+        TLCState first = Optional.ofNullable(init)
+                .flatMap(code -> code.with(constants))
+                .flatMap(CompiledAction::initial)
+                .orElseGet(() -> parsed.get().initial());
+        return new CompiledSpec(branches, linked, name -> parsed.get().any(name), null, first);
     }
 
     /** The name of the file with the compiled spec. */
@@ -107,19 +115,16 @@ record CompiledSpec(
         return isFixed ? "Raft.compiled" : "RaftMembership.compiled";
     }
 
-    /**
-     * The checksum of all modules that TLC parses. All are included because the numbers that TLC gives to variables
-     * depend on every definition.
-     */
-    static String checksum(String raft) {
-        CRC32 sum = new CRC32();
-        sum.update(raft.getBytes(StandardCharsets.UTF_8));
-        for (String module : MODULES) {
-            for (String line : SpecEvaluator.source(module)) {
-                sum.update(line.getBytes(StandardCharsets.UTF_8));
-            }
+    private static List<String> lines(String file) {
+        try (InputStream in = CompiledSpec.class.getResourceAsStream(file)) {
+            return in == null
+                    ? List.of()
+                    : new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                            .lines()
+                            .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return Long.toHexString(sum.getValue());
     }
 
     /** The constants of RaftTrace.cfg. */
@@ -132,7 +137,7 @@ record CompiledSpec(
         constants.put("Nil", empty);
         constants.put("TRUE", BoolValue.ValTrue);
         constants.put("FALSE", BoolValue.ValFalse);
-        constants.put("Configurations", SetEnumValue.EmptySet);
+        constants.putAll(TraceConstants.SETS);
         constants.put("OnAppend", TlcValues.bool(membership.onAppend()));
         constants.put("Initial", Entries.voterSets(membership.voters()));
         Value[] election = new Value[servers.size()];

@@ -6,6 +6,7 @@ import dev.checkedraft.replay.eval.Functions;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -104,6 +105,18 @@ public final class Entries {
         ModelValue value = (ModelValue) ModelValue.make("voters " + voters);
         value.setData(voterSets(voters));
         return value;
+    }
+
+    /** The {@link #configuration} for a set of sets of names. */
+    static Value configurationOf(Value voterSets) {
+        return configuration(voters(voterSets));
+    }
+
+    /** Whether a value has exactly the fields of an entry. */
+    static boolean isEntry(Value value) {
+        return value instanceof RecordValue record
+                && record.names.length == NAMES.length
+                && Arrays.asList(record.names).containsAll(Arrays.asList(NAMES));
     }
 
     /** A configuration as a set of sets of names. */

@@ -4,6 +4,7 @@ import static dev.checkedraft.core.Action.CHANGE_VOTERS;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.eval.CompiledAction;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.StateField;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -12,12 +13,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.st.Location;
 import tlc2.tool.EvalControl;
+import tlc2.tool.StateVec;
 import tlc2.tool.TLCState;
 import tlc2.tool.coverage.CostModel;
 import tlc2.tool.impl.ReplayTool;
@@ -51,13 +54,16 @@ final class ParsedSpec {
 
     private final List<Branch> branches;
     private final OpDefNode next;
+    private final boolean isInterpreted;
 
     /**
      * @param isFixed whether all servers vote from the beginning to the end
+     * @param isInterpreted whether the actions must not be compiled
      * @param texts returns the spec's text at a location
      */
-    ParsedSpec(ReplayTool tool, boolean isFixed, Function<Location, String> texts) {
+    ParsedSpec(ReplayTool tool, boolean isFixed, boolean isInterpreted, Function<Location, String> texts) {
         this.tool = tool;
+        this.isInterpreted = isInterpreted;
         List<OpDefNode> definitions = new ArrayList<>();
         for (Action action : Action.OF_RAFT) {
             OpDefNode step = tool.definition(action.label() + "Step");
@@ -80,15 +86,36 @@ final class ParsedSpec {
     /** Compiles all actions that can be compiled. */
     CompiledSpec compiled() {
         Map<Action, CompiledAction> compiled = new EnumMap<>(Action.class);
-        actions.forEach((action, definition) -> CompiledAction.of(tool, definition, action == CHANGE_VOTERS)
-                .ifPresent(code -> compiled.put(action, code)));
-        return new CompiledSpec(
-                branches, compiled, this::any, tool.getInitStates().elementAt(0));
+        if (!isInterpreted) {
+            actions.forEach((action, definition) ->
+                    CompiledAction.of(tool, definition, true).ifPresent(code -> compiled.put(action, code)));
+        }
+        Optional<CompiledAction> init = CompiledAction.ofInitial(tool, tool.definition(CompiledSpec.INITIAL));
+        return new CompiledSpec(branches, compiled, this::any, init.orElse(null), initial());
     }
 
-    private CompiledAction any(String action) {
+    /** @throws NotEvaluated unless there is exactly one initial state, and it has no messages */
+    TLCState initial() {
+        StateVec states;
+        try {
+            states = tool.getInitStates();
+        } catch (RuntimeException e) {
+            throw EditedSteps.failure("Init", e);
+        }
+        if (states.size() != 1
+                || !states.elementAt(0).allAssigned()
+                || Variables.messages(states.elementAt(0)).size() > 0) {
+            throw new NotEvaluated(
+                    "Init in Raft.tla has changed, but the validator needs exactly one initial state, without messages: "
+                            + TraceSpec.ADVICE);
+        }
+        return states.elementAt(0);
+    }
+
+    CompiledAction any(String action) {
         return CompiledAction.of(tool, tool.definition(CompiledSpec.ANY + action), true)
-                .orElseThrow(() -> new IllegalStateException("cannot compile " + action + " of AnyRaft.tla"));
+                .orElseThrow(() -> new NotEvaluated(action
+                        + " in AnyRaft.tla has changed, and the validator cannot compile it: " + TraceSpec.ADVICE));
     }
 
     ReplayTool tool() {

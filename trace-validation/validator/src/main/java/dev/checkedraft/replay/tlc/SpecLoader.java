@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Loads the specs for every command. SANY and TLC read only plain text, so this converts other encodings, mathematical
@@ -58,9 +60,16 @@ public final class SpecLoader {
         return changed;
     }
 
-    /** The plain text of a file with this name. */
-    static String read(InputStream in, String name) throws IOException {
-        return plain(new String(TextInput.utf8(in).readAllBytes(), StandardCharsets.UTF_8), name);
+    /** The plain text of a built-in module, configuration or plan; null if there is none with this name. */
+    static @Nullable String builtInText(String file) throws IOException {
+        for (String folder : List.of("spec/tla/", "replay/tla/", "spec/tla/proof/", "spec/tla/models/")) {
+            try (InputStream in = SpecLoader.class.getResourceAsStream("/dev/checkedraft/" + folder + file)) {
+                if (in != null) {
+                    return plain(new String(TextInput.utf8(in).readAllBytes(), StandardCharsets.UTF_8), file);
+                }
+            }
+        }
+        return null;
     }
 
     private static String plain(String text, String name) {

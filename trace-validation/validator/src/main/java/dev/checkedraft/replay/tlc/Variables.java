@@ -13,7 +13,7 @@ import util.UniqueString;
 /** Reads and changes the variables of the spec in one of TLC's states. */
 public final class Variables {
     static final UniqueString EVENT = UniqueString.uniqueStringOf("event");
-    private static final UniqueString MESSAGES = UniqueString.uniqueStringOf("messages");
+    static final UniqueString MESSAGES = UniqueString.uniqueStringOf("messages");
     private static final UniqueString LOG = UniqueString.uniqueStringOf("log");
     static final UniqueString STORED = UniqueString.uniqueStringOf("stored");
     private static final UniqueString TERM = UniqueString.uniqueStringOf("currentTerm");

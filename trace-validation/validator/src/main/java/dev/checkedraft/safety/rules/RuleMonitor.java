@@ -1,5 +1,6 @@
 package dev.checkedraft.safety.rules;
 
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.Promise.Kind;
 import dev.checkedraft.trace.Quorums;
@@ -85,6 +86,7 @@ public final class RuleMonitor {
      * @param whyNoQuorums why they cannot, or why promises are assumed
      */
     public RuleMonitor(@Nullable Quorums quorums, String whyNoQuorums, Consumer<RuleViolation> violations) {
+        TraceSpec.BUILT_IN.require("message-rules");
         this.quorums = quorums;
         this.whyNoQuorums = whyNoQuorums;
         this.violations = violations;

@@ -1,7 +1,6 @@
 package dev.checkedraft.replay.tlc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,10 +9,10 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.replay.eval.CompiledAction;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Test;
@@ -42,15 +42,13 @@ class CompiledSpecTest {
     @CsvSource({"1, true", "3, true", "5, true", "1, false", "3, false", "5, false"})
     void compiledFileAgreesWithParsedSpec(int size, boolean isFixed) throws IOException {
         List<String> servers = List.of("e", "b", "d", "a", "c").subList(0, size);
-        ReplayTool tool = SpecEvaluator.load(
+        ReplayTool tool = TraceSpec.BUILT_IN.load(
                 servers,
                 isFixed
                         ? SpecEvaluator.fixed(servers, Quorums.majorities(size))
                         : new Membership(Voters.of(servers.subList(size / 2, size)), size == 3, Map.of()),
-                SpecEvaluator.raft(),
-                isFixed,
-                (folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver));
-        String text = text(new ParsedSpec(tool, isFixed, SpecEvaluator::text), isFixed);
+                isFixed);
+        String text = text(new ParsedSpec(tool, isFixed, false, SpecEvaluator::text), isFixed);
         Path file = FOLDER.resolve(CompiledSpec.file(isFixed));
         if (Boolean.getBoolean("raft.rewrite")) {
             Files.writeString(file, text);
@@ -61,34 +59,34 @@ class CompiledSpecTest {
     @Test
     void initialStateAgreesWithParsedSpec() {
         List<String> servers = List.of("b", "a");
-        CompiledSpec prepared = prepared(servers, SpecEvaluator.raft());
+        CompiledSpec prepared = prepared(servers, TraceSpec.BUILT_IN);
         assumeFalse(
                 Boolean.getBoolean("raft.rewrite"), "the rewritten file is on the class path from the next build on");
         assertNotNull(prepared);
-        SpecEvaluator parsed = SpecEvaluator.of(servers, SpecEvaluator.raft() + " ");
+        SpecEvaluator parsed = evaluator(servers, SpecEvaluator.raft() + " ");
         assertEquals(parsed.initial(), prepared.initial());
     }
 
     @Test
-    void specIsNotEdited() {
-        assumeFalse(Boolean.getBoolean("raft.rewrite"));
-        assertFalse(SpecEvaluator.isEdited());
-    }
-
-    @Test
     void ignoresCompiledFileOfAnotherSpec() {
-        assertNull(prepared(List.of("a"), SpecEvaluator.raft() + " "));
-        assertFalse(CompiledSpec.isOf(SpecEvaluator.raft() + " "));
+        assertNull(prepared(List.of("a"), TraceSpec.BUILT_IN.with("Raft", SpecEvaluator.raft() + " ")));
     }
 
-    private static @Nullable CompiledSpec prepared(List<String> servers, String raft) {
+    private static SpecEvaluator evaluator(List<String> servers, String raft) {
+        return SpecEvaluator.of(new TraceHeader(servers, Set.of(), Map.of()), TraceSpec.BUILT_IN.with("Raft", raft));
+    }
+
+    private static @Nullable CompiledSpec prepared(List<String> servers, TraceSpec spec) {
         return CompiledSpec.load(
-                new TlcValues(servers), SpecEvaluator.fixed(servers, Quorums.majorities(servers.size())), true, raft);
+                new TlcValues(servers),
+                SpecEvaluator.fixed(servers, Quorums.majorities(servers.size())),
+                true,
+                spec.hash());
     }
 
     private static String text(ParsedSpec parsed, boolean isFixed) {
         CompiledSpec spec = parsed.compiled();
-        StringBuilder text = new StringBuilder(CompiledSpec.checksum(SpecEvaluator.raft()));
+        StringBuilder text = new StringBuilder(TraceSpec.BUILT_IN.hash());
         text.append('\n')
                 .append(Arrays.stream(TLCState.vars)
                         .map(variable -> variable.getName().toString())
@@ -135,7 +133,7 @@ class CompiledSpecTest {
         return text.append('\n')
                 .append(CompiledSpec.INITIAL)
                 .append('\t')
-                .append(CompiledAction.ofInitial(parsed.tool(), parsed.tool().definition(CompiledSpec.INITIAL)))
+                .append(spec.init())
                 .append('\n')
                 .toString();
     }
@@ -143,7 +141,7 @@ class CompiledSpecTest {
     @Test
     void aTypoInAnEditedSpecHasItsFileAndLine() {
         String edited = SpecEvaluator.raft().replace("Max(a, b) == IF a", "Max(a, b) == IF c");
-        String message = assertThrows(UncheckedIOException.class, () -> SpecEvaluator.of(List.of("n1"), edited))
+        String message = assertThrows(UncheckedIOException.class, () -> evaluator(List.of("n1"), edited))
                 .getCause()
                 .getMessage();
         assertTrue(message.matches("Raft\\.tla:\\d+:\\d+: Unknown operator.*"), message);

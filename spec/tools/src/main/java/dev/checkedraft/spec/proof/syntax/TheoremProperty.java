@@ -3,6 +3,7 @@ package dev.checkedraft.spec.proof.syntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
@@ -115,6 +116,13 @@ public record TheoremProperty(
         return definition == null || definition.getArity() > 0
                 ? null
                 : definition.getName().toString().replaceFirst(".*!", "");
+    }
+
+    /** This property as seen through an instance of its module. */
+    public TheoremProperty within(SubstInNode instance) {
+        List<SubstInNode> outer =
+                Stream.concat(Stream.of(instance), instances.stream()).toList();
+        return new TheoremProperty(module, conjunct, kind, formula, outer);
     }
 
     /** The name for reports. */

@@ -1,0 +1,199 @@
+package dev.checkedraft.replay.safety;
+
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
+import dev.checkedraft.safety.Property;
+import dev.checkedraft.spec.evaluation.Evaluator;
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.proof.syntax.TheoremProperty;
+import dev.checkedraft.spec.proof.syntax.UsedVariables;
+import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.substitute.SpecText;
+import dev.checkedraft.spec.substitute.Substitutes;
+import dev.checkedraft.trace.StateField;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.SemanticNode;
+
+/** Divides the properties in a spec's theorems into those that Java may check, and those that TLC must evaluate. */
+public final class EditedProperties {
+
+    /** Before the name of the constant that holds a variable's value after the next step. */
+    static final String NEXT = "replayed_";
+
+    /** The action that takes that step, and records it in the history variables. */
+    static final String STEP = "ReplayedNext";
+
+    static final List<String> VARIABLES =
+            Stream.concat(StateField.NAMES.stream(), Stream.of("messages")).toList();
+
+    private static final String MODULE = "Replayed";
+    private static final Map<List<Object>, EditedProperties> CACHE = new ConcurrentHashMap<>();
+
+    /**
+     * A property for TLC to evaluate.
+     *
+     * @param index its position among the properties of its module
+     * @param uses the variables that it depends on
+     * @param isEdited false if it is unchanged, but Java has no copy, and its proof was about other actions
+     */
+    record Evaluated(TheoremProperty property, int index, Set<String> uses, boolean isEdited) {}
+
+    private final SpecText text;
+    private final boolean isFixed;
+    private final Set<Property> copies = EnumSet.allOf(Property.class);
+    private final List<Evaluated> evaluated = new ArrayList<>();
+    private @Nullable Evaluator evaluator;
+
+    private EditedProperties(SpecText text, boolean isFixed) {
+        this.text = text;
+        this.isFixed = isFixed;
+    }
+
+    /**
+     * @param withImplied whether to evaluate the properties without a Java copy if the actions were edited
+     * @throws NotEvaluated if an edited theorem cannot be checked on a trace
+     */
+    public static EditedProperties of(SpecEvaluator spec, boolean withImplied) {
+        boolean needsImplied = withImplied && spec.hasEditedActions();
+        List<Object> key = List.of(spec.modules(), spec.isFixed(), needsImplied);
+        EditedProperties properties = CACHE.get(key);
+        if (properties == null) {
+            properties = new EditedProperties(spec.modules().substitutes().spec(), spec.isFixed());
+            properties.divide(spec.modules(), needsImplied);
+            CACHE.put(key, properties);
+        }
+        return properties;
+    }
+
+    private void divide(TraceSpec spec, boolean needsImplied) {
+        Substitutes substitutes = spec.substitutes();
+        String theorems = isFixed ? "raft-properties" : "membership-properties";
+        String behaviors = isFixed ? "history-spec" : "membership-history-spec";
+        boolean isHistoryEdited = !substitutes.isValid("history");
+        if (substitutes.isValid(theorems) && substitutes.isValid(behaviors) && !isHistoryEdited && !needsImplied) {
+            return;
+        }
+        List<ModuleNode> modules = List.of(text.module(module()), text.module(isFixed ? "Raft" : "RaftMembership"));
+        spec.require(behaviors);
+        copies.clear();
+        List<String> variables = Stream.of(modules.get(0).getVariableDecls())
+                .map(variable -> variable.getName().toString())
+                .toList();
+        for (ModuleNode module : modules) {
+            List<TheoremProperty> all = TheoremProperty.of(module);
+            for (int index = 0; index < all.size(); index++) {
+                TheoremProperty property = all.get(index);
+                Set<String> uses = new HashSet<>(UsedVariables.of(property.conjunct()));
+                uses.retainAll(variables);
+                boolean isSupported = property.kind() != TheoremProperty.Kind.UNSUPPORTED;
+                boolean usesHistory = uses.contains("elected") || uses.contains("committed");
+                boolean isEdited =
+                        !substitutes.isValid(theorems, property) || (isHistoryEdited && usesHistory && isSupported);
+                Property copy = copyOf(property);
+                if (isEdited && !isSupported) {
+                    throw new NotEvaluated(property.name() + " was not checked: on a trace, a theorem must have the"
+                            + " form Spec => []P or Spec => [][A]_v");
+                } else if (isEdited || (copy == null && needsImplied && isSupported)) {
+                    evaluated.add(new Evaluated(property, index, uses, isEdited));
+                } else if (copy != null) {
+                    copies.add(copy);
+                }
+            }
+        }
+    }
+
+    private static @Nullable Property copyOf(TheoremProperty property) {
+        return TraceSafety.PROPERTIES.stream()
+                .filter(copy -> copy.label().equals(property.definition()))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private String module() {
+        return isFixed ? "RaftProperties" : "RaftMembershipProperties";
+    }
+
+    /** Whether the Java check of a property stands for one in the spec's theorems. */
+    public boolean hasCopy(Property property) {
+        return copies.contains(property);
+    }
+
+    List<Evaluated> evaluated() {
+        return evaluated;
+    }
+
+    /**
+     * Notes that the properties cannot be evaluated.
+     *
+     * @throws NotEvaluated if one of them was edited
+     */
+    public void requireUnedited(String reason) {
+        List<String> names = evaluated.stream()
+                .filter(Evaluated::isEdited)
+                .map(one -> one.property.name())
+                .distinct()
+                .toList();
+        if (!names.isEmpty()) {
+            throw new NotEvaluated("the edits of " + String.join(", ", names) + " were not checked: " + reason);
+        }
+    }
+
+    /** The formulas that TLC evaluates: the properties, and the action that records the history. */
+    Stream<SemanticNode> formulas() {
+        return Stream.concat(
+                evaluated.stream().map(one -> one.property.conjunct()),
+                Stream.of(text.module(module()).getOpDef("HistoryNext")));
+    }
+
+    /** TLC's evaluator for the properties, which is loaded on first use. */
+    synchronized Evaluator evaluator() {
+        Evaluator loaded = evaluator;
+        if (loaded == null) {
+            try {
+                loaded = load();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            evaluator = loaded;
+        }
+        return loaded;
+    }
+
+    private Evaluator load() throws IOException {
+        List<String> constants = new ArrayList<>();
+        StringBuilder init = new StringBuilder();
+        StringBuilder step = new StringBuilder();
+        for (String variable : VARIABLES) {
+            constants.add(NEXT + variable);
+            init.append(variable + " = " + NEXT + variable + " /\\ ");
+            step.append(variable + "' = " + NEXT + variable + " /\\ ");
+        }
+        Path folder = Cleanup.temporaryDirectory("properties");
+        text.write(module(), folder);
+        Files.write(
+                folder.resolve(MODULE + ".tla"),
+                List.of(
+                        "---- MODULE " + MODULE + " ----",
+                        "EXTENDS " + module(),
+                        "CONSTANTS " + String.join(", ", constants),
+                        "ReplayedInit == " + init + "HistoryInit",
+                        STEP + " == " + step + "HistoryNext",
+                        "===="));
+        Stream.of(text.module(module()).getConstantDecls())
+                .forEach(constant -> constants.add(constant.getName().toString()));
+        return Evaluator.of(folder, MODULE, "ReplayedInit", STEP, constants);
+    }
+}

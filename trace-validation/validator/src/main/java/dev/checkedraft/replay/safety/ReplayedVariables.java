@@ -1,0 +1,158 @@
+package dev.checkedraft.replay.safety;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.spec.evaluation.State;
+import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.trace.StateField;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Copies the states of a replay to the evaluator of the {@link EditedProperties}, which has its own copy of TLC. Servers
+ * and values become model values, as in a model. {@code Value} and {@code Configurations} hold those seen so far.
+ */
+final class ReplayedVariables {
+
+    private static final TlaValue NIL = new TlaValue.Atom("Nil");
+    private static final TlaValue NO_OP = new TlaValue.Atom("NoOp");
+    private static final TlaValue EMPTY = new TlaValue.Set(Set.of());
+
+    private final State constants;
+    private final TlcValues cluster;
+    private TLCState copied;
+    private boolean hasNewConstants;
+
+    @SuppressWarnings("nullness:method.invocation") // all fields are set first
+    ReplayedVariables(State constants, SpecEvaluator spec, TLCState initial) {
+        this.constants = constants;
+        cluster = spec.cluster();
+        copied = initial;
+        constants.set("Server", servers(cluster.servers()));
+        constants.set("Nil", NIL);
+        constants.set("NoOp", NO_OP);
+        constants.set("Value", EMPTY);
+        if (!spec.isFixed()) {
+            constants.set("Initial", configuration(spec.membership().voters()));
+            constants.set("Configurations", EMPTY);
+        }
+        constants.set(EditedProperties.NEXT + "messages", EMPTY);
+        for (String variable : StateField.NAMES) {
+            constants.set(EditedProperties.NEXT + variable, byServer(variable, Variables.value(initial, variable)));
+        }
+    }
+
+    /** Copies what has changed since the last state, and adds the messages. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged value is usually the same object
+    void update(TLCState state, List<PackedMessage> sent) {
+        hasNewConstants = false;
+        for (String variable : StateField.NAMES) {
+            for (Value server : cluster.names()) {
+                Value old = Variables.valueAt(copied, variable, server);
+                Value now = Variables.valueAt(state, variable, server);
+                if (now != old && variable.equals("log")) {
+                    int kept = LogValue.commonPrefix(old, now);
+                    List<TlaValue> appended = entries(LogValue.subSeq(now, kept + 1, LogValue.length(now)));
+                    constants.splice(EditedProperties.NEXT + variable, server(server), kept, appended);
+                } else if (now != old) {
+                    constants.set(EditedProperties.NEXT + variable, server(server), convert(variable, now));
+                }
+            }
+        }
+        for (PackedMessage message : sent) {
+            constants.add(EditedProperties.NEXT + "messages", message(cluster.message(message)));
+        }
+        copied = state;
+    }
+
+    /** Whether the last update added a value or a configuration. */
+    boolean hasNewConstants() {
+        return hasNewConstants;
+    }
+
+    private TlaValue message(RecordValue message) {
+        Map<String, TlaValue> fields = new LinkedHashMap<>();
+        for (int k = 0; k < message.names.length; k++) {
+            String field = message.names[k].toString();
+            fields.put(field, convert(field, message.values[k]));
+        }
+        return new TlaValue.Struct(fields);
+    }
+
+    private TlaValue byServer(String field, Value function) {
+        Map<TlaValue, TlaValue> values = new LinkedHashMap<>();
+        cluster.names().forEach(server -> values.put(server(server), convert(field, Variables.at(function, server))));
+        return new TlaValue.Function(values);
+    }
+
+    /** A server's variable, or a message's field. */
+    private TlaValue convert(String field, Value value) {
+        if (value instanceof IntValue number) {
+            return new TlaValue.Int(number.val);
+        } else if (value instanceof BoolValue flag) {
+            return new TlaValue.Bool(flag.val);
+        }
+        return switch (field) {
+            case "role", "type" -> new TlaValue.Str(Variables.text(value));
+            case "log", "entries" -> new TlaValue.Tuple(entries(value));
+            case "matchIndex" -> byServer(field, value);
+            case "votesGranted", "votesRefused" ->
+                servers(LogValue.elements(value).all().stream()
+                        .map(Variables::text)
+                        .toList());
+            default -> Variables.text(value).isEmpty() ? NIL : server(value);
+        };
+    }
+
+    private List<TlaValue> entries(Value log) {
+        List<TlaValue> entries = new ArrayList<>();
+        for (Entry entry : Entries.list(log)) {
+            entries.add(
+                    new TlaValue.Struct(Map.of("term", new TlaValue.Int((int) entry.term()), "value", value(entry))));
+        }
+        return entries;
+    }
+
+    private TlaValue value(Entry entry) {
+        Voters voters = entry.voters();
+        if (voters == null && entry.value().equals(Entry.NO_OP)) {
+            return NO_OP;
+        }
+        // The quotation marks keep a value distinct from a server of that name.
+        TlaValue value = voters == null ? new TlaValue.Atom('"' + entry.value() + '"') : configuration(voters);
+        hasNewConstants |= constants.add(voters == null ? "Value" : "Configurations", value);
+        return value;
+    }
+
+    private static TlaValue configuration(Voters voters) {
+        return new TlaValue.Set(
+                voters.sets().stream().map(ReplayedVariables::servers).collect(Collectors.toSet()));
+    }
+
+    private static TlaValue servers(List<String> names) {
+        return new TlaValue.Set(names.stream().map(ReplayedVariables::server).collect(Collectors.toSet()));
+    }
+
+    private static TlaValue server(Value name) {
+        return server(Variables.text(name));
+    }
+
+    private static TlaValue server(String name) {
+        return new TlaValue.Atom(name.equals("Nil") || name.equals("NoOp") ? "server " + name : name);
+    }
+}

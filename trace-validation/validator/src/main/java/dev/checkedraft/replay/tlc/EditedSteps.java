@@ -1,0 +1,84 @@
+package dev.checkedraft.replay.tlc;
+
+import dev.checkedraft.spec.substitute.NotEvaluated;
+import java.util.List;
+import java.util.function.Supplier;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** Evaluates edited actions, and checks that each step has the form that the rest of the validator expects. */
+final class EditedSteps {
+
+    private static final int MAX_ERROR_LENGTH = 200;
+
+    private EditedSteps() {}
+
+    /**
+     * The steps of a server's action.
+     *
+     * @throws NotEvaluated if the action has no value, or takes a step that a trace cannot describe
+     */
+    static List<TLCState> of(
+            String action, TlcValues cluster, Value node, TLCState before, Supplier<List<TLCState>> evaluation) {
+        try {
+            List<TLCState> steps = evaluation.get();
+            for (TLCState after : steps) {
+                checkServers(cluster, node, before, after);
+                checkMessages(cluster, after);
+            }
+            return steps;
+        } catch (RuntimeException | StackOverflowError e) {
+            throw failure(action, e);
+        }
+    }
+
+    /** The exception for an edited definition whose evaluation has failed. */
+    static NotEvaluated failure(String definition, Throwable cause) {
+        String error =
+                String.valueOf(cause.getMessage()).replaceAll("\\s+", " ").strip();
+        return new NotEvaluated(
+                definition + " cannot be evaluated in the edited spec ("
+                        + error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)) + "): " + TraceSpec.ADVICE,
+                cause);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged value is usually the same object
+    private static void checkServers(TlcValues cluster, Value node, TLCState before, TLCState after) {
+        for (UniqueString variable : Variables.FIELDS) {
+            Value old = (Value) before.lookup(variable);
+            if (!(after.lookup(variable) instanceof Value now)) {
+                throw new IllegalStateException("it does not determine " + variable + "'");
+            }
+            for (int k = 0; now != old && k < cluster.servers().size(); k++) {
+                Value server = cluster.name(k);
+                Value was = Variables.at(old, server);
+                Value is = Variables.at(now, server);
+                if (was != is && !server.equals(node) && !was.equals(is)) {
+                    throw new IllegalStateException("it changes another server's " + variable);
+                }
+            }
+        }
+        Value log = Variables.log(after, node);
+        int length = LogValue.length(log);
+        if (length > 0 && !Entries.isEntry(LogValue.element(log, length))) {
+            throw new IllegalStateException("traces have no entry like " + LogValue.element(log, length));
+        }
+    }
+
+    private static void checkMessages(TlcValues cluster, TLCState after) {
+        if (!(after.lookup(Variables.MESSAGES) instanceof Value)) {
+            throw new IllegalStateException("it does not determine messages'");
+        }
+        SetEnumValue messages = Variables.messages(after);
+        for (int k = 0; k < messages.elems.size(); k++) {
+            RecordValue message = (RecordValue) messages.elems.elementAt(k).normalize();
+            if (!cluster.is(message, cluster.packet(message))) {
+                throw new IllegalStateException("traces have no message like " + message);
+            }
+        }
+    }
+}

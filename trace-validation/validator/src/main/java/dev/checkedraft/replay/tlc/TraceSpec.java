@@ -1,0 +1,232 @@
+package dev.checkedraft.replay.tlc;
+
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.substitute.SpecText;
+import dev.checkedraft.spec.substitute.Substitutes;
+import dev.checkedraft.trace.Membership;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import tlc2.tool.impl.ReplayTool;
+import tlc2.tool.impl.Tool;
+import util.FilenameToStream;
+import util.ToolIO;
+
+/** Loads RaftTrace.tla and the modules that it needs into TLC, with those substitutes that are valid for their text. */
+public final class TraceSpec {
+
+    /** The spec on the class path. In a checkout, it includes the user's edits. */
+    public static final TraceSpec BUILT_IN = new TraceSpec(new SpecText(SpecLoader::builtInText));
+
+    /** The advice for an edit that the validator cannot evaluate. */
+    public static final String ADVICE = "see \"After editing the spec\" in docs/VERDICTS.md";
+
+    /** The module for traces with membership changes. */
+    private static final String MEMBERS = "RaftTraceMembers";
+
+    /** What TLC reads. All of it affects the compiled spec, because the numbers of variables depend on every definition. */
+    private static final List<String> FILES = List.of(
+            "Raft.tla",
+            "AnyRaft.tla",
+            "RaftMembership.tla",
+            "RaftTrace.tla",
+            "RaftTrace.cfg",
+            MEMBERS + ".tla",
+            MEMBERS + ".cfg");
+
+    private final SpecText text;
+    private final Substitutes substitutes;
+
+    /** The spec as it was last compiled, by whether membership is fixed. */
+    private final Map<Boolean, CompiledSpec> compiled = new ConcurrentHashMap<>();
+
+    private TraceSpec(SpecText text) {
+        this.text = text;
+        substitutes = new Substitutes(text);
+    }
+
+    /** This spec with another text for a module. */
+    public TraceSpec with(String module, String edited) {
+        return new TraceSpec(text.with(module + ".tla", edited));
+    }
+
+    public Substitutes substitutes() {
+        return substitutes;
+    }
+
+    /** @throws NotEvaluated if an edit has invalidated this substitute */
+    public void require(String substitute) {
+        substitutes.require(substitute, ADVICE);
+    }
+
+    /** @throws NotEvaluated if the validator's way to replay an event does not fit the spec */
+    void requireReplayable(boolean isFixed) {
+        requireTraceState();
+        requireIn(MEMBERS, isFixed ? "event-actions" : "membership-event-actions");
+        requireIn(MEMBERS, "event-comparison");
+    }
+
+    /** @throws NotEvaluated if traces cannot describe the spec's states */
+    public void requireTraceState() {
+        requireIn("Raft", "trace-state");
+    }
+
+    private void requireIn(String module, String substitute) {
+        if (!substitutes.isValid(substitute)) {
+            // A syntax error is an error, not an undecided verdict.
+            text.module(module);
+            require(substitute);
+        }
+    }
+
+    /** Whether Init, an action or anything that they use was edited. */
+    public boolean hasEditedActions(boolean isFixed) {
+        return !substitutes.isValid(isFixed ? "raft-actions" : "membership-actions");
+    }
+
+    /** Whether only TLC's interpreter may evaluate the actions, without any Java operator for configurations. */
+    boolean needsInterpreter(boolean isFixed) {
+        return !isFixed && !substitutes.isValid("configuration-operators");
+    }
+
+    /** Identifies the exact text from which a {@link CompiledSpec} was compiled. */
+    String hash() {
+        return text.hash(FILES);
+    }
+
+    /** Compiles the actions for a cluster. Parsing is slow, so it is avoided if they are already compiled for another. */
+    CompiledSpec compile(TlcValues cluster, Membership membership, boolean isFixed, Supplier<ParsedSpec> parsed) {
+        CompiledSpec shipped =
+                hasEditedActions(isFixed) ? null : CompiledSpec.load(cluster, membership, isFixed, hash());
+        if (shipped != null) {
+            return shipped;
+        }
+        CompiledSpec other = compiled.get(isFixed);
+        if (other != null) {
+            return other.forCluster(cluster, membership, parsed);
+        }
+        CompiledSpec first = parsed.get().compiled();
+        compiled.put(isFixed, first);
+        return first;
+    }
+
+    /**
+     * Writes RaftTrace.tla and the modules it needs to a directory, unchanged.
+     *
+     * @return the configuration of RaftTrace.tla for these servers, without any substitute
+     */
+    public String writeModules(Path folder, List<String> servers) throws IOException {
+        text.write("RaftTrace", folder);
+        return config(servers, SpecEvaluator.fixed(servers, null));
+    }
+
+    /** Loads RaftTrace.tla for a cluster into the validator's evaluator. */
+    public ReplayTool load(List<String> servers, Membership membership, boolean isFixed) {
+        ReplayTool tool = load(
+                servers,
+                membership,
+                isFixed,
+                (folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver));
+        TraceConstants.bind(tool);
+        if (needsInterpreter(isFixed)) {
+            tool.storeConfigurationsAs(Entries::configurationOf);
+        } else if (!isFixed) {
+            tool.overrideMembershipOperators();
+        }
+        return tool;
+    }
+
+    /**
+     * Loads RaftTrace.tla for a cluster.
+     *
+     * @param make creates a TLC tool from the directory with the modules and RaftTrace.cfg, and a resolver for it
+     */
+    public <T extends Tool> T load(
+            List<String> servers,
+            Membership membership,
+            boolean isFixed,
+            BiFunction<String, FilenameToStream, T> make) {
+        String config =
+                config(servers, membership) + (isFixed ? "" : text.read(MEMBERS + ".cfg")) + commitRule(isFixed);
+        ToolIO.setMode(ToolIO.TOOL);
+        try {
+            Path folder = Cleanup.temporaryDirectory("trace-spec");
+            try {
+                // All evaluators use the same modules, so that TLC numbers their variables in the same way.
+                text.write(MEMBERS, folder);
+                Files.writeString(folder.resolve("RaftTrace.tla"), withMembers(trace(servers.size(), membership)));
+                Files.writeString(folder.resolve("RaftTrace.cfg"), config);
+                return make.apply(folder.toString(), new ModuleResolver(folder));
+            } catch (RuntimeException e) {
+                // TLC does not say why it cannot parse a module. This throws SANY's error, with its file and line.
+                text.module(MEMBERS);
+                throw e;
+            } finally {
+                Cleanup.delete(folder);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The configuration line that selects the commit rule for long logs; empty if that no longer stands for the spec's. */
+    private String commitRule(boolean isFixed) {
+        if (!substitutes.isValid(isFixed ? "commit-rule" : "membership-commit-rule")) {
+            return "";
+        }
+        return "\nCONSTANT LeaderCommit <- "
+                + (isFixed ? "LeaderCommitByMatch" : "[RaftMembership] MemberLeaderCommit");
+    }
+
+    /**
+     * RaftTrace.tla, followed by the definitions of the module that extends it. They must be one module, because TLC
+     * numbers the variables once for all evaluators, and the numbers depend on the root module.
+     */
+    private String withMembers(String trace) {
+        List<String> members = text.read(MEMBERS + ".tla").lines().toList();
+        int from = members.indexOf("EXTENDS RaftTrace") + 1;
+        return trace.substring(0, trace.lastIndexOf("\n===")) + "\n"
+                + String.join("\n", members.subList(from, members.size()));
+    }
+
+    /** RaftTrace.cfg for these servers. Their names cannot contain a quotation mark: see {@code TraceHeader}. */
+    private String config(List<String> servers, Membership membership) {
+        String initial = membership.voters().sets().stream().map(TraceSpec::set).collect(Collectors.joining(", "));
+        return text.read("RaftTrace.cfg")
+                .replaceFirst("Server = \\{[^}]*}", "Server = " + set(servers))
+                .replaceFirst("Initial = \\{\\{[^}]*}}", "Initial = {" + initial + "}")
+                .replaceFirst("OnAppend = TRUE", "OnAppend = " + (membership.onAppend() ? "TRUE" : "FALSE"));
+    }
+
+    private static String set(List<String> servers) {
+        return servers.stream().map(name -> "\"" + name + "\"").collect(Collectors.joining(", ", "{", "}"));
+    }
+
+    /** RaftTrace.tla with these quorums. */
+    private String trace(int servers, Membership membership) {
+        return text.read("RaftTrace.tla")
+                .replaceFirst(
+                        "(ElectionQuorum\\s*==\\s*)<<.*>>",
+                        "$1" + sizes(servers, size -> membership.quorums(size).election()))
+                .replaceFirst(
+                        "(CommitQuorum\\s*==\\s*)<<.*>>",
+                        "$1" + sizes(servers, size -> membership.quorums(size).commit()));
+    }
+
+    /** A quorum size for each number of voters up to that of the servers. */
+    private static String sizes(int servers, IntUnaryOperator quorum) {
+        return IntStream.rangeClosed(1, servers)
+                .map(quorum)
+                .mapToObj(String::valueOf)
+                .collect(Collectors.joining(", ", "<<", ">>"));
+    }
+}
