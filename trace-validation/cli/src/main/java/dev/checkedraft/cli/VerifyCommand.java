@@ -11,6 +11,7 @@ import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.ShellCommand;
+import dev.checkedraft.report.Stages;
 import dev.checkedraft.report.verify.CheckedRun;
 import dev.checkedraft.report.verify.CheckedRun.Failure;
 import dev.checkedraft.report.verify.CheckedRuns;
@@ -24,6 +25,7 @@ import dev.checkedraft.spec.invariant.ReducedNetworks;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.Obligation;
+import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodeProof;
@@ -47,9 +49,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code raft verify}: checks the spec, its proof and the Java core. */
@@ -105,6 +109,10 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(names = "--verbose", description = "also print each module's proof, each workload, and coverage counters")
     private boolean verbose = false;
 
+    @Mixin
+    private ProofReuse reuse = new ProofReuse();
+
+    private final Stages stages = new Stages();
     private final Overview overview = new Overview();
     private final Summary summary = new Summary();
     private final ProgressLine line = new ProgressLine();
@@ -121,7 +129,10 @@ final class VerifyCommand implements Callable<Integer> {
         if (part == null) {
             System.err.println("raft: verifying; this takes a few minutes");
             holds = checkAndProve();
+            reuse.notice().ifPresent(overview::skipped);
+            stages.begin("exploring the compiled core");
             holds &= explore(BOUNDS);
+            stages.begin("simulating, and validating the runs");
         } else {
             overview.skipped("Exhaustive exploration of the core, and the other workloads");
         }
@@ -167,23 +178,34 @@ final class VerifyCommand implements Callable<Integer> {
     /** Checks the properties in a small model, then proves them for any size. */
     private boolean checkAndProve() throws IOException, InterruptedException {
         String missing = Prover.missing();
-        // Generating a spec's proof obligations uses one processor, so it runs in parallel with the other checks.
+        if (missing == null) {
+            ProofMemory.require();
+        }
+        // Generating a spec's proof obligations uses one processor, so it runs ahead as far as the heap allows.
         ExecutorService writer = Executors.newSingleThreadExecutor();
+        Semaphore room = new Semaphore(ProofMemory.modules());
         try {
             Queue<Future<List<Obligation>>> written = new ArrayDeque<>();
             for (String name : missing == null ? ProveCommand.VERIFIED : List.<String>of()) {
-                written.add(writer.submit(() -> obligations(name)));
+                written.add(writer.submit(() -> obligations(name, room)));
             }
-            Future<CodeProving> code = missing == null ? writer.submit(VerifyCommand::codeProving) : null;
+            Future<CodeProving> code = missing == null ? writer.submit(() -> codeProving(room)) : null;
+            stages.begin("model-checking Raft.tla");
             boolean holds = checkSpec();
             if (missing != null) {
                 summary.notProved(missing);
                 System.out.println("proof    skipped: " + missing);
             }
             for (int k = 0; !written.isEmpty(); k++) {
+                stages.beginProof(ProveCommand.VERIFIED, ProveCommand.VERIFIED.get(k));
                 holds &= prove(ProveCommand.VERIFIED.get(k), written.remove().get());
+                room.release();
             }
-            return code == null ? holds : proveCode(code.get()) && holds;
+            if (code != null) {
+                stages.begin("proving the Java core");
+                holds &= proveCode(code.get());
+            }
+            return holds;
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             if (cause instanceof IOException && !(cause instanceof SpecTree.Unreadable)) {
@@ -198,11 +220,14 @@ final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    private static List<Obligation> obligations(String name) throws IOException {
-        return ProveCommand.proof(SpecLoader.builtIn().root(), name, 0).obligations();
+    private static List<Obligation> obligations(String name, Semaphore room) throws IOException, InterruptedException {
+        room.acquire();
+        return SpecProving.of(SpecLoader.builtIn().root(), name, 0, Proof::obligations)
+                .requireComplete();
     }
 
-    private static CodeProving codeProving() throws IOException {
+    private static CodeProving codeProving(Semaphore room) throws IOException, InterruptedException {
+        room.acquire();
         return CodeProving.of(SpecLoader.builtIn().root(), SpecFiles.extractCore(), 0, call -> true);
     }
 
@@ -227,13 +252,18 @@ final class VerifyCommand implements Callable<Integer> {
             System.out.println("proof    " + String.join("\n         ", otherClasses));
             return false;
         }
-        CodeVerdict verdict = prepared.prove(Prover.onAllProcessors());
+        CodeVerdict verdict = prepared.prove(prover());
         report(CodeProof.MODULE, verdict.verdicts(), verdict.isProved());
         verdict.lines().forEach(text -> detail(verdict.isProved(), "         " + text));
         return verdict.isProved();
     }
 
+    private Prover prover() {
+        return new Prover(ProofMemory.solvers(), Prover.LIMIT, 0, reuse.cache());
+    }
+
     private void report(String name, List<ProofVerdict> verdicts, boolean isProved) {
+        reuse.count(verdicts);
         overview.proved(name, isProved);
         detail(isProved, "proof    " + name + ": " + ProveCommand.summary(verdicts));
         summary.proved(name, ProveCommand.summary(verdicts), verdicts);
@@ -241,8 +271,7 @@ final class VerifyCommand implements Callable<Integer> {
 
     private boolean prove(String name, List<Obligation> obligations) throws InterruptedException {
         AtomicInteger done = new AtomicInteger();
-        List<ProofVerdict> verdicts = Prover.onAllProcessors()
-                .prove(
+        List<ProofVerdict> verdicts = prover().prove(
                         obligations,
                         verdict ->
                                 line.show("proving %s: %,d of %,d", name, done.incrementAndGet(), obligations.size()));
@@ -332,6 +361,9 @@ final class VerifyCommand implements Callable<Integer> {
         int count = Math.min(CrossProcessCheck.RUNS, count(RunPart.FAULTS));
         if (count == 0) {
             return true;
+        }
+        if (part == null) {
+            stages.begin("repeating runs in a second process");
         }
         List<Long> differing = CrossProcessCheck.differing(seed, count, System.getProperty("java.class.path", ""));
         overview.tested(

@@ -49,12 +49,12 @@ class EditedSpecTest {
     }
 
     @Test
-    void proveFirstReportsTheCounterexample() {
+    void proveReportsTheCounterexample() {
         CommandRun run = raft("prove", "--spec=" + dir, "--module=Raft");
         assertEquals(1, run.exit(), run.out() + run.err());
-        assertTrue(run.out().contains("invariant TypeOK is violated"), run.out());
-        assertTrue(run.out().contains("HandleRequestVoteResponse"), run.out());
-        assertFalse(run.out().contains("obligations"), run.out());
+        assertTrue(run.out().contains(" is violated by this run"), run.out());
+        assertTrue(run.out().contains("HandleRequestVoteResponse at"), run.out());
+        assertFalse(run.out().contains("Safety is undecided"), run.out());
     }
 
     /** Several actions may clear a vote, so the step's effect does not show which one it was. */

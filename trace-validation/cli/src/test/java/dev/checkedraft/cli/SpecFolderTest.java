@@ -115,6 +115,9 @@ class SpecFolderTest {
             }
         }
         assertExit(0, "obligations proved", proveSome(spec));
+        assertExit(0, "ChangesOverlap", raft("prove", "--spec=" + spec, "--module=RaftMembershipFacts", "--list"));
+        Files.delete(spec.resolve("RaftInduction.tla"));
+        assertExit(0, "obligations proved", proveSome(spec));
         CommandRun cluster = raft("prove", "--spec=" + spec, "--module=Cluster", "--conjunct=ReadsRespectRealTime");
         assertExit(0, "linearizability was not checked", cluster);
 

@@ -97,7 +97,16 @@ final class Claims {
 
     static Claims read(Path folder, String name, ParsedModules modules) throws IOException {
         Path file = folder.resolve(name + ".json");
+        return of(folder, file, Plan.read(file), modules);
+    }
+
+    static Claims readWithoutRefinements(Path folder, String name, ParsedModules modules) throws IOException {
+        Path file = folder.resolve(name + ".json");
         Plan written = Plan.read(file);
+        return of(folder, file, written.with(List.of(), written.claims()), modules);
+    }
+
+    private static Claims of(Path folder, Path file, Plan written, ParsedModules modules) throws IOException {
         checkNames(file, written);
         Set<String> unplanned = new HashSet<>();
         written.claims().stream().filter(claim -> claim.sort() == null).forEach(claim -> unplanned.add(claim.name()));

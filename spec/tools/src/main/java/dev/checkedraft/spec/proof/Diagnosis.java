@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -65,18 +66,22 @@ public final class Diagnosis {
      * Diagnoses a claim or refinement.
      *
      * @param open its obligations for one action that are not proved; not those of the initial state
+     * @param verdicts all results of the run
+     * @param failedElsewhere the claims that have failed in the proofs of other modules
      * @return null if they are those of no claim
      */
-    public @Nullable Finding of(List<Obligation> open) throws IOException {
+    public @Nullable Finding of(List<Obligation> open, List<ProofVerdict> verdicts, Set<String> failedElsewhere)
+            throws IOException {
+        ProvedFacts proved = new ProvedFacts(trials, open.get(0), verdicts, failedElsewhere);
         String name = open.get(0).claim();
         String action = open.get(0).action();
         Predicate<Obligation> isOpen = one -> open.stream().anyMatch(other -> other.step() == one.step());
         Claim claim = trials.known.find(name);
         Refinement refinement = refinement(name);
         if (claim == null) {
-            return refinement == null ? null : of(refinement, action, isOpen);
+            return refinement == null ? null : of(refinement, action, isOpen, proved);
         }
-        Repair repair = repair(claim, action);
+        Repair repair = repair(claim, action, proved);
         return repair != null ? new Finding(repair, null, List.of()) : counterexample(name, List.of(action), isOpen);
     }
 
@@ -131,11 +136,12 @@ public final class Diagnosis {
         return new Finding(null, result.found(), result.without());
     }
 
-    private Finding of(Refinement refinement, String action, Predicate<Obligation> isOpen) throws IOException {
+    private Finding of(Refinement refinement, String action, Predicate<Obligation> isOpen, ProvedFacts proved)
+            throws IOException {
         List<String> before = supported(trials.factsBefore(refinement.name(), Sort.STEP));
         List<String> all =
                 Lists.join(refinement.uses(), before).stream().distinct().toList();
-        Set<String> core = UsedFacts.ofAll(trials.of(refinement.using(all), action::equals, 0));
+        Set<String> core = provedCore(all, proved, facts -> trials.of(refinement.using(facts), action::equals, 0));
         if (core != null) {
             return new Finding(new Repair(without(core, refinement.uses()), List.of(), List.of()), null, List.of());
         }
@@ -186,7 +192,7 @@ public final class Diagnosis {
     }
 
     /** Tries more facts; then also without hiding anything. */
-    private @Nullable Repair repair(Claim claim, String action) {
+    private @Nullable Repair repair(Claim claim, String action, ProvedFacts proved) {
         Help help = claim.helpFor(action);
         List<String> before = Lists.join(help.uses(), trials.factsBefore(claim.name(), claim.sort()));
         List<String> all = action.isEmpty() ? before : Lists.join(before, trials.factsOfStep(claim.name()));
@@ -197,10 +203,12 @@ public final class Diagnosis {
             candidates.add(new Repair(facts, help.hides(), closed));
         }
         for (Repair candidate : candidates.stream().distinct().toList()) {
-            Help more = help.using(supported(candidate.uses.stream().distinct().toList()));
-            Claim trial = claim.opening(Lists.join(claim.opens(), candidate.opens))
-                    .helpedBy(List.of(more.hiding(without(help.hides(), candidate.shown))));
-            Set<String> core = usedBy(trial, action);
+            Help shown = help.hiding(without(help.hides(), candidate.shown));
+            Claim opened = claim.opening(Lists.join(claim.opens(), candidate.opens));
+            Set<String> core = provedCore(
+                    supported(candidate.uses.stream().distinct().toList()),
+                    proved,
+                    facts -> trials.of(opened.helpedBy(List.of(shown.using(facts))), action::equals, 0));
             if (core != null) {
                 return new Repair(without(core, help.uses()), candidate.shown, candidate.opens);
             }
@@ -208,9 +216,16 @@ public final class Diagnosis {
         return null;
     }
 
-    private @Nullable Set<String> usedBy(Claim trial, String action) {
+    /** The facts that a proof uses, all of which are proved; null if there is no such proof. */
+    private static @Nullable Set<String> provedCore(
+            List<String> facts, ProvedFacts proved, Function<List<String>, List<Obligation>> obligations) {
         try {
-            return UsedFacts.ofAll(trials.of(trial, action::equals, 0));
+            Set<String> core = UsedFacts.ofAll(obligations.apply(facts));
+            // Checking a fact can take a proof, so only those in the core are checked.
+            List<String> unproved = core == null
+                    ? List.of()
+                    : core.stream().filter(fact -> !proved.contains(fact)).toList();
+            return unproved.isEmpty() ? core : provedCore(without(facts, unproved), proved, obligations);
         } catch (UntranslatableException e) {
             // Some fact cannot be said of this step.
             return null;

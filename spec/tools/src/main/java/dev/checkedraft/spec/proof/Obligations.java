@@ -43,6 +43,9 @@ final class Obligations {
     /** The claim that some arm of a CASE applies. */
     private static final String CASE = "CASE";
 
+    /** The claims that every plan has. */
+    static final Set<String> OF_SPEC = Set.of(DEFINED, TYPES, IMPOSSIBLE, CASE, Obligation.CONSISTENT);
+
     /** The claim and step to which obligations belong, with fields as in {@link Obligation}, and their translator. */
     private record Place(
             String claim, String action, List<String> way, int step, List<String> uses, Translator translator) {

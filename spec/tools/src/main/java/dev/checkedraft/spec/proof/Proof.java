@@ -10,7 +10,9 @@ import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +57,18 @@ public final class Proof {
     /** Reads a proof for a fixed number of servers, in which majorities are counted explicitly; 0 for any number. */
     public static Proof read(Path folder, String name, int servers) throws IOException {
         ParsedModules modules = new ParsedModules(folder);
-        Claims known = Claims.read(folder.resolve("proof"), name, modules);
+        return read(folder, name, servers, Claims.read(folder.resolve("proof"), name, modules), modules);
+    }
+
+    /** Reads a proof as if its plan had no refinements. */
+    public static Proof readWithoutRefinements(Path folder, String name, int servers) throws IOException {
+        ParsedModules modules = new ParsedModules(folder);
+        Claims known = Claims.readWithoutRefinements(folder.resolve("proof"), name, modules);
+        return read(folder, name, servers, known, modules);
+    }
+
+    private static Proof read(Path folder, String name, int servers, Claims known, ParsedModules modules)
+            throws IOException {
         Plan plan = known.plan();
         PlanExpressions expressions = PlanExpressions.read(folder, plan, modules.tree(plan.root()));
         for (Claim claim : plan.claims()) {
@@ -71,7 +84,8 @@ public final class Proof {
         }
         for (String module : plan.modules()) {
             if (!expressions.tree().includes(module)) {
-                throw new IOException(known + ": " + plan.root() + " does not extend " + module + ": add it to EXTENDS");
+                throw new IOException(
+                        known + ": " + plan.root() + " does not extend " + module + ": add it to EXTENDS");
             }
         }
         Assumptions.checkStated(expressions.tree(), plan);
@@ -196,6 +210,15 @@ public final class Proof {
 
     /** The spec on whose proof this one builds; "" if there is none. */
     public String base() {
+        return base(plan);
+    }
+
+    /** The same without parsing the spec. */
+    public static String base(Path folder, String name) throws IOException {
+        return base(plan(folder, name));
+    }
+
+    private static String base(Plan plan) {
         return plan.inherits().stream()
                 .map(base -> base.plan().replaceFirst("Induction$", ""))
                 .findFirst()
@@ -205,6 +228,27 @@ public final class Proof {
     /** The names of the claims, in the order of the plan. */
     public List<String> claims() {
         return plan.claims().stream().map(Claim::name).toList();
+    }
+
+    /** The plan's claims and refinements that may fail without affecting the proofs of these claims. */
+    public Set<String> unneededFor(List<String> goals) {
+        Set<String> unneeded = new LinkedHashSet<>(claims());
+        if (plan.inherits().isEmpty()) {
+            plan.refinements().forEach(refinement -> unneeded.add(refinement.name()));
+        }
+        // Every proof relies on the types, and on the facts that show the steps to be well-defined.
+        Deque<String> needed = new ArrayDeque<>(goals);
+        List.of(plan.kinds(), plan.unreachable(), plan.defined(), plan.definedAfter())
+                .forEach(needed::addAll);
+        while (!needed.isEmpty()) {
+            Claim claim = known.find(Claims.stateOf(needed.remove()));
+            if (claim != null && unneeded.remove(claim.name())) {
+                needed.addAll(claim.uses());
+                claim.help().forEach(help -> needed.addAll(help.uses()));
+            }
+        }
+        unneeded.removeAll(Obligations.OF_SPEC);
+        return unneeded;
     }
 
     /** All obligations, in a deterministic order. */

@@ -12,7 +12,7 @@ import java.util.Set;
  * The results of a proof as a table.
  *
  * @param columns the actions, and "in one state" for claims that are not about steps
- * @param rows for each claim and column, the time in seconds, or OPEN or LIMIT if something is not proved
+ * @param rows for each claim and column, the time in seconds, "reused", or OPEN or LIMIT if something is not proved
  */
 public record ProofTable(List<String> columns, Map<String, Map<String, String>> rows) {
     public static ProofTable of(List<ProofVerdict> verdicts) {
@@ -62,7 +62,9 @@ public record ProofTable(List<String> columns, Map<String, Map<String, String>> 
     }
 
     private static String cell(List<ProofVerdict> verdicts) {
-        if (verdicts.stream().allMatch(ProofVerdict::isProved)) {
+        if (verdicts.stream().allMatch(ProofVerdict::isReused)) {
+            return "reused";
+        } else if (verdicts.stream().allMatch(ProofVerdict::isProved)) {
             double seconds =
                     verdicts.stream().mapToDouble(ProofVerdict::seconds).sum();
             return String.format(Locale.ROOT, "%.2f", seconds);

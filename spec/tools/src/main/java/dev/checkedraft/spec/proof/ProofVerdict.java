@@ -4,7 +4,7 @@ package dev.checkedraft.spec.proof;
  * The solver's verdict on an obligation.
  *
  * @param seconds the time taken
- * @param effort the effort in the solver's resource units, which is reproducible
+ * @param effort the effort in the solver's resource units, which varies slightly between runs
  * @param reason why it is not proved, in the solver's words; empty if it is
  */
 public record ProofVerdict(Obligation obligation, Result result, double seconds, long effort, String reason) {
@@ -12,6 +12,8 @@ public record ProofVerdict(Obligation obligation, Result result, double seconds,
     public enum Result {
         /** The claim is proved. */
         PROVED,
+        /** An earlier run proved the same query: see {@link ProofCache}. */
+        REUSED,
         /** The solver exhausted its triggers without a proof. The claim may be false. */
         OPEN,
         /** The solver reached its limit. */
@@ -21,6 +23,10 @@ public record ProofVerdict(Obligation obligation, Result result, double seconds,
     }
 
     public boolean isProved() {
-        return result == Result.PROVED;
+        return result == Result.PROVED || isReused();
+    }
+
+    public boolean isReused() {
+        return result == Result.REUSED;
     }
 }

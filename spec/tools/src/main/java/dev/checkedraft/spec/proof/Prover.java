@@ -10,6 +10,7 @@ import com.microsoft.z3.Statistics;
 import com.microsoft.z3.Status;
 import com.microsoft.z3.Symbol;
 import dev.checkedraft.spec.proof.ProofVerdict.Result;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -36,8 +37,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param threads the number of concurrent solvers
  * @param limit the maximum effort per obligation, in Z3's resource units, which do not depend on the machine
  * @param seed the seed for Z3's random choices
+ * @param cache the proofs of earlier runs; null to prove everything
  */
-public record Prover(int threads, int limit, int seed) {
+public record Prover(
+        int threads, int limit, int seed, @Nullable ProofCache cache) {
     /** A few obligations of RaftSnapshots and RaftCode take up to about a quarter of this, and all others less than a tenth. */
     public static final int LIMIT = 10_000_000;
 
@@ -59,6 +62,14 @@ public record Prover(int threads, int limit, int seed) {
     /** What the dynamic linker says of a system that is too old, such as {@code version `GLIBC_2.34' not found}. */
     private static final Pattern LIBRARY = Pattern.compile("version `([^']+)' not found");
 
+    /** What it says of a library on a file system that is mounted with noexec. */
+    private static final String NO_EXEC = "failed to map segment";
+
+    /** A prover without a cache. */
+    public Prover(int threads, int limit, int seed) {
+        this(threads, limit, seed, null);
+    }
+
     /** A prover that uses all processors. */
     public static Prover onAllProcessors() {
         return new Prover(Runtime.getRuntime().availableProcessors(), LIMIT, 0);
@@ -79,6 +90,11 @@ public record Prover(int threads, int limit, int seed) {
                 cause = cause.getCause();
             }
             String text = String.valueOf(cause.getMessage());
+            if (cause instanceof IOException || text.contains(NO_EXEC)) {
+                return "Z3 cannot be loaded from the temporary directory " + System.getProperty("java.io.tmpdir") + " ("
+                        + (text.contains(NO_EXEC) ? NO_EXEC : text) + "): set RAFT_JAVA_OPTS=-Djava.io.tmpdir=DIR"
+                        + " to one with 100 MB free that is not mounted with noexec";
+            }
             Matcher library = LIBRARY.matcher(text);
             String needed = library.find() ? library.group(1) : null;
             return "Z3 does not run on this machine: "
@@ -184,8 +200,14 @@ public record Prover(int threads, int limit, int seed) {
         return batches;
     }
 
-    /** Discharges a group. An obligation that the group's solver leaves open gets solvers of its own. */
     private List<ProofVerdict> prove(List<Obligation> group, Context context, boolean untilLimit) {
+        return cache == null
+                ? solve(group, context, untilLimit)
+                : cache.prove(group, limit, seed, () -> solve(group, context, untilLimit));
+    }
+
+    /** Discharges a group. An obligation that the group's solver leaves open gets solvers of its own. */
+    private List<ProofVerdict> solve(List<Obligation> group, Context context, boolean untilLimit) {
         Map<Integer, ProofVerdict> proved = group.size() > 1 ? proveTogether(group, context) : Map.of();
         List<ProofVerdict> verdicts = new ArrayList<>();
         for (Obligation obligation : group) {

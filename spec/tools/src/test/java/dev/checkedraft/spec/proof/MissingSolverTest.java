@@ -2,7 +2,10 @@ package dev.checkedraft.spec.proof;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A machine on which Z3 does not run is told what it lacks. */
@@ -21,6 +24,19 @@ class MissingSolverTest {
                 Prover.missing(() -> {
                     throw new UnsatisfiedLinkError(linker);
                 }));
+    }
+
+    @Test
+    void unusableTemporaryDirectoryIsNamed() {
+        for (LinkageError error : List.of(
+                new UnsatisfiedLinkError("libz3.so: failed to map segment from shared object"),
+                new ExceptionInInitializerError(
+                        new IllegalStateException(new IOException("No space left on device"))))) {
+            String text = Prover.missing(() -> {
+                throw error;
+            });
+            assertTrue(text.contains(System.getProperty("java.io.tmpdir")) && text.contains("-Djava.io.tmpdir="), text);
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Explains why the proof of a spec has failed, for each claim and action, in the words of the spec. */
@@ -31,8 +32,17 @@ public final class UnprovedClaims {
 
     private UnprovedClaims() {}
 
-    /** Passes on the explanations, each as soon as it is known. If the spec is refuted, no other proof is sought. */
-    public static void explain(Proof proof, List<ProofVerdict> verdicts, boolean isRefuted, Consumer<String> out)
+    /**
+     * Passes on the explanations, each as soon as it is known. If the spec is refuted, no other proof is sought.
+     *
+     * @param failedElsewhere the claims that have failed in the proofs of other modules
+     */
+    public static void explain(
+            Proof proof,
+            List<ProofVerdict> verdicts,
+            Set<String> failedElsewhere,
+            boolean isRefuted,
+            Consumer<String> out)
             throws IOException {
         Map<List<String>, List<ProofVerdict>> groups = new LinkedHashMap<>();
         for (ProofVerdict verdict : verdicts) {
@@ -64,7 +74,7 @@ public final class UnprovedClaims {
                 lines.add("Could not prove that it holds in the initial state.");
             } else if (diagnosed++ < MOST_DIAGNOSED) {
                 Diagnosis.Finding finding = diagnosis.of(
-                        group.stream().map(ProofVerdict::obligation).toList());
+                        group.stream().map(ProofVerdict::obligation).toList(), verdicts, failedElsewhere);
                 lines.addAll(finding == null ? List.of() : words(finding, first));
             } else {
                 lines.add("For details, add --conjunct " + first.claim()
@@ -103,13 +113,14 @@ public final class UnprovedClaims {
         Diagnosis.Repair repair = finding.entry();
         InductionFailure state = finding.counterexample();
         if (repair != null) {
-            lines.add("It is true: the solver proves it"
+            lines.add("The solver proves this case"
                     + (repair.isEmpty()
                             ? " with another --seed, or a higher --limit."
                             : " if its entry in the plan has"));
             change("\"uses\": also ", repair.uses(), lines);
             change("\"hides\": not ", repair.shown(), lines);
             change("\"opens\": also ", repair.opens(), lines);
+            lines.add("The claim is established only when the whole proof passes.");
         } else if (state != null) {
             lines.add(
                     obligation.action().isEmpty()
@@ -120,12 +131,12 @@ public final class UnprovedClaims {
             lines.add(
                     obligation.claim().equals("RefinesAnyRaft")
                             ? "TLC confirms that AnyRaft.tla has no such step. See docs/CHANGING.md."
-                            : "TLC confirms this. If that state is reachable, the spec is wrong; otherwise,"
+                            : "TLC confirms this. If that state is reachable, the claim is false; otherwise,"
                                     + " an invariant is missing.");
             lines.add("");
             lines.addAll(state.lines());
         } else {
-            lines.add("Adding other facts does not prove it.");
+            lines.add("Adding other proved facts does not prove it.");
             lines.addAll(FormulaAdvice.withoutCounterexample(finding));
             lines.add("Add \"hints\" (terms to instantiate) to its plan entry, or prove a lemma as an"
                     + " earlier claim: see docs/PROVER.md.");

@@ -1,0 +1,162 @@
+package dev.checkedraft.spec.proof;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import com.microsoft.z3.Version;
+import dev.checkedraft.spec.proof.ProofVerdict.Result;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Remembers which groups of queries Z3 has proved, so that an edit costs only those that it changes. Thread-safe.
+ *
+ * <p>An entry is an HMAC of the queries' exact text, Z3's version, and the prover's code and settings. Every run still
+ * translates the specs and the core, so there are no dependencies to track. The secret key is kept outside the cache, so
+ * a line that is damaged, or was written without the key, matches no query. Appends therefore need no lock.
+ */
+public final class ProofCache {
+    static final String FILE = "proved-queries.txt";
+
+    /** A larger file is discarded. */
+    static final int MAX_BYTES = 16 << 20;
+
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final int SECRET_BYTES = 32;
+    private static final int ENTRY_LENGTH = 64;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** The code that decides whether a query counts as proved. */
+    private static final List<Class<?>> DECIDING =
+            List.of(Prover.class, ProofCache.class, ProofVerdict.class, Obligation.class);
+
+    private final Path file;
+    private final byte[] key;
+
+    /** The entries of earlier runs. */
+    private final Set<String> entries;
+
+    private ProofCache(Path file, byte[] key, Set<String> entries) {
+        this.file = file;
+        this.key = key;
+        this.entries = entries;
+    }
+
+    /**
+     * Opens the cache in a directory, which need not exist. Z3 must be available.
+     *
+     * @param secret the file with the secret key; it is created if necessary
+     */
+    public static ProofCache open(Path directory, Path secret) throws IOException {
+        Mac solver = mac(secret(secret));
+        add(solver, Version.getFullVersion().getBytes(UTF_8));
+        for (Class<?> type : DECIDING) {
+            try (InputStream code = type.getResourceAsStream(type.getSimpleName() + ".class")) {
+                if (code == null) {
+                    throw new IOException("cannot read the code of " + type);
+                }
+                add(solver, code.readAllBytes());
+            }
+        }
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+        }
+        Path file = directory.resolve(FILE);
+        return new ProofCache(file, solver.doFinal(), read(file));
+    }
+
+    private static Set<String> read(Path file) throws IOException {
+        if (!Files.isRegularFile(file, NOFOLLOW_LINKS) || Files.size(file) > MAX_BYTES) {
+            Files.deleteIfExists(file);
+            return Set.of();
+        }
+        try (InputStream in = Files.newInputStream(file, NOFOLLOW_LINKS)) {
+            return new String(in.readNBytes(MAX_BYTES), ISO_8859_1)
+                    .lines()
+                    .filter(line -> line.length() == ENTRY_LENGTH)
+                    .collect(Collectors.toCollection(HashSet::new));
+        }
+    }
+
+    private static byte[] secret(Path file) throws IOException {
+        if (Files.isRegularFile(file) && Files.size(file) == SECRET_BYTES) {
+            return Files.readAllBytes(file);
+        }
+        byte[] secret = new byte[SECRET_BYTES];
+        RANDOM.nextBytes(secret);
+        // Only its owner can read a temporary file.
+        Path draft = Files.createTempFile(file.resolveSibling("."), "secret", ".new");
+        try {
+            Files.move(Files.write(draft, secret), file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+        return secret;
+    }
+
+    /**
+     * Reuses the proof of a group, or calls the solver. Only whole groups are stored, so that an obligation shares its
+     * solver with the same others whatever the cache has.
+     */
+    List<ProofVerdict> prove(List<Obligation> group, int limit, int seed, Supplier<List<ProofVerdict>> solver) {
+        String entry = entry(group, limit, seed);
+        if (entries.contains(entry)) {
+            return group.stream()
+                    .map(one -> new ProofVerdict(one, Result.REUSED, 0, 0, ""))
+                    .toList();
+        }
+        List<ProofVerdict> verdicts = solver.get();
+        if (verdicts.stream().filter(ProofVerdict::isProved).count() == group.size()) {
+            try {
+                // The first line break ends any line that a crash has torn.
+                Files.writeString(file, "\n" + entry + "\n", CREATE, APPEND, NOFOLLOW_LINKS);
+            } catch (IOException e) {
+                // The next run proves the group again.
+            }
+        }
+        return verdicts;
+    }
+
+    private String entry(List<Obligation> group, int limit, int seed) {
+        Mac mac = mac(key);
+        for (Obligation one : group) {
+            // A consistency check passes if its query is not refuted, so it must never share an entry with a proof.
+            add(mac, (limit + " " + seed + " " + one.isOfConsistency()).getBytes(UTF_8));
+            add(mac, one.text().getBytes(UTF_8));
+        }
+        return HexFormat.of().formatHex(mac.doFinal());
+    }
+
+    /** Adds a part with its length, so that no two lists of parts give the same bytes. */
+    private static void add(Mac mac, byte[] part) {
+        mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).flip());
+        mac.update(part);
+    }
+
+    private static Mac mac(byte[] key) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(key, ALGORITHM));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
+        }
+    }
+}

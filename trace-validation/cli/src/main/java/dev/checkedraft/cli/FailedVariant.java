@@ -1,0 +1,94 @@
+package dev.checkedraft.cli;
+
+import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.Proof;
+import dev.checkedraft.spec.proof.UnsupportedConstructs;
+import dev.checkedraft.spec.variant.ShippedNames;
+import dev.checkedraft.spec.variant.VariantCheck;
+import dev.checkedraft.spec.variant.VariantVerdict;
+import dev.checkedraft.spec.variant.WalkedSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What an incomplete proof of Raft.tla means for the safety of the edited spec.
+ *
+ * @param isRefuted whether a run violates a safety property, or one that the user added
+ */
+record FailedVariant(boolean isRefuted, List<String> lines) {
+    static final String WITHOUT_REFINEMENT =
+            "to prove Raft.tla on its own, delete \"refinements\" from proof/RaftInduction.json and pass --module Raft";
+
+    private static final String REFINEMENT = "RefinesAnyRaft";
+
+    /** The length of the search if the user is repairing one part of the proof, or safety is proved. */
+    private static final int FEW_STEPS = 100_000;
+
+    /**
+     * @param failed the claims that are not proved
+     * @param isWhole whether all claims were tried, for all actions
+     */
+    static FailedVariant of(Proof proof, List<String> failed, boolean isWhole) {
+        Set<String> unneeded = proof.unneededFor(ShippedNames.SAFETY);
+        List<String> needed =
+                failed.stream().filter(claim -> !unneeded.contains(claim)).toList();
+        List<String> others = failed.stream().filter(unneeded::contains).toList();
+        boolean isSafe = isWhole
+                && needed.isEmpty()
+                && proof.base().isEmpty()
+                && proof.claims().containsAll(ShippedNames.SAFETY);
+        boolean isHarmless = needed.isEmpty()
+                && others.stream().allMatch(claim -> claim.equals(REFINEMENT) || ShippedNames.LEMMAS.contains(claim));
+        List<String> lines = new ArrayList<>();
+        // A part of the proof says nothing about the rest, so only a whole one makes the search pointless.
+        if (!isSafe || !isHarmless) {
+            FailedVariant walked = walk(proof.folder(), isWhole && !isSafe);
+            if (walked.isRefuted) {
+                return walked;
+            }
+            lines.addAll(isSafe ? List.of() : walked.lines);
+        }
+        if (!needed.isEmpty()) {
+            lines.add("Safety is undecided: its proof depends on " + String.join(", ", needed)
+                    + ". A failed lemma is not a safety violation: a safe variant may need other lemmas.");
+        }
+        if (failed.contains("MessagesOK")) {
+            lines.add("  For MessagesOK, " + UnsupportedConstructs.DECLARE_MESSAGE + ".");
+        }
+        if (!others.isEmpty()) {
+            lines.add("Safety does not depend on " + String.join(", ", others) + ".");
+        }
+        if (others.stream().anyMatch(claim -> !claim.equals(REFINEMENT))) {
+            lines.add(
+                    "  If the variant gives up such a claim, delete it from its THEOREM and from proof/RaftInduction.json.");
+        }
+        if (others.contains(REFINEMENT)) {
+            lines.add("  If AnyRaft.tla need not allow the variant: " + WITHOUT_REFINEMENT + ".");
+        }
+        if (isSafe) {
+            lines.add("The safety properties are proved: " + String.join(", ", ShippedNames.SAFETY) + ".");
+        }
+        return new FailedVariant(false, lines);
+    }
+
+    /** Searches for a counterexample, as long as {@code raft check hunt} does if it is to be thorough. */
+    static FailedVariant walk(Path spec, boolean isThorough) {
+        System.err.println("raft: searching random walks of Raft.tla for a counterexample");
+        int steps = isThorough ? WalkedSpec.RAFT.steps : FEW_STEPS;
+        ProgressLine line = new ProgressLine();
+        try {
+            VariantVerdict verdict = VariantCheck.run(
+                    SpecFiles.in(spec), WalkedSpec.RAFT, 1, steps, done -> line.show("%,d of %,d steps", done, steps));
+            return new FailedVariant(verdict.kind() == VariantVerdict.Kind.VIOLATED, verdict.lines());
+        } catch (IOException e) {
+            // The proof's verdict stands without the walks.
+            return new FailedVariant(false, List.of("The counterexample search was skipped: " + e.getMessage()));
+        } finally {
+            line.clear();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package dev.checkedraft.cli;
+
+import dev.checkedraft.report.ErrorText;
+import dev.checkedraft.spec.proof.ProofCache;
+import dev.checkedraft.spec.proof.ProofVerdict;
+import dev.checkedraft.text.PrintableText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import picocli.CommandLine.Option;
+
+/** A command's use of the proof cache. Only the launcher of a checkout enables it, by two system properties. */
+final class ProofReuse {
+    @Option(names = "--fresh", description = "prove every obligation, even if an earlier run has proved it")
+    private boolean fresh;
+
+    private boolean isOpened;
+    private @Nullable ProofCache cache;
+    private long reused;
+    private long total;
+
+    /** The cache; null if there is none. Z3 must be available. */
+    @Nullable
+    ProofCache cache() {
+        String directory = System.getProperty("raft.proofCache", "");
+        String secret = System.getProperty("raft.proofCacheKey", "");
+        if (!isOpened && !fresh && !directory.isEmpty() && !secret.isEmpty()) {
+            isOpened = true;
+            try {
+                cache = ProofCache.open(Path.of(directory), Path.of(secret));
+            } catch (IOException e) {
+                System.err.println("raft: continuing without the proof cache, which cannot be opened: "
+                        + PrintableText.of(ErrorText.message(e)));
+            }
+        }
+        return cache;
+    }
+
+    /** Counts the final verdicts of a module. */
+    void count(List<ProofVerdict> verdicts) {
+        total += verdicts.size();
+        reused += verdicts.stream().filter(ProofVerdict::isReused).count();
+    }
+
+    /** What a report must say if it relies on earlier runs. */
+    Optional<String> notice() {
+        return reused == 0
+                ? Optional.empty()
+                : Optional.of(String.format(
+                        Locale.ROOT,
+                        "%,d of %,d obligations were reused from the proof cache: --fresh proves them again",
+                        reused,
+                        total));
+    }
+}
