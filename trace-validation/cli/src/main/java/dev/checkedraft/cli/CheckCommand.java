@@ -1,40 +1,42 @@
 package dev.checkedraft.cli;
 
 import dev.checkedraft.report.AtomicFile;
-import dev.checkedraft.report.CounterexampleTrace;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.ShellCommand;
-import dev.checkedraft.report.picture.FoundRun;
-import dev.checkedraft.spec.invariant.ReducedNetworks;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.Model.Expectation;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
-import dev.checkedraft.spec.result.Counterexample;
 import dev.checkedraft.spec.result.TlcProgress;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.DistributedCheck;
 import dev.checkedraft.spec.run.ModelChecker;
+import dev.checkedraft.spec.variant.VariantCheck;
+import dev.checkedraft.spec.variant.VariantVerdict;
+import dev.checkedraft.spec.variant.WalkedSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raft check}: model-checks one model of the spec with TLC. */
+/** {@code raft check}: model-checks the spec with TLC, or searches an edited one by random walks. */
 @Command(
         name = "check",
         description = {
             "Model-check the spec with TLC.",
-            "Prints the state count, or a step-by-step counterexample. See spec/MODELS.md."
+            "Prints the state count, or a step-by-step counterexample. After editing Raft.tla, check the model hunt,"
+                    + " which then takes random walks of the spec as written. See spec/MODELS.md."
         },
         mixinStandardHelpOptions = true)
 final class CheckCommand implements Callable<Integer> {
@@ -103,11 +105,20 @@ final class CheckCommand implements Callable<Integer> {
     @Option(names = "--html", paramLabel = "FILE", description = "render the counterexample as an HTML page")
     private @Nullable Path html;
 
-    /** Whether several models are checked in turn, to find the error in a changed spec. */
-    private boolean checksSeveral;
+    @Option(
+            names = "--steps",
+            paramLabel = "N",
+            description = "with hunt or hunt-members: take up to N random steps; default: 200000")
+    private @Nullable Integer steps;
 
-    /** The first model whose properties hold but whose number of states has changed, and how; null if there is none. */
-    private @Nullable String changedStates;
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "with hunt or hunt-members: seed of the random walks; default: 1")
+    private @Nullable Long seed;
+
+    @Option(names = "--force", description = "run a model that no longer describes the edited spec, and exit with 3")
+    private boolean force;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -127,46 +138,31 @@ final class CheckCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new WrongUsage(e);
         }
-        Model chosen = files.models()
-                .find(model)
-                .orElseThrow(() -> new WrongUsage("unknown model " + model + ": --list shows all"));
         if (host != null && !distributed) {
             throw new WrongUsage("--host needs --distributed");
         }
-        if (distributed) {
-            DistributedCheck.requireSupported(chosen);
+        if (steps != null && steps < 1) {
+            throw new WrongUsage("--steps must be at least 1");
+        }
+        boolean wantsWalks = steps != null || seed != null;
+        if (wantsWalks && (force || Stream.of(WalkedSpec.values()).noneMatch(spec -> spec.model.equals(model)))) {
+            throw new WrongUsage("--steps and --seed need the model hunt or hunt-members, without --force");
         }
         AtomicFile.check(trace);
         AtomicFile.check(html);
-        Optional<Model> next = files.models().after(chosen);
-        checksSeveral = next.isPresent();
-        int code = check(files, options, chosen);
-        options = options.withRecover(null); // the checkpoint is of the first model
-        while (code == ExitCode.OK && next.isPresent()) {
-            code = check(files, options, next.get());
-            next = files.models().after(next.get());
-        }
-        return code == ExitCode.OK && changedStates != null ? reportChangedRuns(files, options, changedStates) : code;
-    }
-
-    /**
-     * Reports a spec that violates no property but allows other runs than before, such as one that forbids a required
-     * run.
-     */
-    private int reportChangedRuns(SpecFiles files, CheckOptions options, String difference)
-            throws IOException, InterruptedException {
-        for (Model witness : files.models().all()) {
-            if (witness.kind() == Model.Kind.WITNESS && witness.module().equals("MCReachability")) {
-                CheckResult result = new ModelChecker(files, options).check(witness);
-                if (!(result.outcome() instanceof CheckOutcome.Violation)) {
-                    System.out.println(
-                            describe(witness, result) + "\nthe spec no longer allows this run: " + witness.about());
-                    return ExitCode.FAILED;
-                }
+        GuardedCheck check = new GuardedCheck(files, new Tools(files, options), new CheckReport(folder, trace, html));
+        Optional<Model> listed = files.models().find(model);
+        if (listed.isEmpty() && model.equals(WalkedSpec.MEMBERSHIP.model)) {
+            if (distributed) {
+                throw new WrongUsage(model + " takes random walks: run it without --distributed");
             }
+            return check.walk(WalkedSpec.MEMBERSHIP);
         }
-        System.out.println("no property is violated, but the spec's set of behaviors has changed: " + difference);
-        return ExitCode.FAILED;
+        Model chosen = listed.orElseThrow(() -> new WrongUsage("unknown model " + model + ": --list shows all"));
+        if (distributed) {
+            DistributedCheck.requireSupported(chosen);
+        }
+        return check.run(chosen, force, wantsWalks);
     }
 
     /** Lists the models by kind. Headings go to stderr, so that scripts get exactly one line per model. */
@@ -177,6 +173,13 @@ final class CheckCommand implements Callable<Integer> {
             if (!group.isEmpty()) {
                 System.err.printf("%n%s:%n", heading(kind));
                 group.forEach(each -> System.out.printf(Locale.ROOT, "%-26s %s%n", each.name(), each.about()));
+                if (kind == Model.Kind.SAFETY) {
+                    System.out.printf(
+                            Locale.ROOT,
+                            "%-26s %s%n",
+                            WalkedSpec.MEMBERSHIP.model,
+                            "Random walks of RaftMembership.tla as written.");
+                }
                 System.out.flush();
             }
         }
@@ -192,21 +195,54 @@ final class CheckCommand implements Callable<Integer> {
         };
     }
 
-    private int check(SpecFiles files, CheckOptions options, Model chosen) throws IOException, InterruptedException {
-        ReducedNetworks.check(files, chosen);
-        ProgressLine line = new ProgressLine();
-        Consumer<TlcProgress> progress = far -> line.show(
-                "%s: %,d states, %,d distinct, %,d in the queue, depth %d, %,.0f s",
-                chosen.name(), far.generated(), far.distinct(), far.queue(), far.depth(), far.seconds());
-        CheckResult result;
-        if (distributed) {
-            result = distributedCheck(files, options).check(chosen, progress);
-        } else {
-            ModelChecker checker = new ModelChecker(files, options);
-            result = checker.narrate(chosen, checker.check(chosen, progress), progress);
+    private final class Tools implements GuardedCheck.Tools {
+        private final SpecFiles files;
+        private CheckOptions options;
+
+        Tools(SpecFiles files, CheckOptions options) {
+            this.files = files;
+            this.options = options;
         }
-        line.clear();
-        return report(chosen, result);
+
+        @Override
+        public VariantVerdict walk(WalkedSpec spec) throws IOException {
+            ProgressLine line = new ProgressLine();
+            int limit = Objects.requireNonNullElse(steps, VariantCheck.STEPS);
+            try {
+                return VariantCheck.run(
+                        files,
+                        spec,
+                        Objects.requireNonNullElse(seed, 1L),
+                        limit,
+                        far -> line.show("%s: %,d of %,d random steps", spec.model, far, limit));
+            } finally {
+                line.clear();
+            }
+        }
+
+        @Override
+        public Expectation expectation(Model chosen) {
+            boolean breadthFirst = workers == 1 && !distributed;
+            return breadthFirst ? chosen.expect() : chosen.expect().withoutDepth();
+        }
+
+        @Override
+        public CheckResult check(Model chosen) throws IOException, InterruptedException {
+            ProgressLine line = new ProgressLine();
+            Consumer<TlcProgress> progress = far -> line.show(
+                    "%s: %,d states, %,d distinct, %,d in the queue, depth %d, %,.0f s",
+                    chosen.name(), far.generated(), far.distinct(), far.queue(), far.depth(), far.seconds());
+            CheckResult result;
+            if (distributed) {
+                result = distributedCheck(files, options).check(chosen, progress);
+            } else {
+                ModelChecker checker = new ModelChecker(files, options);
+                result = checker.narrate(chosen, checker.check(chosen, progress), progress);
+            }
+            line.clear();
+            options = options.withRecover(null); // the checkpoint is of the first model
+            return result;
+        }
     }
 
     private DistributedCheck distributedCheck(SpecFiles files, CheckOptions options) throws IOException {
@@ -219,43 +255,6 @@ final class CheckCommand implements Callable<Integer> {
         System.err.println("to start workers on another host, copy the two jars in this command to it, and run:\n"
                 + ShellCommand.quoted(check.workerCommand()));
         return check;
-    }
-
-    private int report(Model chosen, CheckResult result) throws IOException {
-        Counterexample run = result.counterexample();
-        if (run != null) {
-            System.out.print(run.format());
-            if (trace != null) {
-                AtomicFile.write(trace, CounterexampleTrace.of(run, chosen.name()));
-                System.out.println("written to " + trace);
-            }
-            Path page = html;
-            if (page != null) {
-                List<String> findings = List.of(describe(chosen, result), chosen.about());
-                new FoundRun(chosen.name(), findings, CounterexampleTrace.of(run, chosen.name())).draw(page);
-                System.out.println("rendered to " + page);
-            }
-        }
-        System.out.println(describe(chosen, result));
-        if (result.outcome() instanceof CheckOutcome.Failure failure && failure.isOfReading()) {
-            return ExitCode.USAGE;
-        }
-        if (result.checkpoint() != null) {
-            System.out.println("to continue from the last checkpoint: --recover "
-                    + ShellCommand.quoted(String.valueOf(result.checkpoint())));
-        }
-        boolean breadthFirst = workers == 1 && !distributed;
-        Expectation expected = breadthFirst ? chosen.expect() : chosen.expect().withoutDepth();
-        Optional<String> difference = expected.differenceFrom(result);
-        if (difference.isEmpty()) {
-            return ExitCode.OK;
-        }
-        if (checksSeveral && result.outcome() instanceof CheckOutcome.Ok) {
-            changedStates = changedStates == null ? chosen.name() + ", " + difference.get() : changedStates;
-            return ExitCode.OK;
-        }
-        System.out.println("not as expected: " + difference.get());
-        return result.outcome() instanceof CheckOutcome.Undecided ? ExitCode.UNDECIDED : ExitCode.FAILED;
     }
 
     /** Describes a result in one line. */

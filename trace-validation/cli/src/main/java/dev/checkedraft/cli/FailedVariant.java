@@ -78,7 +78,7 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
     /** Searches for a counterexample, as long as {@code raft check hunt} does if it is to be thorough. */
     static FailedVariant walk(Path spec, boolean isThorough) {
         System.err.println("raft: searching random walks of Raft.tla for a counterexample");
-        int steps = isThorough ? WalkedSpec.RAFT.steps : FEW_STEPS;
+        int steps = isThorough ? VariantCheck.STEPS : FEW_STEPS;
         ProgressLine line = new ProgressLine();
         try {
             VariantVerdict verdict = VariantCheck.run(

@@ -31,9 +31,15 @@ import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodeProof;
 import dev.checkedraft.spec.proof.code.CodeVerdict;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
+import dev.checkedraft.spec.substitute.Substitutes;
+import dev.checkedraft.spec.variant.ModelGuard;
+import dev.checkedraft.spec.variant.VariantCheck;
+import dev.checkedraft.spec.variant.VariantVerdict;
+import dev.checkedraft.spec.variant.WalkedSpec;
 import dev.checkedraft.text.Plurals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -162,17 +168,46 @@ final class VerifyCommand implements Callable<Integer> {
     private boolean checkSpec() throws IOException, InterruptedException {
         SpecFiles files = SpecLoader.builtIn();
         Model model = files.models().find("small").orElseThrow();
+        Substitutes substitutes = Substitutes.of(files);
+        ModelGuard guard = new ModelGuard(files, substitutes, model);
+        if (guard.whyOutdated().isPresent() || !substitutes.isValid("raft-properties")) {
+            return walkSpec(files);
+        }
         ReducedNetworks.check(files, model);
         CheckResult result = new ModelChecker(files, CheckOptions.defaults())
                 .check(model, far -> line.show("spec: %,d states, %,d distinct", far.generated(), far.distinct()));
         line.clear();
         String described = CheckCommand.describe(model, result);
-        Optional<String> difference = model.expect().withoutDepth().differenceFrom(result);
+        Optional<String> doubt =
+                result.outcome() instanceof CheckOutcome.Violation found ? guard.doubt(found) : Optional.empty();
+        if (doubt.isPresent()) {
+            System.out.println("spec     undecided: " + doubt.get());
+            summary.notProved(doubt.get());
+            return true;
+        }
+        Model.Expectation expected =
+                guard.isEdited() ? Model.Expectation.ok() : model.expect().withoutDepth();
+        Optional<String> difference = expected.differenceFrom(result);
         detail(difference.isEmpty(), "spec     " + described);
         overview.modelChecked(model.about(), difference.isEmpty());
         summary.checked(model, result, described, difference.orElse(null));
         difference.ifPresent(what -> System.out.println("         not as expected: " + what));
         return difference.isEmpty();
+    }
+
+    /** Takes the place of the model for an edited spec. The search is short, because the proofs follow. */
+    private boolean walkSpec(SpecFiles files) throws IOException {
+        VariantVerdict verdict = VariantCheck.run(
+                files, WalkedSpec.RAFT, 1, VariantCheck.STEPS / 4, far -> line.show("spec: %,d random steps", far));
+        line.clear();
+        boolean isClean = verdict.kind() == VariantVerdict.Kind.NO_VIOLATION;
+        System.out.println("spec     edited, so random walks replace the model small: "
+                + (isClean ? "no violation found" : "for the run, use " + ShellCommand.raft() + " check hunt"));
+        verdict.summary().forEach(text -> detail(isClean, "         " + text));
+        if (!isClean) {
+            summary.notProved(String.join(" ", verdict.summary()));
+        }
+        return isClean || verdict.kind() == VariantVerdict.Kind.UNDECIDED;
     }
 
     /** Checks the properties in a small model, then proves them for any size. */

@@ -45,7 +45,7 @@ class EditedSpecTest {
     void checkFindsTheError() {
         CommandRun run = raft("check", "hunt", "--spec=" + dir);
         assertEquals(1, run.exit(), run.out() + run.err());
-        assertTrue(run.out().contains("invariant TypeOK is violated"), run.out());
+        assertTrue(run.out().contains(" is violated by this run"), run.out());
     }
 
     @Test

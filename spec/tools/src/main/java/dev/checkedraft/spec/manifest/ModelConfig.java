@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -92,6 +93,13 @@ public record ModelConfig(String name, List<String> words) {
             }
         }
         return null;
+    }
+
+    /** The sections that merge states or cut off behaviors, which can hide a liveness violation. */
+    public List<String> reductions() {
+        return Stream.of("SYMMETRY", "VIEW", "CONSTRAINT", "ACTION_CONSTRAINT")
+                .filter(section -> !inSections(section).isEmpty())
+                .toList();
     }
 
     /** Whether TLC reports deadlocks. */

@@ -3,6 +3,7 @@ package dev.checkedraft.spec.manifest;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -66,8 +67,14 @@ public record Models(@JsonProperty("models") List<Model> all, List<Soundness> so
         return all.stream().filter(model -> model.name().equals(name)).findFirst();
     }
 
-    /** The model to check next if this one holds. */
-    public Optional<Model> after(Model model) {
-        return find(model.then());
+    /** A model, and those to check next as long as each holds. */
+    public List<Model> from(Model first) {
+        List<Model> chain = new ArrayList<>();
+        for (Model next = first;
+                next != null && !chain.contains(next);
+                next = find(next.then()).orElse(null)) {
+            chain.add(next);
+        }
+        return chain;
     }
 }

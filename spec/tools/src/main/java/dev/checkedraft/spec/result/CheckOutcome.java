@@ -38,7 +38,7 @@ public sealed interface CheckOutcome {
         }
     }
 
-    /** TLC was stopped before it had a result. The reason is one line. */
+    /** TLC was stopped before it had a result, or may have missed a violation. The reason is one line. */
     record Undecided(String reason) implements CheckOutcome {}
 
     /** The kinds of property. */

@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.result;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param seconds the time from the start of the JVM to its end
  * @param counterexample the behavior that violates the property; null if TLC printed none
  * @param checkpoint the directory from which a later run can continue; null if TLC finished or wrote no checkpoint
+ * @param warnings TLC's warnings, one line each
  */
 public record CheckResult(
         CheckOutcome outcome,
@@ -23,13 +25,15 @@ public record CheckResult(
         int depth,
         double seconds,
         @Nullable Counterexample counterexample,
-        @Nullable Path checkpoint) {
+        @Nullable Path checkpoint,
+        List<String> warnings) {
 
     public CheckResult withoutCheckpoint() {
-        return new CheckResult(outcome, generated, distinct, queue, depth, seconds, counterexample, null);
+        return new CheckResult(outcome, generated, distinct, queue, depth, seconds, counterexample, null, warnings);
     }
 
     public CheckResult with(@Nullable Counterexample newCounterexample) {
-        return new CheckResult(outcome, generated, distinct, queue, depth, seconds, newCounterexample, checkpoint);
+        return new CheckResult(
+                outcome, generated, distinct, queue, depth, seconds, newCounterexample, checkpoint, warnings);
     }
 }

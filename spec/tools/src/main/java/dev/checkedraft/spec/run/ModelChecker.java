@@ -82,9 +82,39 @@ public final class ModelChecker {
         return again.outcome().equals(violation) ? result.with(again.counterexample()) : result;
     }
 
-    /** Runs TLC once. */
+    /**
+     * Runs TLC. With several workers, the bundled TLC can miss a liveness violation (tlaplus/tlaplus#971). So a run in which
+     * it unexpectedly announces such a property starts again with one.
+     */
     CheckResult run(Model model, ModelConfig config, CheckOptions how, Consumer<TlcProgress> progress)
             throws IOException, InterruptedException {
+        List<String> arguments = arguments(model, how);
+        int count = arguments.lastIndexOf("-workers") + 1;
+        boolean mayRace =
+                Tla2Tools.isBundled(how.tla2tools()) && !arguments.get(count).equals("1");
+        if (!mayRace || model.mode() != Model.Mode.LIVENESS) {
+            try (TlcRun run = new TlcRun(files, config, how)) {
+                CheckResult result = run.result(
+                        start(run, arguments), ready -> mayRace && run.checksLiveness() ? "restarted" : null, progress);
+                if (!mayRace || !run.checksLiveness()) {
+                    return result;
+                }
+            }
+            if (how.metadir() != null) {
+                Thread.sleep(1000); // TLC names its directory after the current second, and fails if that exists
+            }
+        }
+        arguments.set(count, "1");
+        try (TlcRun run = new TlcRun(files, config, how)) {
+            return run.result(start(run, arguments), TlcRun.Workers.NONE, progress);
+        }
+    }
+
+    private TlcOutput start(TlcRun run, List<String> arguments) throws IOException {
+        return launcher.start(run.command("tlc2.TLC", List.of(), arguments));
+    }
+
+    private static List<String> arguments(Model model, CheckOptions how) {
         List<String> arguments = new ArrayList<>(List.of("-workers", Integer.toString(how.workers())));
         // Temporal properties are checked once at the end, not repeatedly during the run.
         List<String> mode = model.mode() == Model.Mode.SIMULATE ? List.of("-simulate") : List.of("-lncheck", "final");
@@ -93,9 +123,6 @@ public final class ModelChecker {
         }
         arguments.addAll(model.arguments());
         arguments.add(model.module());
-        try (TlcRun run = new TlcRun(files, config, how)) {
-            return run.result(
-                    launcher.start(run.command("tlc2.TLC", List.of(), arguments)), TlcRun.Workers.NONE, progress);
-        }
+        return arguments;
     }
 }

@@ -12,6 +12,7 @@ import dev.checkedraft.spec.result.TlcProgress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,11 +49,14 @@ final class ResultReader {
     private final SourceText sources;
     private final SyntaxErrorReader syntax = new SyntaxErrorReader();
     private final List<Counterexample.Printed> states = new ArrayList<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     private CheckOutcome.@Nullable Violation violation;
     private @Nullable String failure;
     private String failedAt = "";
     private String ending = "";
+    private String previous = "";
+    private boolean liveness;
     private boolean finished;
     private boolean simulation;
     private boolean serverReady;
@@ -82,6 +86,11 @@ final class ResultReader {
         return checkpoint;
     }
 
+    /** Whether TLC has found a property that single states and steps do not decide. It says so before it searches. */
+    boolean checksLiveness() {
+        return liveness;
+    }
+
     /** Whether the server of a distributed run waits for workers. */
     boolean isServerReady() {
         return serverReady;
@@ -108,6 +117,8 @@ final class ResultReader {
         switch (message.code()) {
             case ToolReader.PLAIN -> syntax.line(text);
             case EC.TLC_MODE_SIMU -> simulation = true;
+            case EC.TLC_LIVE_IMPLIED -> liveness = true;
+            case EC.TLC_ENVIRONMENT_JVM_GC -> {} // about a JVM option that the user did not choose
             case EC.TLC_SUCCESS -> finished = true;
             case EC.TLC_DISTRIBUTED_SERVER_RUNNING -> serverReady = true;
             case EC.TLC_DISTRIBUTED_WORKER_STATS -> serverShuttingDown = true;
@@ -144,10 +155,14 @@ final class ResultReader {
                 // Codes from 5000 on are about the configuration file. They are nested in an error without a text of
                 // its own.
                 if (message.isError() || message.code() / 1000 == 5) {
-                    failed(text);
+                    // After an overflow, the reason is in a nested message that is no error itself.
+                    failed(text.isBlank() ? previous : text);
+                } else if (message.isWarning()) {
+                    warnings.add(oneLine(text.replace("(Use the -nowarning option to disable this warning.)", "")));
                 }
             }
         }
+        previous = text;
     }
 
     /**
@@ -172,7 +187,10 @@ final class ResultReader {
         } else if (stopped != null) {
             outcome = new CheckOutcome.Undecided(stopped);
         } else if (exit == 0 && (finished || simulation)) {
-            outcome = new CheckOutcome.Ok();
+            outcome = liveness && !config.reductions().isEmpty()
+                    ? new CheckOutcome.Undecided("no violation found, but liveness is undecided: "
+                            + String.join(" and ", config.reductions()) + " can hide a violation; check again without")
+                    : new CheckOutcome.Ok();
         } else {
             String said =
                     errors.stream().filter(line -> !line.isBlank()).findFirst().orElse("it gave no reason");
@@ -189,7 +207,8 @@ final class ResultReader {
                 outcome instanceof CheckOutcome.Violation && !states.isEmpty()
                         ? Counterexample.of(states, ending, sources)
                         : null,
-                outcome instanceof CheckOutcome.Ok ? null : checkpoint);
+                outcome instanceof CheckOutcome.Ok ? null : checkpoint,
+                List.copyOf(warnings));
     }
 
     private void statistics(String text) {

@@ -39,6 +39,11 @@ final class Tla2Tools {
         return SpecFiles.path(new URL(jar.substring(0, jar.indexOf("!/"))));
     }
 
+    /** Whether {@link #find} falls back to the jar on the class path. */
+    static boolean isBundled(@Nullable Path given) {
+        return given == null && System.getProperty(PROPERTY) == null;
+    }
+
     private static Path checked(Path jar) throws IOException {
         if (!Files.isRegularFile(jar)) {
             throw new NoSuchFileException(jar.toString(), null, "no such tla2tools.jar");

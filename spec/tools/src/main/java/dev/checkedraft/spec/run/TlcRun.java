@@ -37,7 +37,7 @@ final class TlcRun implements AutoCloseable {
         this.temporary = Cleanup.temporaryDirectory("tlc");
     }
 
-    /** The local workers of a distributed run. */
+    /** Watches the workers of a run, such as the local ones of a distributed run. */
     interface Workers {
         Workers NONE = serverIsReady -> null;
 
@@ -114,6 +114,10 @@ final class TlcRun implements AutoCloseable {
             CheckResult result = reader.result(tlc.exitCode(), errors, stopped, secondsSince(start));
             return options.metadir() == null ? result.withoutCheckpoint() : result;
         }
+    }
+
+    boolean checksLiveness() {
+        return reader.checksLiveness();
     }
 
     /** Whether the server of a distributed run reported its first error only after the search had ended. */

@@ -29,6 +29,10 @@ final class ToolReader {
         boolean isError() {
             return kind == 1 || kind == 2;
         }
+
+        boolean isWarning() {
+            return kind == 3;
+        }
     }
 
     private record Open(int code, int kind, StringBuilder text) {}

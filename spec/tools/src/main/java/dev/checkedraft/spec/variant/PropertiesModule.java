@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.variant;
 
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.syntax.TlaText;
@@ -37,7 +38,7 @@ public final class PropertiesModule {
     private final List<String> constants = new ArrayList<>();
 
     private PropertiesModule(WalkedSpec walked, Path original, Path file) {
- this.walked = walked;
+        this.walked = walked;
         this.original = original;
         this.file = file;
     }
@@ -79,15 +80,17 @@ public final class PropertiesModule {
     private void readConstants(SpecTree tree) throws IOException {
         for (OpDeclNode constant : tree.modules().get(tree.modules().size() - 1).getConstantDecls()) {
             if (constant.getArity() > 0) {
-                throw new IOException(Nodes.place(constant) + ": the walks cannot choose the operator " + constant.getName()
-                        + ": define it, or declare a function F with ASSUME F \\in [Server -> Nat]");
+                throw new IOException(
+                        Nodes.place(constant) + ": the walks cannot choose the operator " + constant.getName()
+                                + ": define it, or declare a function F with ASSUME F \\in [Server -> Nat]");
             }
         }
         constants.addAll(tree.constants());
     }
 
     private boolean renameClash(SpecTree.Unreadable error, SpecTree raft) throws IOException {
-        String name = Match.find(CLASH, error.output()).map(found -> found.text(1)).orElse("");
+        String name =
+                Match.find(CLASH, error.output()).map(found -> found.text(1)).orElse("");
         if (!raft.knows(name) || renamed.containsKey(name)) {
             return false;
         }
@@ -96,7 +99,8 @@ public final class PropertiesModule {
         // The new name is as long as the old one, because columns have meaning in TLA+.
         String fresh = IntStream.rangeClosed('A', 'Z')
                 .mapToObj(letter -> (char) letter + name.substring(1))
-                .filter(other -> !raft.knows(other) && !uses(other).matcher(code).find())
+                .filter(other ->
+                        !raft.knows(other) && !uses(other).matcher(code).find())
                 .findFirst()
                 .orElseThrow(() -> error);
         uses(name).matcher(code).results().forEach(use -> text.replace(use.start(), use.end(), fresh));
@@ -107,7 +111,8 @@ public final class PropertiesModule {
 
     /** Matches a name, except as a record's field or a symbol of an instantiated module. */
     private static Pattern uses(String name) {
-        return Pattern.compile("(?<![!\\\\]|[^.]\\.)\\b" + name + "\\b(?!\\s*(?:\\|->|<-))");
+        String field = "(?<=[\\[,]\\s{0,200})" + name + "\\s*\\|->|(?<=\\[)" + name + "\\s*:";
+        return Pattern.compile("(?<![!\\\\]|[^.]\\.)\\b(?=" + name + ")(?!" + field + ")" + name + "\\b(?!\\s*<-)");
     }
 
     private boolean disableDefinition(SpecTree.Unreadable error) throws IOException {
@@ -136,13 +141,17 @@ public final class PropertiesModule {
         return line.isEmpty() || Character.isWhitespace(line.charAt(0));
     }
 
+    boolean isAsWritten() {
+        return renamed.isEmpty() && disabled.isEmpty();
+    }
+
     List<String> constants() {
         return constants;
     }
 
     /** The modules as the user wrote them. */
     public SourceText sources() {
-        return new SourceText(List.of(original));
+        return new SourceText(SpecFiles.in(original).folders());
     }
 
     /** What the copy calls a name of the original. */
@@ -152,7 +161,10 @@ public final class PropertiesModule {
 
     /** What the original calls a name of the copy. */
     public String writtenName(String name) {
-        return renamed.keySet().stream().filter(old -> nameOf(old).equals(name)).findFirst().orElse(name);
+        return renamed.keySet().stream()
+                .filter(old -> nameOf(old).equals(name))
+                .findFirst()
+                .orElse(name);
     }
 
     /** The definitions that must not be evaluated, each with the parser's error. */

@@ -5,6 +5,9 @@ import java.util.Set;
 
 /** What the names in the shipped specs stand for. Their definitions are always taken from the user's text. */
 public final class ShippedNames {
+    /** The module with the inductive invariant of Raft.tla. */
+    public static final String PROOF = "RaftInduction";
+
     /** The properties of the paper's Figure 3. */
     public static final List<String> SAFETY =
             List.of("ElectionSafety", "LeaderAppendOnly", "LogMatching", "LeaderCompleteness", "StateMachineSafety");
@@ -35,7 +38,7 @@ public final class ShippedNames {
             "HandleAppendEntries",
             "HandleAppendEntriesResponse",
             "Restart",
-"ChangeVoters",
+            "ChangeVoters",
             "BecomeFollower",
             "AdoptTerm",
             "BecomeLeader",

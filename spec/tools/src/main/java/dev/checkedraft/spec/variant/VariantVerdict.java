@@ -13,7 +13,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param summary the verdict and its reasons in words
  * @param steps the number of steps that were searched
  */
-public record VariantVerdict(Kind kind, String property, @Nullable Counterexample run, List<String> summary, int steps) {
+public record VariantVerdict(
+        Kind kind, String property, @Nullable Counterexample run, List<String> summary, int steps) {
     public enum Kind {
         /** A safety property of the paper, or a property that the user added, is violated. */
         VIOLATED,
@@ -26,6 +27,8 @@ public record VariantVerdict(Kind kind, String property, @Nullable Counterexampl
 
     /** The run, if there is one, and then the summary. */
     public List<String> lines() {
-        return run == null ? summary : Stream.concat(run.format().lines(), summary.stream()).toList();
+        return run == null
+                ? summary
+                : Stream.concat(run.format().lines(), summary.stream()).toList();
     }
 }

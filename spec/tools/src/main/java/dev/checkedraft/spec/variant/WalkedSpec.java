@@ -2,8 +2,8 @@ package dev.checkedraft.spec.variant;
 
 /** The specs that can be walked. */
 public enum WalkedSpec {
-    RAFT("Raft", "hunt", 300_000),
-    MEMBERSHIP("RaftMembership", "hunt-members", 200_000);
+    RAFT("Raft", "hunt"),
+    MEMBERSHIP("RaftMembership", "hunt-members");
 
     /** The module with the actions. */
     public final String module;
@@ -11,13 +11,9 @@ public enum WalkedSpec {
     /** The name of its walks for {@code raft check}. */
     public final String model;
 
-    /** The length of a full search. */
-    public final int steps;
-
-    WalkedSpec(String module, String model, int steps) {
+    WalkedSpec(String module, String model) {
         this.module = module;
         this.model = model;
-        this.steps = steps;
     }
 
     /** The module with the properties that need history variables. */

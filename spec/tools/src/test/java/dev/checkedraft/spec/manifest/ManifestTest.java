@@ -87,8 +87,7 @@ class ManifestTest {
         String second = MODEL.replace("\"name\": \"a\"", "\"name\": \"b\"");
         Models models = models("{\"models\": [" + first + "," + second + "]}");
         Model a = models.find("a").orElseThrow();
-        assertEquals(models.find("b"), models.after(a));
-        assertEquals(Optional.empty(), models.after(models.after(a).orElseThrow()));
+        assertEquals(List.of(a, models.find("b").orElseThrow()), models.from(a));
         IOException error = assertThrows(IOException.class, () -> models("{\"models\": [" + first + "]}"));
         assertTrue(String.valueOf(error.getMessage()).endsWith("the \"then\" field of a names unknown model b"));
     }
@@ -118,7 +117,7 @@ class ManifestTest {
     }
 
     private static CheckResult result(CheckOutcome outcome, long distinct, int depth) {
-        return new CheckResult(outcome, 10, distinct, 0, depth, 1, null, null);
+        return new CheckResult(outcome, 10, distinct, 0, depth, 1, null, null, List.of());
     }
 
     private Models models(String text) throws IOException {

@@ -47,6 +47,8 @@ record Behaviors(List<SemanticNode> init, List<SemanticNode> next, List<Semantic
     }
 
     private static List<SemanticNode> without(List<SemanticNode> conjuncts, String name) {
-        return conjuncts.stream().filter(part -> !Nodes.operator(part).equals(name)).toList();
+        return conjuncts.stream()
+                .filter(part -> !Nodes.operator(part).equals(name))
+                .toList();
     }
 }

@@ -35,15 +35,13 @@ final class Constants {
     private static final int MOST_SERVERS = 9;
     private static final int ATTEMPTS = 1000;
     private static final int SETTINGS_PER_SIZE = 32;
+    private static final int MEMBERSHIP_SETTINGS_PER_SIZE = 4;
 
     /** Values of all constants, and of the definitions that depend on nothing else. */
     static final class Setting {
         final Map<String, TlaValue> shown = new TreeMap<>();
         private final Map<SymbolNode, Value> values = new LinkedHashMap<>();
-
-        Set<TlaValue> servers() {
-            return shown.get("Server") instanceof TlaValue.Set set ? set.elements() : Set.of();
-        }
+        final List<Value> servers = new ArrayList<>();
     }
 
     /** The settings by their number of servers. */
@@ -99,10 +97,15 @@ final class Constants {
     }
 
     private void findRanges() {
-        List<OpDeclNode> open = new ArrayList<>(List.of(spec.tool.getRootModule().getConstantDecls()));
-        open.sort(Comparator.comparing((OpDeclNode one) -> !one.getName().equals("Server")).thenComparing(OpDeclNode::getUid));
+        List<OpDeclNode> open =
+                new ArrayList<>(List.of(spec.tool.getRootModule().getConstantDecls()));
+        open.sort(Comparator.comparing((OpDeclNode one) -> !one.getName().equals("Server"))
+                .thenComparing(OpDeclNode::getUid));
         while (!open.isEmpty()) {
-            OpDeclNode next = open.stream().filter(one -> range(one, open).isPresent()).findFirst().orElse(open.get(0));
+            OpDeclNode next = open.stream()
+                    .filter(one -> range(one, open).isPresent())
+                    .findFirst()
+                    .orElse(open.get(0));
             range(next, open).ifPresent(range -> ranges.put(next, range));
             order.add(next);
             open.remove(next);
@@ -113,19 +116,21 @@ final class Constants {
     private Optional<SemanticNode> range(OpDeclNode constant, List<OpDeclNode> open) {
         List<String> names = open.stream().map(one -> one.getName().toString()).toList();
         return Stream.of("=", "\\in", "\\subseteq")
-                .flatMap(relation -> assumptions.stream().filter(one -> Nodes.operator(one).equals(relation)))
+                .flatMap(relation ->
+                        assumptions.stream().filter(one -> Nodes.operator(one).equals(relation)))
                 .filter(one -> constant.getName().equals(Nodes.operator(Nodes.arguments(one)[0])))
                 .filter(one -> !Nodes.uses(Nodes.arguments(one)[1], names))
                 .findFirst();
     }
 
     private void addSettings(int size, boolean guesses) {
+        int wanted = spec.hasMembership() ? MEMBERSHIP_SETTINGS_PER_SIZE : SETTINGS_PER_SIZE;
         Set<Map<String, TlaValue>> tried = new HashSet<>();
-        for (int k = 0; k < (ranges.isEmpty() && !guesses ? 1 : ATTEMPTS) && tried.size() < SETTINGS_PER_SIZE; k++) {
+        for (int k = 0; k < (ranges.isEmpty() && !guesses ? 1 : ATTEMPTS) && tried.size() < wanted; k++) {
             Setting setting = draw(size, guesses);
             if (setting != null && tried.add(setting.shown)) {
-                List<Setting> known = settings.computeIfAbsent(setting.servers().size(), first -> new ArrayList<>());
-                if (known.size() < SETTINGS_PER_SIZE) {
+                List<Setting> known = settings.computeIfAbsent(setting.servers.size(), first -> new ArrayList<>());
+                if (known.size() < wanted) {
                     definitions.forEach(definition -> precompute(definition, setting));
                     known.add(setting);
                 }
@@ -133,7 +138,11 @@ final class Constants {
         }
     }
 
-    /** Random values; null if they violate an assumption. */
+    /**
+     * Random values; null if they violate an assumption.
+     *
+     * @param guesses whether to try large numbers, and values for constants without a range
+     */
     private @Nullable Setting draw(int size, boolean guesses) {
         Setting setting = new Setting();
         for (OpDefNode definition : definitions) {
@@ -152,6 +161,9 @@ final class Constants {
                 value.deepNormalize();
                 spec.define(constant, value);
                 setting.values.put(constant, value);
+                if (constant.getName().equals("Server")) {
+                    setting.servers.addAll(Draws.elements(value));
+                }
                 setting.shown.put(constant.getName().toString(), TlcConversion.from(value));
             }
             for (SemanticNode assumption : assumptions) {
@@ -171,14 +183,18 @@ final class Constants {
         if (spec.hasMembership() && constant.getName().equals("Initial")) {
             return Draws.setOf(List.of(atoms("s", Math.max(1, size - random.nextInt(3)))));
         } else if (spec.hasMembership() && constant.getName().equals("Configurations")) {
-            return Draws.setOf(Stream.generate(() -> configuration(size)).limit(6).toList());
+            return Draws.setOf(
+                    Stream.generate(() -> configuration(size)).limit(20).toList());
         }
         SemanticNode range = ranges.get(constant);
         if (range != null) {
             Value bound = spec.constant(Nodes.arguments(range)[1]);
             return switch (Nodes.operator(range)) {
                 case "=" -> bound;
-                case "\\in" -> Draws.element(bound, random);
+                case "\\in" ->
+                    guesses && Nodes.operator(Nodes.arguments(range)[1]).matches("Nat|Int")
+                            ? IntValue.gen(random.nextInt(1 << random.nextInt(11)))
+                            : Draws.element(bound, random);
                 default -> Draws.element(new SubsetValue(bound), random);
             };
         }
@@ -188,24 +204,32 @@ final class Constants {
         } else if (!guesses || !isConstrained(name)) {
             return atom(name);
         }
-        return random.nextBoolean() ? IntValue.gen(random.nextInt(size + 3)) : Draws.element(new SubsetValue(atoms("s", size)), random);
+        return random.nextBoolean()
+                ? IntValue.gen(random.nextInt(size + 3))
+                : Draws.element(new SubsetValue(atoms("s", size)), random);
     }
 
     /** One set of voters, or sometimes two in joint consensus. */
     private Value configuration(int size) {
-        List<Value> sets = Draws.elements(new SubsetValue(atoms("s", size))).stream().filter(set -> set.size() > 0).toList();
-        return Draws.setOf(Stream.generate(() -> Draws.any(sets, random)).limit(random.nextInt(4) == 0 ? 2 : 1).toList());
+        List<Value> sets = Draws.elements(new SubsetValue(atoms("s", size))).stream()
+                .filter(set -> set.size() > 0)
+                .toList();
+        return Draws.setOf(Stream.generate(() -> Draws.any(sets, random))
+                .limit(random.nextInt(3) == 0 ? 2 : 1)
+                .toList());
     }
 
     /** Whether an assumption says more of a constant than that it differs from other values. */
     private boolean isConstrained(String name) {
         return assumptions.stream()
-                .anyMatch(one -> !Set.of("/=", "\\notin").contains(Nodes.operator(one)) && Nodes.uses(one, List.of(name)));
+                .anyMatch(one ->
+                        !Set.of("/=", "\\notin").contains(Nodes.operator(one)) && Nodes.uses(one, List.of(name)));
     }
 
     /** Whether it is {@code CHOOSE x : x \notin S}, which a model value satisfies. */
     private static boolean isOutsider(SemanticNode body) {
-        return Nodes.operator(body).equals("$UnboundedChoose") && Nodes.operator(Nodes.arguments(body)[0]).equals("\\notin");
+        return Nodes.operator(body).equals("$UnboundedChoose")
+                && Nodes.operator(Nodes.arguments(body)[0]).equals("\\notin");
     }
 
     private void precompute(OpDefNode definition, Setting setting) {
@@ -223,7 +247,8 @@ final class Constants {
     }
 
     private static Value atoms(String prefix, int count) {
-        return Draws.setOf(IntStream.rangeClosed(1, count).mapToObj(k -> atom(prefix + k)).toList());
+        return Draws.setOf(
+                IntStream.rangeClosed(1, count).mapToObj(k -> atom(prefix + k)).toList());
     }
 
     /** Makes TLC evaluate with these values. */
@@ -247,9 +272,10 @@ final class Constants {
                     .sorted()
                     .toList();
             String all = String.join(", ", values);
-            lines.add(name + ": " + (all.equals(name)
-                    ? "a model value, equal to no other. For other values, add ASSUME " + name + " \\in S"
-                    : all.length() > 80 ? values.size() + " values" : all));
+            lines.add(name + ": "
+                    + (all.equals(name)
+                            ? "a model value, equal to no other. For other values, add ASSUME " + name + " \\in S"
+                            : all.length() > 80 ? values.size() + " values" : all));
         }
         return lines;
     }

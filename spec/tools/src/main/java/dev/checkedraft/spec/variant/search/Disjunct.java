@@ -24,7 +24,10 @@ import tla2sany.semantic.SubstInNode;
  * @param leaf the last of these branches
  * @param receiver the name that it binds to a message, if any
  */
-record Disjunct(Map<SemanticNode, Integer> branches, @Nullable SemanticNode leaf, @Nullable SemanticNode receiver) {
+record Disjunct(
+        Map<SemanticNode, Integer> branches,
+        @Nullable SemanticNode leaf,
+        @Nullable SemanticNode receiver) {
     static final Disjunct WHOLE = new Disjunct(Map.of(), null, null);
 
     /**
@@ -67,7 +70,10 @@ record Disjunct(Map<SemanticNode, Integer> branches, @Nullable SemanticNode leaf
             // A branch that is fixed in advance would be taken each time that its disjunction is reached.
             return definition.getInRecursive()
                     ? List.of(this)
-                    : split(Stream.concat(Stream.of(definition.getBody()), Nodes.children(node).stream()).toList(), networks);
+                    : split(
+                            Stream.concat(Stream.of(definition.getBody()), Nodes.children(node).stream())
+                                    .toList(),
+                            networks);
         }
         return Nodes.operator(node).equals("$BoundedForall") ? List.of(this) : split(parts(node), networks);
     }
@@ -93,9 +99,17 @@ record Disjunct(Map<SemanticNode, Integer> branches, @Nullable SemanticNode leaf
             return List.of(label.getBody());
         }
         return switch (Nodes.operator(node)) {
-            case "$ConjList", "\\land", "$DisjList", "\\lor", "$BoundedExists", "$BoundedForall", "$Case", "$SquareAct", "$AngleAct" ->
-                List.of(Nodes.arguments(node));
-            case "$IfThenElse", "=>", "$Pair" -> Stream.of(Nodes.arguments(node)).skip(1).toList();
+            case "$ConjList",
+                    "\\land",
+                    "$DisjList",
+                    "\\lor",
+                    "$BoundedExists",
+                    "$BoundedForall",
+                    "$Case",
+                    "$SquareAct",
+                    "$AngleAct" -> List.of(Nodes.arguments(node));
+            case "$IfThenElse", "=>", "$Pair" ->
+                Stream.of(Nodes.arguments(node)).skip(1).toList();
             default -> List.of();
         };
     }

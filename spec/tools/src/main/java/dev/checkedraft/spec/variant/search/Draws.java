@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.IntervalValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.SetOfFcnsValue;
@@ -32,11 +33,17 @@ final class Draws {
 
     /** A random element; null if there is none. */
     static @Nullable Value element(Value set, Random random) {
-        if (set instanceof SubsetValue outer && outer.set instanceof SubsetValue inner && inner.set instanceof SubsetValue) {
+        if (set instanceof IntervalValue range && range.low <= range.high) {
+            return IntValue.gen(range.low + random.nextInt(range.size()));
+        } else if (set instanceof SubsetValue outer
+                && outer.set instanceof SubsetValue inner
+                && inner.set instanceof SubsetValue) {
             return setOf(List.of(oneOfEach(Collections.nCopies(random.nextInt(4), inner), random)));
         } else if (set instanceof SubsetValue subsets) {
             double density = random.nextDouble();
-            return setOf(elements(subsets.set).stream().filter(one -> random.nextDouble() < density).toList());
+            return setOf(elements(subsets.set).stream()
+                    .filter(one -> random.nextDouble() < density)
+                    .toList());
         } else if (set instanceof SetOfFcnsValue functions) {
             Value[] domain = ((SetEnumValue) functions.domain.toSetEnum().normalize()).elems.toArray();
             Value[] values = oneOfEach(Collections.nCopies(domain.length, functions.range), random);
@@ -65,7 +72,11 @@ final class Draws {
         if (set instanceof SetEnumValue || isFinite(set)) {
             return Arrays.asList(((SetEnumValue) set.toSetEnum()).elems.toArray());
         }
-        return IntStream.rangeClosed(0, 1000).<Value>mapToObj(IntValue::gen).filter(set::member).limit(SMALL_NUMBERS).toList();
+        return IntStream.rangeClosed(0, 1000)
+                .<Value>mapToObj(IntValue::gen)
+                .filter(set::member)
+                .limit(SMALL_NUMBERS)
+                .toList();
     }
 
     private static boolean isFinite(Value set) {

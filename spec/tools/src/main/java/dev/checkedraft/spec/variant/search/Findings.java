@@ -18,7 +18,8 @@ final class Findings {
     final Map<String, String> unchecked;
 
     /** The first run whose last step cannot be evaluated. */
-    @Nullable Run invalid;
+    @Nullable
+    Run invalid;
 
     private final List<Property> properties;
     private final Map<Property, Integer> errors = new HashMap<>();
@@ -43,20 +44,39 @@ final class Findings {
             unchecked.putIfAbsent("HistoryNext", historyError);
         }
         for (Property property : properties) {
-if (!isUnsafe && property.isDue(run, isThorough) && !violated.containsKey(property) && violates(run, property)) {
+            if (!isUnsafe
+                    && property.isDue(run, isThorough)
+                    && !violated.containsKey(property)
+                    && violates(run, property)) {
                 violated.put(property, run);
                 isUnsafe = !property.isLemma;
             }
         }
     }
 
+    /** Checks the proof's lemmas, until one fails. They are slow, but expose a mistake long before it does harm. */
+    void checkProof(Run run) {
+        for (Property lemma : properties) {
+            if (lemma.isOfProof && violated.isEmpty() && !errors.containsKey(lemma) && violates(run, lemma)) {
+                violated.put(lemma, run);
+            }
+        }
+    }
+
+    boolean hasValue(Property property) {
+        return !errors.containsKey(property);
+    }
+
     boolean violates(Run run, Property property) {
         // The history cannot record a commit index beyond the log, which violates StateMachineSafety whatever it holds.
-        boolean hasValues = run.error == null && (run.historyError == null || property.name.equals("StateMachineSafety"));
+        boolean hasValues =
+                run.error == null && (run.historyError == null || property.name.equals("StateMachineSafety"));
         try {
             return hasValues && errors.getOrDefault(property, 0) < MOST_ERRORS && !property.holds(run);
         } catch (RuntimeException | StackOverflowError e) {
-            unchecked.putIfAbsent(property.name, LoadedSpec.reason(e));
+            if (!property.isOfProof) {
+                unchecked.putIfAbsent(property.name, LoadedSpec.reason(e));
+            }
             errors.merge(property, 1, Integer::sum);
             return false;
         }

@@ -4,6 +4,7 @@ import dev.checkedraft.spec.evaluation.TlcConversion;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.variant.PropertiesModule;
+import dev.checkedraft.spec.variant.ShippedNames;
 import dev.checkedraft.spec.variant.WalkedSpec;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -37,8 +38,8 @@ final class LoadedSpec {
     final PropertiesModule module;
     final SourceText sources;
 
-/** The module with the actions. */
- final ModuleNode protocol;
+    /** The module with the actions. */
+    final ModuleNode protocol;
 
     final List<UniqueString> variables;
 
@@ -50,12 +51,26 @@ final class LoadedSpec {
         this.module = module;
         sources = module.sources();
         variables = names(tool.getRootModule().getVariableDecls());
-        protocol = tool.getSpecProcessor().getModuleTbl().getModuleNode(UniqueString.uniqueStringOf(module.walked.module));
+        protocol =
+                tool.getSpecProcessor().getModuleTbl().getModuleNode(UniqueString.uniqueStringOf(module.walked.module));
         ownVariables = names(protocol.getVariableDecls());
     }
 
     private static List<UniqueString> names(OpDeclNode[] declarations) {
-        return Stream.of(declarations).sorted(Comparator.comparing(OpDeclNode::getUid)).map(OpDeclNode::getName).toList();
+        return Stream.of(declarations)
+                .filter(variable -> !isOfProof(variable))
+                .sorted(Comparator.comparing(OpDeclNode::getUid))
+                .map(OpDeclNode::getName)
+                .toList();
+    }
+
+    static boolean isOfProof(SemanticNode node) {
+        return node.getLocation().source().equals(ShippedNames.PROOF);
+    }
+
+    /** Whether the proof's module is loaded. Its variable is not among {@link #variables}: see {@link ProofHistory}. */
+    boolean hasProof() {
+        return find("ProofInit").filter(LoadedSpec::isOfProof).isPresent();
     }
 
     boolean hasMembership() {
@@ -64,8 +79,10 @@ final class LoadedSpec {
 
     /** The protocol's Spec. */
     ExprNode behaviors() {
-        return Optional.ofNullable(protocol.getOpDef("Spec")).map(OpDefNode::getBody).orElseThrow(
-                () -> new IllegalArgumentException(protocol.getName() + ".tla: expected Spec == Init /\\ [][Next]_vars"));
+        return Optional.ofNullable(protocol.getOpDef("Spec"))
+                .map(OpDefNode::getBody)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        protocol.getName() + ".tla: expected Spec == Init /\\ [][Next]_vars"));
     }
 
     /** Gives a constant or definition its value. */
@@ -83,7 +100,8 @@ final class LoadedSpec {
 
     /** The body of a definition, by its name in RaftProperties.tla. */
     Optional<ExprNode> find(String name) {
-        return Optional.ofNullable(tool.getRootModule().getOpDef(module.nameOf(name))).map(OpDefNode::getBody);
+        return Optional.ofNullable(tool.getRootModule().getOpDef(module.nameOf(name)))
+                .map(OpDefNode::getBody);
     }
 
     ExprNode require(String name) {
@@ -91,8 +109,9 @@ final class LoadedSpec {
         if (reason != null) {
             throw new IllegalArgumentException(reason);
         }
-        return find(name).orElseThrow(() -> new IllegalArgumentException(
-                "neither Raft.tla nor RaftProperties.tla defines " + name + ", which the walks need"));
+        return find(name)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "neither Raft.tla nor RaftProperties.tla defines " + name + ", which the walks need"));
     }
 
     /** The parser's error in a definition that a formula uses. */
@@ -145,7 +164,8 @@ final class LoadedSpec {
                 addNames(definition.getBody(), names, seen);
             }
             List<SemanticNode> children = Nodes.children(node);
-            (Nodes.operator(node).equals("$SquareAct") ? children.subList(0, 1) : children).forEach(child -> addNames(child, names, seen));
+            (Nodes.operator(node).equals("$SquareAct") ? children.subList(0, 1) : children)
+                    .forEach(child -> addNames(child, names, seen));
         }
     }
 

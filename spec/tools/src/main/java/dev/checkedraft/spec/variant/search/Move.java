@@ -1,6 +1,8 @@
 package dev.checkedraft.spec.variant.search;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.SemanticNode;
 import tlc2.value.impl.SetEnumValue;
@@ -10,17 +12,29 @@ import tlc2.value.impl.Value;
  * What is decided about a step in advance. The rest is random.
  *
  * @param message the message that the disjunct receives; null for any
+ * @param servers the preferred witnesses: the first for the first choice, and any other for later ones
  * @param replayed the choices of an earlier step
  */
-record Move(Disjunct disjunct, @Nullable Value message, List<Sampler.Choice> replayed) {
-    static final Move ANY = new Move(Disjunct.WHOLE, null, List.of());
+record Move(Disjunct disjunct, @Nullable Value message, List<Value> servers, List<Sampler.Choice> replayed) {
+    static final Move ANY = new Move(Disjunct.WHOLE, null, List.of(), List.of());
 
     /** The value for the step's choice at this position; null if it is free. */
-    @Nullable Value given(int position, SemanticNode site) {
+    @Nullable
+    Value given(int position, SemanticNode site) {
         if (position < replayed.size() && replayed.get(position).site().equals(site)) {
             return replayed.get(position).value();
         }
         return message != null && site.equals(disjunct.receiver()) ? message : null;
+    }
+
+    /** Moves a preferred server to the front of some witnesses, if it is among them. */
+    void prefer(int position, List<Value> witnesses, Random random) {
+        if (servers.size() > Math.min(position, 1)) {
+            Value server = servers.get(position == 0 ? 0 : 1 + random.nextInt(servers.size() - 1));
+            if (hasSame(witnesses, server)) {
+                Collections.swap(witnesses, 0, witnesses.indexOf(server));
+            }
+        }
     }
 
     /** Whether a given value is in a set, whose elements may be of a type that TLC cannot compare it with. */
@@ -32,8 +46,13 @@ record Move(Disjunct disjunct, @Nullable Value message, List<Sampler.Choice> rep
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a shortcut: comparing records is slow
-    private static boolean hasSame(List<Value> values, Value wanted) {
-        return values.stream().anyMatch(value -> value == wanted);
+    @SuppressWarnings("ReferenceEquality") // equals is slow for records, and fails for values of different types
+    static boolean hasSame(List<Value> values, Value wanted) {
+        for (Value value : values) {
+            if (value == wanted) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -18,11 +18,12 @@ import tlc2.tool.EvalControl;
 import tlc2.tool.TLCState;
 import tlc2.util.Context;
 
-/** One conjunct of a theorem, which is evaluated along a run. */
+/** One conjunct of a theorem or of the inductive invariant, which is evaluated along a run. */
 final class Property {
     final String name;
     final SemanticNode formula;
     final boolean isLemma;
+    final boolean isOfProof;
     private final LoadedSpec spec;
     private final boolean isAlways;
     private final BitSet reads;
@@ -33,12 +34,16 @@ final class Property {
         this.name = name;
         this.formula = formula;
         this.isAlways = isAlways;
-        isLemma = ShippedNames.LEMMAS.contains(name);
+        isOfProof = LoadedSpec.isOfProof(formula);
+        isLemma = isOfProof || ShippedNames.LEMMAS.contains(name);
         reads = spec.reads(formula);
     }
 
     /** Whether it holds at the end of a run, given that it held before. Throws if it has no value. */
     boolean holds(Run run) {
+        if (isOfProof) {
+            ProofHistory.record(run, spec);
+        }
         return holds(formula, Context.Empty, isAlways, run);
     }
 
@@ -48,6 +53,9 @@ final class Property {
      * @param isThorough false to skip lemmas, corollaries, and steps that change nothing that it mentions
      */
     boolean isDue(Run run, boolean isThorough) {
+        if (isOfProof) {
+            return false;
+        }
         return isThorough
                 ? run.length == 0 || isAboutSteps() || reads.intersects(run.changed)
                 : !isLemma && !ShippedNames.COROLLARIES.contains(name) && reads.intersects(run.changed);
@@ -60,7 +68,8 @@ final class Property {
     private boolean holds(SemanticNode node, Context context, boolean always, Run run) {
         int level = ((LevelNode) node).getLevel();
         if (level < LevelConstants.ActionLevel) {
-            return (!always && run.length > 0) || LoadedSpec.isTrue(spec.value(node, context, run.state, TLCState.Empty));
+            return (!always && run.length > 0)
+                    || LoadedSpec.isTrue(spec.value(node, context, run.state, TLCState.Empty));
         } else if (level == LevelConstants.ActionLevel) {
             return run.length == 0 || LoadedSpec.isTrue(spec.value(node, context, run.before(), run.state));
         } else if (node instanceof LetInNode let) {
@@ -79,9 +88,12 @@ final class Property {
         } else if (Nodes.isConjunction(node)) {
             return Stream.of(Nodes.arguments(node)).allMatch(part -> holds(part, context, always, run));
         } else if (operator.equals("=>") && isConstant(Nodes.arguments(node)[0])) {
-            return !holds(Nodes.arguments(node)[0], context, true, run) || holds(Nodes.arguments(node)[1], context, always, run);
-        } else if (operator.equals("$BoundedForall") && Nodes.bounds((OpApplNode) node).stream().allMatch(Property::isConstant)) {
-            return Sampler.instances(spec.tool.contexts((OpApplNode) node, context, run.state, TLCState.Empty, EvalControl.Clear))
+            return !holds(Nodes.arguments(node)[0], context, true, run)
+                    || holds(Nodes.arguments(node)[1], context, always, run);
+        } else if (operator.equals("$BoundedForall")
+                && Nodes.bounds((OpApplNode) node).stream().allMatch(Property::isConstant)) {
+            return Sampler.instances(spec.tool.contexts(
+                            (OpApplNode) node, context, run.state, TLCState.Empty, EvalControl.Clear))
                     .stream()
                     .allMatch(inner -> holds(Nodes.arguments(node)[0], inner, always, run));
         }
@@ -94,7 +106,8 @@ final class Property {
 
     /** Says which part is false at the end of a run, if the formula is simple enough. */
     List<String> explain(Run run) {
-        FailingPart part = new TlcFormulas(spec.tool, spec.sources, isAboutSteps() ? run.before() : run.state, run.state)
+        FailingPart part = new TlcFormulas(
+                        spec.tool, spec.sources, isAboutSteps() ? run.before() : run.state, run.state)
                 .detailedFailure(formula);
         return part != null && part.isFalse() ? part.lines() : List.of();
     }

@@ -57,8 +57,12 @@ final class Report {
         List<String> doubts = doubts(neverTaken);
         findings.violated.entrySet().stream()
                 .findFirst()
-                .ifPresent(found -> show(found.getKey(), found.getValue(), "The lemma " + found.getKey().name + " fails in"));
-        lines.add(doubts.isEmpty() ? "No violation found. Random walks can miss one." : "Safety is undecided. No run broke a safety property, but:");
+                .ifPresent(found ->
+                        show(found.getKey(), found.getValue(), "The lemma " + found.getKey().name + " fails in"));
+        lines.add(
+                doubts.isEmpty()
+                        ? "No violation found. Random walks can miss one."
+                        : "Safety is undecided. No run broke a safety property, but:");
         doubts.forEach(doubt -> lines.add("  " + doubt));
         describeSearch(neverTaken);
         return doubts.isEmpty() ? Kind.NO_VIOLATION : Kind.UNDECIDED;
@@ -91,7 +95,9 @@ final class Report {
         names.removeAll(walks.stepper.takenActions);
         for (Disjunct disjunct : walks.disjuncts) {
             SemanticNode leaf = disjunct.leaf();
-            if (leaf != null && !walks.stepper.takenDisjuncts.contains(disjunct) && Collections.disjoint(LoadedSpec.namesIn(leaf), names)) {
+            if (leaf != null
+                    && !walks.stepper.takenDisjuncts.containsKey(disjunct)
+                    && Collections.disjoint(LoadedSpec.namesIn(leaf), names)) {
                 names.add(RunText.unnamed(leaf));
             }
         }
@@ -118,12 +124,24 @@ final class Report {
         lines.add(String.format(
                 Locale.ROOT,
                 "Searched %,d random steps of %s.tla with seed %d, in runs of up to %d steps and %d committed entries",
-                walks.steps, walks.spec.protocol.getName(), walks.seed, walks.longestRun, walks.archive.mostCommitted));
-        lines.add("  servers: " + walks.sizes.stream().distinct().map(String::valueOf).collect(Collectors.joining(", ")));
+                walks.steps,
+                walks.spec.protocol.getName(),
+                walks.seed,
+                walks.longestRun,
+                walks.archive.mostCommitted));
+        lines.add("  servers: "
+                + walks.sizes.stream().distinct().map(String::valueOf).collect(Collectors.joining(", ")));
         walks.constants.describe().forEach(line -> lines.add("  " + line));
-        List<Property> checked = walks.theorems.properties.stream().filter(one -> !findings.unchecked.containsKey(one.name)).toList();
+        List<Property> checked =
+                walks.theorems.properties.stream().filter(findings::hasValue).toList();
         lines.add("  properties: " + names(checked.stream().filter(one -> !one.isLemma)) + ", and "
                 + checked.stream().filter(one -> one.isLemma).count() + " lemmas");
+        String undefined =
+                names(walks.theorems.properties.stream().filter(one -> one.isOfProof && !findings.hasValue(one)));
+        if (!walks.spec.hasMembership() && (!walks.spec.hasProof() || !undefined.isEmpty())) {
+            lines.add("  skipped, because " + ShippedNames.PROOF + ".tla does not fit this variant: "
+                    + (undefined.isEmpty() ? "its lemmas" : undefined));
+        }
         if (!neverTaken.isEmpty()) {
             lines.add("  never taken: " + String.join(", ", neverTaken));
         }

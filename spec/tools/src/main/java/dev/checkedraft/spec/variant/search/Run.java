@@ -22,13 +22,18 @@ final class Run {
     /** The positions of the variables that the last step changed. */
     final BitSet changed = new BitSet();
 
+    /** Whether the last step changed more than the messages. */
+    boolean changesServers;
+
     final List<Value> sent = new ArrayList<>();
 
     /** Why the last step cannot be evaluated, in which case the state is incomplete. */
-    @Nullable String error;
+    @Nullable
+    String error;
 
     /** Why the history variables cannot record the last step, in which case they are unchanged. */
-    @Nullable String historyError;
+    @Nullable
+    String historyError;
 
     Run(@Nullable Run parent, Constants.Setting setting, TLCState state, Disjunct disjunct, Sampler step) {
         this.parent = parent;

@@ -31,9 +31,10 @@ final class RunText {
         Map<String, TlaValue> before = Map.of();
         for (Run at : run.prefixes()) {
             Map<String, TlaValue> after = at.error == null ? values(at.state, spec) : before;
-            steps.add(at.length == 0
-                    ? new Counterexample.Step("Init", null, null, after, List.of())
-                    : step(at, spec, before, after));
+            steps.add(
+                    at.length == 0
+                            ? new Counterexample.Step("Init", null, null, after, List.of())
+                            : step(at, spec, before, after));
             before = after;
         }
         return new Counterexample(steps, "");
@@ -43,12 +44,14 @@ final class RunText {
         Map<String, TlaValue> values = new LinkedHashMap<>();
         for (UniqueString variable : spec.variables) {
             String written = spec.module.writtenName(variable.toString());
-            values.put(variable.equals(written) ? written : "RaftProperties!" + written, TlcConversion.from((Value) state.lookup(variable)));
+            values.put(variable.equals(written) ? written : "RaftProperties!" + written, TlcConversion.from((Value)
+                    state.lookup(variable)));
         }
         return ReadingOrder.ofVariables(values);
     }
 
-    private static Counterexample.Step step(Run run, LoadedSpec spec, Map<String, TlaValue> before, Map<String, TlaValue> after) {
+    private static Counterexample.Step step(
+            Run run, LoadedSpec spec, Map<String, TlaValue> before, Map<String, TlaValue> after) {
         List<Sampler.Call> actions = actions(run.step);
         String name = actions.stream().map(call -> LoadedSpec.nameOf(call.node)).collect(Collectors.joining(" > "));
         SemanticNode leaf = run.disjunct.leaf();
@@ -58,9 +61,15 @@ final class RunText {
                     .filter(choice -> choice.site() instanceof FormalParamNode)
                     .forEach(choice -> arguments.add(TlcConversion.from(choice.value())));
         }
-        TlaValue server = !arguments.isEmpty() && run.setting.servers().contains(arguments.get(0)) ? arguments.remove(0) : null;
-        TlaValue detail = arguments.isEmpty() ? null : arguments.size() == 1 ? arguments.get(0) : new TlaValue.Tuple(arguments);
-        if (arguments.size() > 1 && run.sent.size() == 1 && arguments.stream().noneMatch(TlaValue.Struct.class::isInstance)) {
+        TlaValue server = !arguments.isEmpty()
+                        && run.setting.servers.stream().map(TlcConversion::from).anyMatch(arguments.get(0)::equals)
+                ? arguments.remove(0)
+                : null;
+        TlaValue detail =
+                arguments.isEmpty() ? null : arguments.size() == 1 ? arguments.get(0) : new TlaValue.Tuple(arguments);
+        if (arguments.size() > 1
+                && run.sent.size() == 1
+                && arguments.stream().noneMatch(TlaValue.Struct.class::isInstance)) {
             detail = TlcConversion.from(run.sent.get(0));
         }
         return new Counterexample.Step(
@@ -80,23 +89,28 @@ final class RunText {
         List<Sampler.Call> named = step.calls.stream()
                 .filter(call -> !Set.of("Next", "Receive", "Send").contains(LoadedSpec.nameOf(call.node)))
                 .toList();
-        List<Sampler.Call> actions = new ArrayList<>(named.stream().filter(call -> isAction(call, step)).toList());
+        List<Sampler.Call> actions = new ArrayList<>(
+                named.stream().filter(call -> isAction(call, step)).toList());
         while (actions.size() > 1 && actions.get(0).node.getArgs().length == 0) {
             actions.remove(0);
         }
         return actions.isEmpty()
-                ? named.stream().filter(call -> !ShippedNames.ACTIONS.contains(LoadedSpec.nameOf(call.node))).limit(1).toList()
+                ? named.stream()
+                        .filter(call -> !ShippedNames.ACTIONS.contains(LoadedSpec.nameOf(call.node)))
+                        .limit(1)
+                        .toList()
                 : actions;
     }
 
     private static boolean isAction(Sampler.Call call, Sampler step) {
         // A call has no end if an error occurred in it.
-        return call.endAssigned < 0 || step.assigned.stream()
-                .limit(call.endAssigned)
-                .skip(call.firstAssigned)
-                .map(UniqueString::toString)
-                .toList()
-                .containsAll(ESSENTIAL);
+        return call.endAssigned < 0
+                || step.assigned.stream()
+                        .limit(call.endAssigned)
+                        .skip(call.firstAssigned)
+                        .map(UniqueString::toString)
+                        .toList()
+                        .containsAll(ESSENTIAL);
     }
 
     private static List<TlaValue> arguments(Sampler.Call call, Run run, LoadedSpec spec) {

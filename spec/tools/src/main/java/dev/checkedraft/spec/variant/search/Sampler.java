@@ -70,7 +70,8 @@ final class Sampler {
     final List<UniqueString> assigned = new ArrayList<>();
 
     /** The expression that was evaluated last, which is the place of any error. */
-    @Nullable SemanticNode evaluated;
+    @Nullable
+    SemanticNode evaluated;
 
     private final LoadedSpec spec;
     private final Random random;
@@ -140,7 +141,8 @@ final class Sampler {
         }
         for (SymbolNode parameter : formula.getLevelParams()) {
             Object argument = context.lookup(parameter);
-            if (argument instanceof OpDefNode || (argument instanceof LazyValue lazy && mayAssign((LevelNode) lazy.expr, lazy.con))) {
+            if (argument instanceof OpDefNode
+                    || (argument instanceof LazyValue lazy && mayAssign((LevelNode) lazy.expr, lazy.con))) {
                 return true;
             }
         }
@@ -159,7 +161,9 @@ final class Sampler {
     }
 
     private boolean all(SemanticNode[] parts, int k, Context context, BooleanSupplier rest) {
-        return k == parts.length ? rest.getAsBoolean() : solve(parts[k], context, () -> all(parts, k + 1, context, rest));
+        return k == parts.length
+                ? rest.getAsBoolean()
+                : solve(parts[k], context, () -> all(parts, k + 1, context, rest));
     }
 
     private boolean each(SemanticNode body, List<Context> instances, BooleanSupplier rest) {
@@ -169,7 +173,8 @@ final class Sampler {
     }
 
     static List<Context> instances(IContextEnumerator enumerator) {
-        return Stream.iterate(enumerator.nextElement(), Objects::nonNull, last -> enumerator.nextElement()).toList();
+        return Stream.iterate(enumerator.nextElement(), Objects::nonNull, last -> enumerator.nextElement())
+                .toList();
     }
 
     private boolean any(OpApplNode node, Context context, BooleanSupplier rest) {
@@ -177,7 +182,8 @@ final class Sampler {
         Integer fixed = move.disjunct().branches().get(node);
         if (fixed != null) {
             return solve(parts[fixed], context, rest);
-        } else if (!mayAssign((LevelNode) parts[0], context) && target.allAssigned()) {
+        } else if (!mayAssign((LevelNode) parts[0], context) && assigned.size() >= spec.ownVariables.size()) {
+            // A condition on a finished step, whose first disjunct may guard the others.
             return holds(node, context) && rest.getAsBoolean();
         }
         List<Value> order = new ArrayList<>(Draws.elements(new IntervalValue(0, parts.length - 1)));
@@ -198,7 +204,8 @@ final class Sampler {
             return exists(node, group + 1, 0, context, rest);
         }
         return choose(names[k], witnesses(names[k], value(node.getBdedQuantBounds()[group], context)), witness -> {
-            Value[] values = node.isBdedQuantATuple()[group] ? ((TupleValue) witness.toTuple()).elems : new Value[] {witness};
+            Value[] values =
+                    node.isBdedQuantATuple()[group] ? ((TupleValue) witness.toTuple()).elems : new Value[] {witness};
             Context inner = context;
             for (int n = 0; n < values.length; n++) {
                 inner = inner.cons(names[k + n], values[n]);
@@ -220,12 +227,20 @@ final class Sampler {
         int count = lastDraw == calls.size() ? 1 : WITNESSES;
         lastDraw = calls.size();
         List<Value> drawn = new ArrayList<>();
-        if (count > 1 && set instanceof SetEnumValue listed && listed.elems.size() <= count) {
+        if (set instanceof SetEnumValue listed && listed.elems.size() <= WITNESSES) {
             drawn.addAll(Draws.elements(set));
             Collections.shuffle(drawn, random);
-            return drawn;
+            move.prefer(choices.size(), drawn, random);
+            return drawn.subList(0, Math.min(count, drawn.size()));
         }
-        for (int n = 0; n < count; n++) {
+        if (set instanceof IntervalValue range && range.low <= range.high && random.nextBoolean()) {
+            // Most slices of a log are rejected or change nothing. A low start and a high count give one that has an
+            // effect.
+            boolean isFirst =
+                    choices.isEmpty() || !(choices.get(choices.size() - 1).value() instanceof IntValue);
+            drawn.add(IntValue.gen(isFirst ? range.low : range.high));
+        }
+        for (int n = drawn.size(); n < count; n++) {
             Value one = Draws.element(set, random);
             if (one != null) {
                 drawn.add(one);
@@ -275,10 +290,11 @@ final class Sampler {
         for (LevelNode argument : node.getArgs()) {
             isCacheable &= !mayAssign(argument, context);
         }
-        boolean isSolved = solve(definition.getBody(), spec.tool.getOpContext(definition, node.getArgs(), context, isCacheable), () -> {
-            call.endAssigned = assigned.size();
-            return rest.getAsBoolean();
-        });
+        boolean isSolved = solve(
+                definition.getBody(), spec.tool.getOpContext(definition, node.getArgs(), context, isCacheable), () -> {
+                    call.endAssigned = assigned.size();
+                    return rest.getAsBoolean();
+                });
         if (!isSolved) {
             calls.remove(calls.size() - 1);
         }

@@ -3,18 +3,15 @@ package dev.checkedraft.spec.variant.search;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.Predicate;
-import tlc2.value.impl.RecordValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /** Shrinks a failing run by leaving out steps and replaying the rest. */
 final class Shrinker {
-    private static final Value TO = new StringValue("to");
-
     private Shrinker() {}
 
     static Run shrink(Run failing, Stepper stepper, Predicate<Run> fails) {
-        Run best = failing;
+        // The failure may have been noticed late.
+        Run best = failing.prefixes().stream().filter(fails).findFirst().orElse(failing);
         int before;
         do {
             before = best.length;
@@ -37,7 +34,7 @@ final class Shrinker {
             List<Sampler.Choice> choices = old.step.choices.stream()
                     .map(one -> new Sampler.Choice(one.site(), replaced.getOrDefault(one.value(), one.value())))
                     .toList();
-            Run next = stepper.step(at, new Move(old.disjunct, null, choices));
+            Run next = stepper.step(at, new Move(old.disjunct, null, List.of(), choices));
             if (next != null && fails.test(next)) {
                 return next;
             } else if (next != null && next.canContinue()) {
@@ -53,6 +50,6 @@ final class Shrinker {
     }
 
     private static String receiver(Value message) {
-        return String.valueOf(((RecordValue) message).select(TO));
+        return Guide.receiver(message).toString();
     }
 }

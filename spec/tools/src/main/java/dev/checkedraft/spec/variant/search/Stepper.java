@@ -2,7 +2,6 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -30,10 +29,11 @@ final class Stepper {
 
     final Behaviors raft;
 
-    /** The actions and disjuncts that were part of a step, even of one that changed nothing. */
+    /** The actions that were part of a step, even of one that changed nothing. */
     final Set<String> takenActions = new HashSet<>();
 
-    final Set<Disjunct> takenDisjuncts = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The same for disjuncts, each with the number of choices in its last step. */
+    final IdentityHashMap<Disjunct, Integer> takenDisjuncts = new IdentityHashMap<>();
 
     /** The variables that may hold messages: those that are initially empty. */
     final Set<UniqueString> networks = new LinkedHashSet<>();
@@ -49,16 +49,22 @@ final class Stepper {
         this.random = random;
         raft = Behaviors.of(spec.behaviors());
         if (raft.init().isEmpty() || raft.next().isEmpty()) {
-            throw new IllegalArgumentException(Nodes.place(spec.behaviors()) + ": expected Spec == Init /\\ [][Next]_vars");
+            throw new IllegalArgumentException(
+                    Nodes.place(spec.behaviors()) + ": expected Spec == Init /\\ [][Next]_vars");
         }
-        constraints = raft.constraints().stream().map(part -> new Property(spec, "Spec", part, false)).toList();
+        constraints = raft.constraints().stream()
+                .map(part -> new Property(spec, "Spec", part, false))
+                .toList();
         Optional<ExprNode> written = spec.find("HistorySpec").filter(TlcFormulas::isTemporal);
-        Optional<Behaviors> added = written.flatMap(formula -> Behaviors.of(formula).besidesInitAndNext());
+        Optional<Behaviors> added =
+                written.flatMap(formula -> Behaviors.of(formula).besidesInitAndNext());
         if (written.isPresent() && added.isEmpty()) {
-            unchecked.put("HistorySpec", "expected Init /\\ HistoryInit /\\ [][Next /\\ HistoryNext]_v: edit Raft.tla instead");
+            unchecked.put(
+                    "HistorySpec",
+                    "expected Init /\\ HistoryInit /\\ [][Next /\\ HistoryNext]_v: edit Raft.tla instead");
         }
-        history = added.orElseGet(() -> new Behaviors(
-                List.of(spec.require("HistoryInit")), List.of(spec.require("HistoryNext")), List.of()));
+        history = added.orElseGet(() ->
+                new Behaviors(List.of(spec.require("HistoryInit")), List.of(spec.require("HistoryNext")), List.of()));
         Stream.concat(history.init().stream(), history.next().stream())
                 .flatMap(part -> spec.whyDisabled(part).stream())
                 .forEach(reason -> {
@@ -67,7 +73,8 @@ final class Stepper {
     }
 
     /** A random initial state; null if none is found. TLC must be using the setting. */
-    @Nullable Run start(Constants.Setting setting) {
+    @Nullable
+    Run start(Constants.Setting setting) {
         for (int k = 0; k < ATTEMPTS; k++) {
             Run run = extend(null, setting, Move.ANY);
             if (run != null) {
@@ -75,7 +82,9 @@ final class Stepper {
                 if (error != null) {
                     throw new IllegalArgumentException(error);
                 }
-                spec.ownVariables.stream().filter(name -> isEmpty((Value) run.state.lookup(name))).forEach(networks::add);
+                spec.ownVariables.stream()
+                        .filter(name -> isEmpty((Value) run.state.lookup(name)))
+                        .forEach(networks::add);
                 return run;
             }
         }
@@ -83,11 +92,13 @@ final class Stepper {
     }
 
     private static boolean isEmpty(Value value) {
-        return (value instanceof SetEnumValue || value instanceof FcnRcdValue || value instanceof TupleValue) && value.size() == 0;
+        return (value instanceof SetEnumValue || value instanceof FcnRcdValue || value instanceof TupleValue)
+                && value.size() == 0;
     }
 
     /** The run with one more step; null if none is found that changes a variable. */
-    @Nullable Run step(Run from, Move move) {
+    @Nullable
+    Run step(Run from, Move move) {
         return extend(from, from.setting, move);
     }
 
@@ -115,7 +126,7 @@ final class Stepper {
             }
         }
         run.step.calls.forEach(call -> takenActions.add(LoadedSpec.nameOf(call.node)));
-        takenDisjuncts.add(run.disjunct);
+        takenDisjuncts.put(run.disjunct, run.step.choices.size());
         noteChanges(run, run.step.assigned);
         return run.length == 0 || !run.changed.isEmpty();
     }
@@ -140,7 +151,8 @@ final class Stepper {
         for (UniqueString variable : variables) {
             if (!state.containsKey(variable)) {
                 RunText.actions(sampler).forEach(call -> sampler.evaluated = call.node.getOperator());
-                throw new IllegalStateException(variable + " gets no value: assign it in Init, and in each action or its UNCHANGED");
+                throw new IllegalStateException(
+                        variable + " gets no value: assign it in Init, and in each action or its UNCHANGED");
             }
         }
     }
@@ -160,6 +172,7 @@ final class Stepper {
             }
             if (networks.contains(variable) ? noteSent(old, now, run.sent) : differ(old, now)) {
                 run.changed.set(spec.variables.indexOf(variable));
+                run.changesServers |= !networks.contains(variable);
             }
         }
     }
@@ -201,7 +214,8 @@ final class Stepper {
         for (Run at : run.prefixes()) {
             for (SemanticNode conjunct : at.length == 0 ? raft.init() : raft.next()) {
                 if (at.error == null && isFalse(conjunct, at)) {
-                    throw new IllegalStateException("step " + at.length + " of a walk violates " + Nodes.place(conjunct));
+                    throw new IllegalStateException(
+                            "step " + at.length + " of a walk violates " + Nodes.place(conjunct));
                 }
             }
         }

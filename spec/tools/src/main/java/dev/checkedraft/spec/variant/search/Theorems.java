@@ -5,6 +5,7 @@ import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.TheoremProperty;
 import dev.checkedraft.spec.variant.ShippedNames;
+import dev.checkedraft.spec.variant.WalkedSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.TheoremNode;
 
-/** The properties that the theorems state, with those of the paper even if no theorem does. */
+/** The properties that the theorems state, with those of the paper and of the model even if no theorem does. */
 final class Theorems {
     /** Those of the paper come first, and lemmas last. */
     final List<Property> properties = new ArrayList<>();
@@ -35,27 +36,46 @@ final class Theorems {
         this.spec = spec;
     }
 
-    static Theorems of(LoadedSpec spec) {
+    static Theorems of(LoadedSpec spec, List<String> listed) {
         Theorems all = new Theorems(spec);
         for (String name : ShippedNames.SAFETY) {
-            spec.find(name).ifPresentOrElse(
-                    body -> all.add(name, body, !TlcFormulas.isTemporal(body)), () -> all.unchecked.put(name, "it is no longer defined"));
+            spec.find(name)
+                    .ifPresentOrElse(
+                            body -> all.add(name, body, !TlcFormulas.isTemporal(body)),
+                            () -> all.unchecked.put(name, "it is no longer defined"));
         }
         ModuleNode root = spec.tool.getRootModule();
         for (ModuleNode module : spec.tool.getSpecProcessor().getModuleTbl().getModuleNodes()) {
             boolean isAboutSpec = spec.hasMembership()
                     ? module.equals(spec.protocol) || module.getName().equals(spec.module.walked.properties())
-                    : root.extendsModule(module);
+                    : root.extendsModule(module) && !LoadedSpec.isOfProof(module);
             if (isAboutSpec) {
                 all.addTheorems(module);
             }
         }
+        listed.forEach(all::addListed);
         all.properties.sort(Comparator.comparing(property -> property.isLemma));
         TlcBounds.replaceNat(
-                all.properties.stream().map(property -> (ExprNode) property.formula).toList(),
-                Stream.concat(Stream.of(spec.behaviors()), spec.find("HistorySpec").stream()).toList(),
+                all.properties.stream()
+                        .map(property -> (ExprNode) property.formula)
+                        .toList(),
+                Stream.concat(Stream.of(spec.behaviors()), spec.find("HistorySpec").stream())
+                        .toList(),
                 spec.require("Numbers_"));
         return all;
+    }
+
+    private void addListed(String name) {
+        ExprNode body = spec.find(name).orElse(null);
+        if (body == null || name.equals("MessagesOK")) {
+            // That only declares the message types to the prover.
+            if (body == null && spec.hasProof()) {
+                unchecked.putIfAbsent(name, "the model lists it, but the spec does not define it");
+            }
+        } else if (spec.hasProof() || body.getLocation().source().equals(WalkedSpec.RAFT.properties())) {
+            // Without the proof, a name in Raft.tla may only be the namesake of a lemma.
+            add(name, body, !TlcFormulas.isTemporal(body));
+        }
     }
 
     private void addTheorems(ModuleNode module) {
@@ -63,11 +83,14 @@ final class Theorems {
             SemanticNode conjunct = property.conjunct();
             // HistoryMissesNoRun is about Raft.tla, although it is in RaftMembershipProperties.tla.
             if (!spec.hasMembership() || !Nodes.uses(conjunct, List.of("HistorySpec"))) {
-                addConclusion(conjunct, property.kind() == TheoremProperty.Kind.EVERY_STATE && !TlcFormulas.isTemporal(conjunct));
+                addConclusion(
+                        conjunct,
+                        property.kind() == TheoremProperty.Kind.EVERY_STATE && !TlcFormulas.isTemporal(conjunct));
             }
         }
         for (TheoremNode theorem : module.getTheorems()) {
-            if (module.getName().equals(theorem.getLocation().source()) && !TlcFormulas.isTemporal(theorem.getTheorem())) {
+            if (module.getName().equals(theorem.getLocation().source())
+                    && !TlcFormulas.isTemporal(theorem.getTheorem())) {
                 addConclusion(theorem.getTheorem(), true);
             }
         }

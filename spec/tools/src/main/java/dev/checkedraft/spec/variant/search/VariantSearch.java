@@ -5,6 +5,7 @@ import dev.checkedraft.spec.variant.PropertiesModule;
 import dev.checkedraft.spec.variant.VariantCheck;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.IntConsumer;
 import tlc2.tool.impl.FastTool;
 
@@ -17,8 +18,9 @@ public final class VariantSearch implements VariantCheck.Search {
     }
 
     @Override
-    public VariantVerdict run(PropertiesModule properties, long seed, int steps, IntConsumer progress) {
-        Walks walks = new Walks(new LoadedSpec(tool, properties), seed);
+    public VariantVerdict run(
+            PropertiesModule properties, List<String> listed, long seed, int steps, IntConsumer progress) {
+        Walks walks = new Walks(new LoadedSpec(tool, properties), listed, seed);
         walks.search(steps, progress);
         return new Report(walks).verdict();
     }

@@ -1,6 +1,8 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.variant.VariantCheck;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,11 +17,17 @@ import util.UniqueString;
 final class Walks {
     private static final int LENGTH = 25;
 
+    /** The proof's lemmas compare all pairs of messages, so they are checked only at the end of a short run. */
+    private static final int LONGEST_FOR_PROOF = 50;
+
     /** Lemmas cost more than steps, and fail much sooner than safety, so only one walk in so many checks them. */
     private static final int LEMMA_INTERVAL = 5;
 
+    /** A spec whose steps take more CPU time than this gets fewer of them. A short search is allowed the time of a full one. */
+    private static final long NANOS_PER_STEP = 175_000;
+
     /** The share of the walks for each number of servers; 4 for any other. */
-    private static final Map<Integer, Integer> SHARES = Map.of(1, 1, 2, 1, 3, 24);
+    private static final Map<Integer, Integer> SHARES = Map.of(1, 1, 2, 1, 3, 16, 5, 8);
 
     final LoadedSpec spec;
     final long seed;
@@ -37,11 +45,11 @@ final class Walks {
     int longestRun;
     private final Random random;
 
-    Walks(LoadedSpec spec, long seed) {
+    Walks(LoadedSpec spec, List<String> listed, long seed) {
         this.spec = spec;
         this.seed = seed;
         random = new Random(new SplittableRandom(seed).nextLong());
-        theorems = Theorems.of(spec);
+        theorems = Theorems.of(spec, listed);
         constants = Constants.choose(spec, random);
         stepper = new Stepper(spec, random, theorems.unchecked);
         findings = new Findings(theorems);
@@ -54,20 +62,29 @@ final class Walks {
             sizes.addAll(Collections.nCopies(settings.isEmpty() ? 0 : SHARES.getOrDefault(size, 4), size));
         });
         if (sizes.isEmpty()) {
-            throw new IllegalArgumentException(Nodes.place(stepper.raft.init().get(0)) + ": found no state that satisfies Init");
+            throw new IllegalArgumentException(
+                    Nodes.place(stepper.raft.init().get(0)) + ": found no state that satisfies Init");
         }
-        disjuncts.addAll(Disjunct.WHOLE.split(stepper.raft.next(), stepper.networks.stream().map(UniqueString::toString).toList()));
-        for (int walk = 0; steps < limit && !findings.isFinal(); walk++) {
+        disjuncts.addAll(Disjunct.WHOLE.split(
+                stepper.raft.next(),
+                stepper.networks.stream().map(UniqueString::toString).toList()));
+        long deadline = cpuTime() + NANOS_PER_STEP * Math.max(limit, VariantCheck.STEPS);
+        for (int walk = 0; steps < limit && !findings.isFinal() && cpuTime() < deadline; walk++) {
             int size = Draws.any(sizes, random);
-            Run known = random.nextInt(8) == 0 ? null : archive.pick(size, random);
-            Run from = known != null ? known : start(Draws.any(constants.settings.getOrDefault(size, List.of()), random));
+            Run known = random.nextInt(6) == 0 ? null : archive.pick(size, random);
+            Run from =
+                    known != null ? known : start(Draws.any(constants.settings.getOrDefault(size, List.of()), random));
             if (from != null) {
                 // A few long walks reach what takes many steps that change no log.
-                int length = random.nextInt(32) == 0 ? 6 * LENGTH : LENGTH;
+                int length = random.nextInt(64) == 0 ? 6 * LENGTH : LENGTH;
                 walk(from, Math.min(limit, steps + length), walk % LEMMA_INTERVAL == 0);
             }
             progress.accept(steps);
         }
+    }
+
+    private static long cpuTime() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
     private @Nullable Run start(Constants.Setting setting) {
@@ -81,7 +98,7 @@ final class Walks {
 
     private void walk(Run from, int limit, boolean withLemmas) {
         constants.use(from.setting);
-        Guide guide = new Guide(stepper, disjuncts, random);
+        Guide guide = new Guide(stepper, disjuncts, from.setting.servers, random);
         Run run = from;
         while (steps < limit && !findings.isFinal()) {
             steps++;
@@ -94,6 +111,9 @@ final class Walks {
                     longestRun = Math.max(longestRun, run.length);
                 }
             }
+        }
+        if (run.length <= LONGEST_FOR_PROOF) {
+            findings.checkProof(run);
         }
     }
 }

@@ -1,0 +1,146 @@
+package dev.checkedraft.spec.variant;
+
+import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.TheoremProperty;
+import dev.checkedraft.spec.result.CheckOutcome;
+import dev.checkedraft.spec.substitute.Substitutes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpDefNode;
+
+/** Says what a TLC model still shows about a spec that may have been edited. */
+public final class ModelGuard {
+    /** What the models check besides the theorems and the invariants of the proof modules. */
+    private static final Set<String> MODEL_LEMMAS = Set.of(
+            "BallotsAreTrue",
+            "VotesCountedAreGiven",
+            "LeadersAreElected",
+            "LogTermsGrow",
+            "LeaderLogIsOfItsTerm",
+            "MessagesAreTrue",
+            "AcksAreTrue",
+            "NextAllowsEnough",
+            "NextAllowsNoMore",
+            "RefinesAnyRaft",
+            "StepsAreAnyRafts",
+            "StepsAreOfBoth");
+
+    private final Substitutes substitutes;
+    private final Model model;
+    private final ModelConfig config;
+    private final List<String> used;
+
+    public ModelGuard(SpecFiles files, Substitutes substitutes, Model model) throws IOException {
+        this.substitutes = substitutes;
+        this.model = model;
+        config = ModelConfig.of(model, files);
+        used = substitutes.ofModel(model.module());
+    }
+
+    /** Whether the actions of Raft.tla are not those for which the models were written. */
+    public boolean hasEditedActions() {
+        return substitutes.spec().modulesOf(model.module()).contains("Raft") && !substitutes.isValid("raft-actions");
+    }
+
+    /** Whether the spec is not the one for which the state counts and witnesses were recorded. */
+    public boolean isEdited() {
+        return !substitutes.isValid("model-results");
+    }
+
+    /**
+     * Why the model no longer describes the spec; empty if it does.
+     *
+     * @throws IOException if the reason is a mistake that the parser reports
+     */
+    public Optional<String> whyOutdated() throws IOException {
+        Optional<String> reason = used.stream()
+                .filter(name -> !substitutes.isValid(name))
+                .findFirst()
+                .map(substitutes::whyInvalid);
+        if (reason.isPresent()) {
+            // A correct variant may break the modules that build on it, for example with a new variable.
+            boolean isOfMembers = used.contains("membership-models") && !substitutes.isValid("membership-actions");
+            parse(hasEditedActions() ? "Raft" : isOfMembers ? "RaftMembership" : model.module());
+        }
+        return reason;
+    }
+
+    /** The spec whose safety this is a model of, if walks can check that too. */
+    public Optional<WalkedSpec> walked() {
+        if (used.contains("membership-models")) {
+            return Optional.of(WalkedSpec.MEMBERSHIP);
+        }
+        return used.contains("history-spec") ? Optional.of(WalkedSpec.RAFT) : Optional.empty();
+    }
+
+    /** The added or edited properties of the theorems that the model leaves out, although it checks those theorems. */
+    public List<String> unlistedProperties() throws IOException {
+        WalkedSpec spec = walked().orElse(null);
+        String theorems = spec == WalkedSpec.RAFT ? "raft-properties" : "membership-properties";
+        if (spec == null || !config.allProperties().contains("ElectionSafety") || substitutes.isValid(theorems)) {
+            return List.of();
+        }
+        // Earlier releases have no theorems for membership changes.
+        if (substitutes.spec().read(spec.properties() + ".tla").isEmpty()) {
+            return List.of();
+        }
+        return Stream.of(parse(spec.module), parse(spec.properties()))
+                .flatMap(module -> TheoremProperty.of(module).stream())
+                .filter(property -> !substitutes.isValid(theorems, property) && !isListed(property))
+                .map(TheoremProperty::name)
+                .distinct()
+                .toList();
+    }
+
+    /** The configuration's names are those of Raft.tla and RaftProperties.tla; a namesake elsewhere is another property. */
+    private boolean isListed(TheoremProperty property) {
+        OpDefNode definition = Nodes.ownDefinition(property.conjunct());
+        return definition != null
+                && !definition.getSource().getLocation().source().startsWith(WalkedSpec.MEMBERSHIP.module)
+                && config.allProperties().contains(property.name());
+    }
+
+    /** Why a violation in this model does not show that the spec is unsafe; empty if it does. */
+    public Optional<String> doubt(CheckOutcome.Violation violation) throws IOException {
+        if (!isEdited()
+                || model.expect().violation()
+                || !substitutes.spec().modulesOf(model.module()).contains("Raft")) {
+            return Optional.empty();
+        }
+        ModuleNode module = parse(model.module());
+        if (violation.candidates().stream().anyMatch(name -> isLemma(name, module))) {
+            return Optional.of(
+                    violation.candidates().size() == 1
+                            ? violation.property() + " is a lemma of the proof, which a safe variant may break"
+                            : "TLC does not say whether a safety property or a lemma fails");
+        }
+        return used.contains("hunting-network") && hasEditedActions()
+                ? Optional.of("this model offers some responses early, which the edited handlers may never send")
+                : Optional.empty();
+    }
+
+    private static boolean isLemma(String name, ModuleNode module) {
+        return ShippedNames.LEMMAS.contains(name)
+                || MODEL_LEMMAS.contains(name)
+                || Optional.ofNullable(module.getOpDef(name))
+                        .filter(one -> one.getLocation().source().endsWith("Induction"))
+                        .isPresent();
+    }
+
+    private ModuleNode parse(String module) throws IOException {
+        try {
+            return substitutes.spec().module(module);
+        } catch (UncheckedIOException e) {
+            throw new IOException(Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package dev.checkedraft.spec.variant;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.SpecCopy;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.variant.VariantVerdict.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Walks variants that differ from Raft.tla in form as well as in meaning. */
+class VariantCheckTest {
+    private static final String SPEC = "Spec == Init /\\ [][Next]_vars";
+    private static final String FORGET = """
+            Forget(i) ==
+                /\\ votedFor' = [votedFor EXCEPT ![i] = Nil]
+                /\\ UNCHANGED <<currentTerm, log, role, commitIndex, candidateVars, leaderVars, messages>>
+            """;
+
+    private final SpecFiles spec;
+
+    VariantCheckTest() throws IOException {
+        spec = SpecCopy.ORIGINAL.copy();
+    }
+
+    private void edit(String module, String text, String replacement) throws IOException {
+        Path file = spec.root().resolve(module + ".tla");
+        assertTrue(Files.readString(file).contains(text), text);
+        Files.writeString(file, Files.readString(file).replace(text, replacement));
+    }
+
+    private void edit(String text, String replacement) throws IOException {
+        edit("Raft", text, replacement);
+    }
+
+    private void declare(String text) throws IOException {
+        edit("ASSUME NilIsNoServer", text + "\nASSUME NilIsNoServer");
+    }
+
+    private void append(String text) throws IOException {
+        edit("THEOREM Safety", text + "\nTHEOREM Safety");
+    }
+
+    private void addAction(String definition, String use) throws IOException {
+        edit("\nNext ==\n", "\n" + definition + "\nNext ==\n    \\/ \\E i \\in Server : " + use + "\n");
+    }
+
+    private VariantVerdict assertVerdict(WalkedSpec walked, Kind kind, String... texts) throws IOException {
+        VariantVerdict verdict = VariantCheck.run(spec, walked, 1, kind == Kind.VIOLATED ? 50_000 : 2000, steps -> {});
+        String output = String.join("\n", verdict.lines());
+        assertEquals(kind, verdict.kind(), output);
+        Stream.of(texts).forEach(text -> assertTrue(output.contains(text), text + " is not in\n" + output));
+        return verdict;
+    }
+
+    private VariantVerdict assertVerdict(Kind kind, String... texts) throws IOException {
+        return assertVerdict(WalkedSpec.RAFT, kind, texts);
+    }
+
+    @Test
+    void refutesANewActionWithAShortRun() throws IOException {
+        addAction(FORGET, "Forget(i)");
+        VariantVerdict verdict = assertVerdict(Kind.VIOLATED, "ElectionSafety is violated", "Forget at s");
+        assertTrue(Objects.requireNonNull(verdict.run()).steps().size() < 20, verdict.toString());
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void namesEachReasonWhySafetyIsUndecided() throws IOException {
+        addAction("Never(i) == currentTerm[i] < 0 /\\ Restart(i)", "Never(i)");
+        edit("= Max(@, m.matchIndex)]", "= m.matchIndex]");
+        edit("Restart", "Crash");
+        append(
+                "Live == <>(messages # {})\nFirst == \\A i \\in Server : log[i][1].term > 0\nTHEOREM Spec => Live /\\ []First");
+        assertVerdict(
+                Kind.UNDECIDED,
+                "The lemma MatchIndexNeverGoesBack fails",
+                "Never was never taken",
+                "CommitIndexNeverGoesBack was not checked",
+                "Live was not checked",
+                "First was not checked");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void variantMayUseTheNamesOfRaftProperties() throws IOException {
+        declare("VARIABLE committed");
+        edit(
+                SPEC,
+                "Spec == Init /\\ committed = 0 /\\ [][Next /\\ UNCHANGED committed]_<<vars, committed>> /\\ WF_vars(Next)");
+        append("Holds(x) == 1 elected == 2 Abstract == 3 ElectionSafety == FALSE a == 4 entry == 5 known == 6 k == 7");
+        assertVerdict(Kind.NO_VIOLATION, "10 lemmas");
+    }
+
+    @Test
+    @Tag("long") // loads TLC twice
+    void followsSpecRatherThanNext() throws IOException {
+        edit(
+                SPEC,
+                FORGET
+                        + "Either(A, B) == A \\/ B\nSpec == Init /\\ [][Either(Next, \\E i \\in Server : Forget(i))]_vars");
+        assertVerdict(Kind.VIOLATED, "Forget");
+        edit("Forget(i))]_vars", "Forget(i))]_vars /\\ [][Next]_vars");
+        assertVerdict(Kind.NO_VIOLATION);
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void followsMessagesInABag() throws IOException {
+        edit("FiniteSets\n", "FiniteSets, Bags\n");
+        edit("messages \\cup new", "messages (+) SetToBag(new)");
+        edit("messages     = {}", "messages = EmptyBag");
+        edit("m \\in messages", "m \\in DOMAIN messages");
+        edit("m.lastLogIndex >= Len(log[i])", "TRUE");
+        assertVerdict(Kind.VIOLATED, "LeaderCompleteness is violated");
+    }
+
+    @Test
+    @Tag("long") // loads TLC three times
+    void constantsSatisfyTheAssumptions() throws IOException {
+        declare(
+                "CONSTANTS Quorums, Weight\nNone == CHOOSE x : x \\notin Server\nASSUME Quorums \\subseteq SUBSET Server /\\ Weight \\in [Server -> Nat]");
+        edit(
+                "2 * Cardinality(servers) > Cardinality(Server)",
+                "None \\notin servers /\\ \\E q \\in Quorums : q \\subseteq servers");
+        assertVerdict(Kind.VIOLATED, "Quorums = ");
+        declare("ASSUME \\A p, q \\in Quorums : p \\cap q # {}");
+        assertVerdict(Kind.NO_VIOLATION, "Quorums: ");
+        declare("ASSUME {} \\in Quorums");
+        assertTrue(assertThrows(IOException.class, () -> VariantCheck.run(spec))
+                .toString()
+                .contains("ASSUME"));
+    }
+
+    @ParameterizedTest
+    @Tag("long") // loads TLC for each
+    @ValueSource(
+            strings = {
+                "HistorySpec => [](TypeOK /\\ Len(committed) < 2)",
+                "Spec => \\A i \\in Server : [][commitIndex'[i] < 2]_vars",
+                "Spec => [](\\A m \\in messages : m.type # \"AppendEntries\")",
+                "Spec => [][log' # log \\/ role' # role]_vars",
+                "Spec => messages # {}",
+                "Cardinality(Server) < 4"
+            })
+    void refutesAnAddedTheorem(String theorem) throws IOException {
+        edit("RaftProperties", "THEOREM ", "THEOREM " + theorem + "\nTHEOREM ");
+        assertVerdict(Kind.VIOLATED, "RaftProperties.tla:");
+    }
+
+    @Test
+    @Tag("long") // loads TLC twice
+    void stepWithoutAValueIsNeitherSafeNorUnsafe() throws IOException {
+        addAction("Ping(i) == UNCHANGED serverVars /\\ Send({[type |-> \"Ping\", to |-> i]})", "Ping(i)");
+        assertVerdict(Kind.INVALID, "no arm of this CASE applies");
+        edit("Ping(i) == UNCHANGED serverVars", "Ping(i) == UNCHANGED durableVars");
+        assertVerdict(Kind.INVALID, "role gets no value", "Ping at s");
+    }
+
+    @Test
+    @Tag("long") // loads TLC twice
+    void walksMembershipChanges() throws IOException {
+        assertVerdict(WalkedSpec.MEMBERSHIP, Kind.NO_VIOLATION);
+        edit("RaftMembership", "/\\ Overlap(Config(log[i]), config)", "");
+        assertVerdict(WalkedSpec.MEMBERSHIP, Kind.VIOLATED, "ChangeVoters");
+    }
+}

@@ -1,0 +1,115 @@
+package dev.checkedraft.cli;
+
+import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.spec.invariant.ReducedNetworks;
+import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.result.CheckResult;
+import dev.checkedraft.spec.substitute.Substitutes;
+import dev.checkedraft.spec.variant.ModelGuard;
+import dev.checkedraft.spec.variant.VariantVerdict;
+import dev.checkedraft.spec.variant.WalkedSpec;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides how {@code raft check} checks a spec: with the models that still describe it, with random walks, or with both. */
+final class GuardedCheck {
+    /** Runs TLC and the walks with the options of the command line. */
+    interface Tools {
+        CheckResult check(Model model) throws IOException, InterruptedException;
+
+        Model.Expectation expectation(Model model);
+
+        VariantVerdict walk(WalkedSpec spec) throws IOException;
+    }
+
+    private final SpecFiles files;
+    private final Substitutes substitutes;
+    private final Tools tools;
+    private final CheckReport report;
+
+    GuardedCheck(SpecFiles files, Tools tools, CheckReport report) {
+        this.files = files;
+        this.tools = tools;
+        this.report = report;
+        substitutes = Substitutes.of(files);
+    }
+
+    /**
+     * Checks a model and those that follow it, and returns the exit code.
+     *
+     * @param isForced whether to run a model that no longer describes the spec
+     * @param wantsWalks whether {@code hunt} walks even the unedited spec
+     */
+    int run(Model first, boolean isForced, boolean wantsWalks) throws IOException, InterruptedException {
+        ModelGuard guard = new ModelGuard(files, substitutes, first);
+        if (first.name().equals(WalkedSpec.RAFT.model) && !isForced) {
+            if (wantsWalks
+                    || !Stream.of("raft-actions", "raft-properties", "model-actions", "history-spec")
+                            .allMatch(substitutes::isValid)) {
+                return walk(WalkedSpec.RAFT);
+            } else if (hasEditedMembership()) {
+                System.out.println(
+                        "hunt checks only Raft.tla. For the edit of RaftMembership.tla or its properties, run "
+                                + report.command("check " + WalkedSpec.MEMBERSHIP.model));
+            }
+        }
+        List<String> unlisted = guard.whyOutdated().isPresent() ? List.of() : guard.unlistedProperties();
+        if (!unlisted.isEmpty()) {
+            System.out.println(first.name() + " does not list " + String.join(", ", unlisted)
+                    + ", so random walks check the theorems first");
+            int code = walk(guard.walked().orElseThrow());
+            if (code != ExitCode.OK) {
+                return code;
+            }
+        }
+        for (Model model : files.models().from(first)) {
+            int code = check(model, isForced);
+            if (code != ExitCode.OK) {
+                return code;
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    private boolean hasEditedMembership() {
+        return !substitutes
+                        .spec()
+                        .read(WalkedSpec.MEMBERSHIP.properties() + ".tla")
+                        .isEmpty()
+                && !(substitutes.isValid("membership-actions") && substitutes.isValid("membership-properties"));
+    }
+
+    int walk(WalkedSpec spec) throws IOException {
+        VariantVerdict verdict = tools.walk(spec);
+        if (spec == WalkedSpec.MEMBERSHIP
+                && verdict.kind() == VariantVerdict.Kind.NO_VIOLATION
+                && !substitutes.isValid("membership-walks")) {
+            System.out.println("Safety is undecided: " + substitutes.whyInvalid("membership-walks"));
+            return ExitCode.UNDECIDED;
+        }
+        return report.ofWalks(spec, verdict);
+    }
+
+    private int check(Model model, boolean isForced) throws IOException, InterruptedException {
+        ModelGuard guard = new ModelGuard(files, substitutes, model);
+        Optional<String> outdated = guard.whyOutdated();
+        if (outdated.isPresent() && !isForced) {
+            System.out.println(model.name() + ": not checked: " + outdated.get());
+            guard.walked()
+                    .ifPresent(spec -> System.out.println(
+                            "To check " + spec.module + ".tla as written: " + report.command("check " + spec.model)));
+            System.out.println("To run this model anyway, without a verdict, add --force");
+            return ExitCode.UNDECIDED;
+        }
+        ReducedNetworks.check(files, model);
+        int code = report.ofModel(model, guard, tools.check(model), tools.expectation(model));
+        if (outdated.isPresent() && code != ExitCode.USAGE) {
+            System.out.println("This is no verdict about the spec: " + outdated.get());
+            return ExitCode.UNDECIDED;
+        }
+        return code;
+    }
+}

@@ -1,0 +1,62 @@
+package dev.checkedraft.cli;
+
+import static dev.checkedraft.cli.CommandRun.raft;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The exit codes of {@code raft check} after an edit. */
+class GuardedCheckTest {
+    private static void assertCheck(
+            String module, String text, String replacement, String arguments, int exit, String output)
+            throws IOException {
+        Path spec = SpecFiles.extract().root();
+        EditedSpecs.edit(spec.resolve(module + ".tla"), text, replacement);
+        CommandRun run = raft(Stream.concat(Stream.of("check", "--spec=" + spec), Stream.of(arguments.split(" ")))
+                .toArray(String[]::new));
+        assertEquals(exit, run.exit(), run.out() + run.err());
+        assertTrue((run.out() + run.err()).contains(output), run.out() + run.err());
+    }
+
+    @Test
+    void reducedModelNamesTheWalks() throws IOException {
+        assertCheck("Raft", "/\\ role[i] # Leader\n", "/\\ TRUE\n", "small", 3, "check hunt --spec");
+    }
+
+    @ParameterizedTest
+    @Tag("long") // most cases run TLC or the walks
+    @CsvSource(delimiter = ';', textBlock = """
+            Raft; IF a > b THEN a ELSE b; IF b > a THEN b ELSE a; hunt --steps=2000; 0; prove --module Raft
+            Raft; IsMajority(Holders(index)); Holders(index) = Server; hunt --steps=2000; 0; No violation found
+            Raft; entries[index].term = term; entries[index].term + 1 >= term; hunt --steps=20000; 3; failed lemmas
+            Raft; leaderCommit <= commitIndex[i]; leaderCommit = 0; plain; 0; changes the state space
+            Raft; = Max(@, m.matchIndex)]; = m.matchIndex]; plain; 3; is a lemma
+            Raft; IF a > b THEN a ELSE b; IF b > a THEN b ELSE a; smoke --force; 3; no verdict
+            Raft; /\\ upToDate; /\\ FALSE; witness-late-vote; 3; no longer allows
+            Raft; /\\ upToDate; /\\ typo; hunt; 2; typo
+            Raft; Spec == Init; Spec == TRUE /\\ Init; refinement; 3; not checked
+            RaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); hunt; 1; is violated
+            RaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); small; 1; is violated
+            RaftMembership; /\\ Raft!LogMatching; /\\ messages = {}; membership-smoke; 1; is violated
+            RaftMembershipProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); membership-smoke; 1; is violated
+            RaftMembership; IsQuorum(Config(entries), Holders(index)); TRUE; membership-smoke; 3; check hunt-members
+            RaftMembership; IsQuorum(Config(entries), Holders(index)); TRUE; hunt-members; 1; is violated
+            AnyRaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); any-smoke; 3; not checked
+            Reads; : Transfer(i); : Transfer(i) \\/ EndPromise(i); reads; 3; ReadStep
+            Reads; : Transfer(i); : Transfer(i) \\/ EndPromise(i); plain; 0; every property holds
+            Rejoin; Index == Nat; Index == {0}; rejoin; 3; Index
+            """)
+    void verdictIsAboutTheEditedText(
+            String module, String text, String replacement, String arguments, int exit, String output)
+            throws IOException {
+        assertCheck(module, text, replacement, arguments, exit, output);
+    }
+}
