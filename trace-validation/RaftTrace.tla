@@ -67,6 +67,12 @@ Candidates(type) == {m \in messages : m.type = type /\ m.to = i /\ Agrees(m, eve
 \* The possible values of a parameter of SendAppendEntries.
 OneOf(field, all) == IF field \in DOMAIN event.msg THEN {event.msg[field]} ELSE all
 
+\* Next also bounds the arguments of this action, which matters if its own guards are edited.
+BoundedSend(leader, j, prevLogIndex, count, leaderCommit) ==
+    /\ SendAppendEntries(leader, j, prevLogIndex, count, leaderCommit)
+    /\ prevLogIndex + count <= Len(log[leader])
+    /\ leaderCommit <= commitIndex[leader]
+
 StartElectionStep             == StartElection(i)
 HandleRequestVoteStep         == \E m \in Candidates("RequestVote") : HandleRequestVote(i, m)
 HandleRequestVoteResponseStep ==
@@ -75,15 +81,15 @@ ProposeStep                   == Propose(i, event.value) /\ event.value # NoOp
 SendAppendEntriesStep         ==
     IF event.isWhole
     THEN /\ event.msg.to \in Server
-         /\ SendAppendEntries(i, event.msg.to, event.msg.prevLogIndex, Len(event.msg.entries),
-                              event.msg.leaderCommit)
+         /\ BoundedSend(i, event.msg.to, event.msg.prevLogIndex, Len(event.msg.entries),
+                        event.msg.leaderCommit)
     ELSE \E j \in Server \cap OneOf("to", Server) :
          \E prevLogIndex \in OneOf("prevLogIndex", 0..Len(log[i])) :
          \E count \in IF "entries" \in DOMAIN event.msg
                       THEN {Len(event.msg.entries)}
                       ELSE 0..(Len(log[i]) - prevLogIndex) :
          \E leaderCommit \in OneOf("leaderCommit", 0..commitIndex[i]) :
-             SendAppendEntries(i, j, prevLogIndex, count, leaderCommit)
+             BoundedSend(i, j, prevLogIndex, count, leaderCommit)
 HandleAppendEntriesStep       == \E m \in Candidates("AppendEntries") : HandleAppendEntries(i, m)
 HandleAppendEntriesResponseStep ==
     \E m \in Candidates("AppendEntriesResponse") : HandleAppendEntriesResponse(i, m)

@@ -35,6 +35,7 @@ import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.spec.variant.ModelGuard;
 import dev.checkedraft.spec.variant.VariantCheck;
@@ -44,11 +45,13 @@ import dev.checkedraft.text.Plurals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -118,6 +121,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private ProofReuse reuse = new ProofReuse();
 
+    private final Set<String> unevaluatedEdits = new HashSet<>();
     private final Stages stages = new Stages();
     private final Overview overview = new Overview();
     private final Summary summary = new Summary();
@@ -320,8 +324,14 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private boolean explore(Bounds bounds) {
-        Exploration found = new Explorer(bounds)
-                .run(Long.MAX_VALUE, (states, transitions) -> line.show("core: %,d states", states));
+        Exploration found;
+        try {
+            found = new Explorer(bounds)
+                    .run(Long.MAX_VALUE, (states, transitions) -> line.show("core: %,d states", states));
+        } catch (NotEvaluated e) {
+            notEvaluated("The exploration of the core", e);
+            return true;
+        }
         line.clear();
         boolean passed = found.violation() == null && found.exhausted();
         overview.tested("The compiled core: every schedule with " + bounds, passed);
@@ -361,8 +371,14 @@ final class VerifyCommand implements Callable<Integer> {
                 overview.skipped("The " + next.label() + " workload");
                 continue;
             }
-            CheckedRuns all = CheckedRuns.run(
-                    next, seed, count, steps, done -> line.show("runs: %s, %,d of %,d", next.label(), done, count));
+            CheckedRuns all;
+            try {
+                all = CheckedRuns.run(
+                        next, seed, count, steps, done -> line.show("runs: %s, %,d of %,d", next.label(), done, count));
+            } catch (NotEvaluated e) {
+                notEvaluated("The " + next.label() + " workload", e);
+                continue;
+            }
             line.clear();
             if (verbose || part != null || !all.allHold()) {
                 System.out.println("runs     " + all.summary());
@@ -390,6 +406,16 @@ final class VerifyCommand implements Callable<Integer> {
             }
         }
         return holds;
+    }
+
+    /** Reports a check that cannot evaluate the edited spec. */
+    private void notEvaluated(String check, NotEvaluated edit) {
+        line.clear();
+        overview.skipped(check + ", which cannot evaluate the edited spec");
+        if (unevaluatedEdits.add(edit.reason())) {
+            summary.notProved(edit.reason());
+            System.out.println("core     undecided: " + edit.reason());
+        }
     }
 
     private boolean runInTwoProcesses() throws IOException, InterruptedException {

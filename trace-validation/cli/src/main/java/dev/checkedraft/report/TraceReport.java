@@ -4,6 +4,7 @@ import dev.checkedraft.explain.Finding;
 import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.text.JsonWriter;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -145,7 +146,11 @@ public record TraceReport(
                 : "checked after " + evidence.safe() + " of " + evidence.events()
                         + " events; this needs an unambiguous spec state and, for reads, a single trace that"
                         + " reports the server's commitIndex";
-        lines.add("safety properties of RaftProperties.tla: " + safety);
+        // An edit may give the two theorems different properties.
+        String module = TraceSpec.BUILT_IN.substitutes().isValid("raft-properties")
+                ? "RaftProperties.tla"
+                : "RaftProperties.tla (of RaftMembershipProperties.tla if voters can change)";
+        lines.add("safety properties of " + module + ": " + safety);
         if (verbose) {
             for (Branch branch : never) {
                 lines.add("never taken: " + branch.operator() + " " + branch.location() + " " + branch.text());

@@ -1,5 +1,6 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -9,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
-/** Runs work on several threads. If a thread fails, its exception is the cause of an {@link IllegalStateException}. */
+/** Runs work on several threads. If a thread fails, its exception is the cause of an {@link IllegalStateException}, unless it is a {@link NotEvaluated}. */
 public final class Workers {
     private Workers() {}
 
@@ -24,7 +25,7 @@ public final class Workers {
                 worker.get();
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
+            throw e.getCause() instanceof NotEvaluated edit ? edit : new IllegalStateException(e.getCause());
         } finally {
             pool.shutdownNow();
         }

@@ -1,5 +1,6 @@
 package dev.checkedraft.replay;
 
+import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.safety.InitialStateCheck;
@@ -8,6 +9,7 @@ import dev.checkedraft.replay.safety.PropertyMonitor.Violation;
 import dev.checkedraft.replay.safety.ReadSafety;
 import dev.checkedraft.replay.safety.TraceSafety;
 import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.ServerState;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.replay.tlc.Variables;
@@ -135,7 +137,10 @@ final class SafetyChecks {
         }
         TraceSafety checks = isOnlyStep ? steps : null;
         steps = checks;
-        SafetyViolation found = checks == null ? null : checks.check(values, before, after);
+        boolean onlySends = values.event.action().is(Action.SEND_APPEND_ENTRIES)
+                && (!spec.hasEditedActions()
+                        || ServerState.of(before, values.node).equals(ServerState.of(after, values.node)));
+        SafetyViolation found = checks == null || onlySends ? null : checks.check(values, before, after);
         if (found == null || !edited.hasCopy(found.property())) {
             checkEdited(after, trial);
         }

@@ -109,7 +109,7 @@ public final class TraceValidator {
         this.likely = likely;
         this.lacksServers = lacksServers;
         rules = header.initial().isEmpty() ? null : new TraceRules(header, name, false, lacksServers);
-        edited = EditedProperties.of(spec, reportsTheorems && options.strict());
+        edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
         replay = new Replay(header, options, spec, edited, likely);
         boolean reportsDisks = header.observes().contains(TraceEvent.STORED);
         triesRaftFirst = !options.strict() && spec.hasMajorities() && !reportsDisks;

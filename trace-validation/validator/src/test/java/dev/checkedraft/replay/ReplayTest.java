@@ -25,8 +25,7 @@ class ReplayTest {
     void backtrackingRemovesMessagesSentAfterMark() {
         TraceHeader header = new TraceHeader(TestRuns.header(3).servers(), Set.of(), Map.of());
         SpecEvaluator spec = SpecEvaluator.of(header.servers());
-        Replay replay =
-                new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec, true), Replay.LIKELY);
+        Replay replay = new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY);
         EventValues election = new EventValues(
                 new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of()), spec.cluster());
         Map<String, Object> request =
@@ -54,8 +53,7 @@ class ReplayTest {
                 null,
                 Map.of("n1", Map.of("currentTerm", 1L, "votedFor", Optional.of("n1"))));
         SpecEvaluator spec = SpecEvaluator.of(header);
-        Replay replay =
-                new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec, true), Replay.LIKELY);
+        Replay replay = new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY);
         EventValues proposal =
                 new EventValues(new TraceEvent(Action.PROPOSE, "n1", null, null, "v", Map.of()), spec.cluster());
 

@@ -57,7 +57,7 @@ class EditedSpecValidationTest {
     @MethodSource("firstCases")
     void verdictIsAboutTheEditedText(Case edit) {
         TraceSpec spec = edited(edit.module, edit.text, edit.replacement);
-        String verdict = edit.module.contains("Membership")
+        String verdict = edit.module.contains("Members")
                 ? verdictWithMembers(spec)
                 : verdict(spec, HEADER, EVENTS, ValidatorOptions.DEFAULT);
         assertTrue(verdict.contains(edit.expected), verdict);
@@ -80,6 +80,7 @@ class EditedSpecValidationTest {
     }
 
     @Test
+    @Tag("long") // loads TLC twice
     void reportsASendThatOnlyAnyRaftAllows() {
         TraceSpec spec = edited("Raft", "/\\ j # i", "/\\ j # i /\\ count = 0");
         assertEquals("accepted with a choice", verdict(spec, HEADER, EVENTS, ValidatorOptions.DEFAULT.anyRaft()));
@@ -89,7 +90,28 @@ class EditedSpecValidationTest {
     @Tag("long") // loads TLC twice
     void checksPropertiesWithoutACopyOnceTheProofNoLongerApplies() {
         TraceSpec spec = edited("Raft", "[votesGranted EXCEPT ![i] = {}]", "votesGranted");
-        assertEquals("violates TypeOK", verdict(spec, SPARSE, oneAcknowledgement(1), ValidatorOptions.DEFAULT));
+        assertEquals(
+                "violates TypeOK", verdict(spec, SPARSE, oneAcknowledgement(1), ValidatorOptions.DEFAULT.anyRaft()));
+    }
+
+    @Test
+    @Tag("long") // loads TLC several times
+    void checksAnEditedSend() {
+        TraceSpec forgets = edited(
+                "Raft",
+                "/\\ UNCHANGED serverVars",
+                "/\\ votedFor' = [votedFor EXCEPT ![i] = Nil]"
+                        + " /\\ UNCHANGED <<currentTerm, log, role, commitIndex, candidateVars, leaderVars>>");
+        List<TraceEvent> events = new ArrayList<>(oneAcknowledgement(1).subList(0, 4));
+        assertEquals("violates OneVoteATerm", verdict(forgets, SPARSE, events, ValidatorOptions.DEFAULT));
+        assertEquals("violates OneVoteATerm", verdict(forgets, SPARSE, events, ValidatorOptions.DEFAULT.anyRaft()));
+
+        // Next still has this bound.
+        TraceSpec unguarded = edited("Raft", "/\\ leaderCommit <= commitIndex[i]", "");
+        assertEquals("accepted", verdict(unguarded, HEADER, EVENTS, ValidatorOptions.DEFAULT));
+        Map<String, Object> early = Map.of("to", "b", "prevLogIndex", 0L, "leaderCommit", 1L, "entries", List.of());
+        events.add(new TraceEvent(Action.SEND_APPEND_ENTRIES, "a", early, null, null, Map.of()));
+        assertEquals("diverged", verdict(unguarded, SPARSE, events, ValidatorOptions.DEFAULT));
     }
 
     @Test

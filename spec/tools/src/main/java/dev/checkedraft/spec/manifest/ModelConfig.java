@@ -66,7 +66,7 @@ public record ModelConfig(String name, List<String> words) {
         return config;
     }
 
-    static ModelConfig parse(String name, String text) {
+    public static ModelConfig parse(String name, String text) {
         String plain = COMMENT.matcher(text).replaceAll(" ");
         return new ModelConfig(
                 name, WORD.matcher(plain).results().map(MatchResult::group).toList());

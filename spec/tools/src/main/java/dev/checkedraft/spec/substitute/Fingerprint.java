@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.substitute;
 
+import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.TheoremProperty;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
@@ -75,8 +76,14 @@ final class Fingerprint {
     }
 
     private void addRoot(String root) {
-        if (root.endsWith(".json")) {
-            parts.put(root, hash(List.of(spec.read(root).strip().split("\\s+"))));
+        if (Substitute.isFile(root)) {
+            String text = spec.read(root);
+            parts.put(
+                    root,
+                    hash(
+                            root.endsWith(".cfg")
+                                    ? ModelConfig.parse(root, text).words()
+                                    : List.of(text.strip().split("\\s+"))));
             return;
         }
         ModuleNode module = spec.module(Substitute.module(root));
@@ -87,6 +94,11 @@ final class Fingerprint {
                         .forEach(each -> parts.put(each + ".tla", hash(spec.module(each))));
             case "VARIABLES" -> parts.put(root, hashOfNames(module.getVariableDecls()));
             case "CONSTANTS" -> parts.put(root, hashOfNames(module.getConstantDecls()));
+            case "ASSUME" ->
+                Stream.of(module.getAssumptions()).forEach(one -> {
+                    parts.put(root + "/" + hash(one.getAssume()), "");
+                    addUses(one.getAssume());
+                });
             case "THEOREM" -> TheoremProperty.of(module).forEach(this::addProperty);
             default -> {
                 OpDefNode definition = module.getOpDef(name);

@@ -40,4 +40,9 @@ record Substitute(
     static String module(String definition) {
         return definition.substring(0, definition.indexOf('!'));
     }
+
+    /** Whether an item of {@link #replaces} is a proof plan or a configuration. */
+    static boolean isFile(String item) {
+        return !item.contains("!");
+    }
 }

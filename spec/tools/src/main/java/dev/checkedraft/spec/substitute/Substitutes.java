@@ -52,7 +52,8 @@ public final class Substitutes {
         Substitute entry = Substitute.named(substitute);
         Map<String, String> shipped = ShippedFingerprint.of(entry).parts();
         return isValid(substitute)
-                || shipped.entrySet().containsAll(Fingerprint.parts(spec, entry, property).entrySet());
+                || shipped.entrySet()
+                        .containsAll(Fingerprint.parts(spec, entry, property).entrySet());
     }
 
     /** Names the edits that invalidate a substitute, and the substitute, on one line. */
@@ -116,7 +117,10 @@ public final class Substitutes {
             if (before == null || now == null) {
                 addedOrRemoved.add(name);
             } else if (!now.equals(before)) {
-                edited.add(name + (now.endsWith(READS_MESSAGES) ? " (it uses `messages` outside Send)" : ""));
+                edited.add(name
+                        + (now.endsWith(READS_MESSAGES)
+                                ? " (it uses `messages` outside Send; to send nothing, write Send({}))"
+                                : ""));
             }
         }
         Set<String> names = edited.isEmpty() ? addedOrRemoved : edited;

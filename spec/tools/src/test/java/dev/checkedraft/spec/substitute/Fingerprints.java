@@ -30,7 +30,7 @@ final class Fingerprints {
         for (Substitute substitute : Substitute.all()) {
             Set<String> files = new TreeSet<>();
             for (String root : substitute.replaces()) {
-                if (root.endsWith(".json")) {
+                if (Substitute.isFile(root)) {
                     files.add(root);
                 } else {
                     spec.modulesOf(Substitute.module(root)).forEach(module -> files.add(module + ".tla"));

@@ -75,13 +75,13 @@ class SubstitutesTest {
             assertFalse(substitute.check().isEmpty(), substitute.name());
             substitute.models().forEach(model -> assertNotEquals("", SPEC.read(model + ".tla"), model));
             Stream.concat(substitute.replaces().stream(), substitute.evaluates().stream())
-                    .filter(name -> !name.matches("actions|.*!(\\*|VARIABLES|CONSTANTS|THEOREM)"))
+                    .filter(name -> !name.matches("actions|.*!(\\*|VARIABLES|CONSTANTS|ASSUME|THEOREM)"))
                     .forEach(name -> assertTrue(exists(name), name));
         }
     }
 
     private static boolean exists(String name) {
-        return name.endsWith(".json")
+        return Substitute.isFile(name)
                 ? !SPEC.read(name).isEmpty()
                 : SPEC.module(Substitute.module(name)).getOpDef(name.substring(name.indexOf('!') + 1)) != null;
     }
@@ -89,7 +89,8 @@ class SubstitutesTest {
     @ParameterizedTest
     @ValueSource(strings = {"Raft", "RaftMembership", "Cluster"})
     void aProofCoversEveryPlanThatItBuildsOn(String module) throws IOException {
-        Set<String> covered = Fingerprint.parts(SPEC, Substitute.named(module + PROOF)).keySet();
+        Set<String> covered =
+                Fingerprint.parts(SPEC, Substitute.named(module + PROOF)).keySet();
         Deque<String> plans = new ArrayDeque<>(List.of(module + "FactsInduction"));
         while (!plans.isEmpty()) {
             String file = plans.remove() + ".json";

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.tool.impl.ReplayTool;
@@ -46,8 +47,8 @@ final class SpecStepCheck implements StepCheck {
         spec = SpecEvaluator.of(bounds.setup().traceHeader(Map.of(), Set.of()));
         cluster = spec.cluster();
         spec.requireLocalActions("the exploration");
-        EditedProperties.of(spec, false)
-                .requireUnedited("the exploration has only the original properties: run `raft fuzz`");
+        spec.modules().require("initial-state");
+        EditedProperties.of(spec).requireUnedited("the exploration has only the original properties: run `raft fuzz`");
     }
 
     @Override
@@ -144,7 +145,7 @@ final class SpecStepCheck implements StepCheck {
 
     /** Describes how an event differs from the steps that the spec allows in this state; null if it is one of them. */
     private @Nullable String specMismatch(TLCState bound, TraceEvent event) {
-        if (!spec.isFixed()) {
+        if (!spec.isFixed() || spec.hasEditedActions()) {
             return isStep(bound, event)
                     ? null
                     : "the spec does not allow this " + event.action().label() + " in this state";
@@ -159,8 +160,7 @@ final class SpecStepCheck implements StepCheck {
     }
 
     /**
-     * Checks a step of a cluster whose voters may change. RaftTrace.tla does not have these, so it is compared like an
-     * event.
+     * Compares a step like an event of a trace, for membership changes and edited actions.
      */
     private boolean isStep(TLCState before, TraceEvent event) {
         EventValues values = new EventValues(event, cluster);
@@ -177,11 +177,32 @@ final class SpecStepCheck implements StepCheck {
                     sent.add(cluster.packet(message));
                 }
             }
-            if (agreement.holds(values, before, after, sent)) {
+            if (agreement.holds(values, before, after, sent) && hasUsualRecipients(values, sent)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether the spec sends to the servers that {@link #misaddressed} expects. An edited one may not. */
+    private boolean hasUsualRecipients(EventValues values, List<PackedMessage> sent) {
+        List<Integer> actual = sent.stream()
+                .map(message -> message.get(PackedMessage.TO))
+                .sorted()
+                .toList();
+        PackedMessage handled = values.handled;
+        return sent.stream().allMatch(message -> message.get(PackedMessage.FROM) == values.nodeIndex)
+                && switch (values.event.action()) {
+                    case START_ELECTION ->
+                        actual.equals(IntStream.range(0, cluster.servers().size())
+                                .filter(server -> server != values.nodeIndex)
+                                .boxed()
+                                .toList());
+                    case HANDLE_REQUEST_VOTE, HANDLE_APPEND_ENTRIES ->
+                        handled != null && actual.equals(List.of(handled.get(PackedMessage.FROM)));
+                    case SEND_APPEND_ENTRIES -> actual.size() == 1;
+                    default -> actual.isEmpty();
+                };
     }
 
     /** A state of the spec with this server, the event, and the message that the event handles. */

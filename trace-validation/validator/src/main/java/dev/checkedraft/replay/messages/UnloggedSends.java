@@ -128,7 +128,7 @@ public final class UnloggedSends {
         if (!omitsAllSends && pattern.entries != null && pattern.entries.size() > 0) {
             return Matches.NONE;
         }
-        spec.modules().require("unlogged-sends");
+        spec.modules().require("send-action");
         boolean isComplete = leaderships.size() < MAX_LEADERSHIPS;
         Set<PackedMessage> found = new LinkedHashSet<>();
         long bytes = 0;

@@ -63,22 +63,34 @@ public final class EditedProperties {
     }
 
     /**
-     * @param withImplied whether to evaluate the properties without a Java copy if the actions were edited
-     * @throws NotEvaluated if an edited theorem cannot be checked on a trace
+     * Evaluates the properties that were edited or added.
+     *
+     * @throws NotEvaluated if one cannot be checked on a trace
      */
-    public static EditedProperties of(SpecEvaluator spec, boolean withImplied) {
-        boolean needsImplied = withImplied && spec.hasEditedActions();
-        List<Object> key = List.of(spec.modules(), spec.isFixed(), needsImplied);
+    public static EditedProperties of(SpecEvaluator spec) {
+        return of(spec, false, TraceSafety.PROPERTIES);
+    }
+
+    /** The same, but if the actions were edited, also evaluates those that Java does not check, since the proof no longer applies. */
+    public static EditedProperties ofTheorems(SpecEvaluator spec, boolean isStrict) {
+        return of(
+                spec,
+                spec.hasEditedActions(),
+                isStrict && spec.isFixed() ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY);
+    }
+
+    private static EditedProperties of(SpecEvaluator spec, boolean needsImplied, Set<Property> inJava) {
+        List<Object> key = List.of(spec.modules(), spec.isFixed(), needsImplied, inJava);
         EditedProperties properties = CACHE.get(key);
         if (properties == null) {
             properties = new EditedProperties(spec.modules().substitutes().spec(), spec.isFixed());
-            properties.divide(spec.modules(), needsImplied);
+            properties.divide(spec.modules(), needsImplied, inJava);
             CACHE.put(key, properties);
         }
         return properties;
     }
 
-    private void divide(TraceSpec spec, boolean needsImplied) {
+    private void divide(TraceSpec spec, boolean needsImplied, Set<Property> inJava) {
         Substitutes substitutes = spec.substitutes();
         String theorems = isFixed ? "raft-properties" : "membership-properties";
         String behaviors = isFixed ? "history-spec" : "membership-history-spec";
@@ -106,7 +118,7 @@ public final class EditedProperties {
                 if (isEdited && !isSupported) {
                     throw new NotEvaluated(property.name() + " was not checked: on a trace, a theorem must have the"
                             + " form Spec => []P or Spec => [][A]_v");
-                } else if (isEdited || (copy == null && needsImplied && isSupported)) {
+                } else if (isEdited || (needsImplied && isSupported && (copy == null || !inJava.contains(copy)))) {
                     evaluated.add(new Evaluated(property, index, uses, isEdited));
                 } else if (copy != null) {
                     copies.add(copy);

@@ -101,6 +101,9 @@ public final class PropertyMonitor {
 
     /** Checks the step to a state; null if all properties hold. */
     public @Nullable Violation checkStep(TLCState after, List<PackedMessage> sent) {
+        if (outsideSpec != null && properties.evaluated().stream().noneMatch(EditedProperties.Evaluated::isEdited)) {
+            return null;
+        }
         State before = state;
         variables.update(after, needsMessages ? sent : List.of());
         state = nextState();

@@ -46,7 +46,9 @@ final class ReplayedVariables {
         constants.set("Server", servers(cluster.servers()));
         constants.set("Nil", NIL);
         constants.set("NoOp", NO_OP);
-        constants.set("Value", EMPTY);
+        // Without a spare value, a property that quantifies over Value would hold vacuously, or fail for lack of a
+        // witness.
+        constants.set("Value", new TlaValue.Set(Set.of(new TlaValue.Atom("another value"))));
         if (!spec.isFixed()) {
             constants.set("Initial", configuration(spec.membership().voters()));
             constants.set("Configurations", EMPTY);

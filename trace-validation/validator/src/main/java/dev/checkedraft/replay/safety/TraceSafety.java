@@ -128,9 +128,7 @@ public final class TraceSafety {
      * @return the property violated, with a description; null if all hold
      */
     public @Nullable SafetyViolation check(EventValues values, TLCState before, TLCState after) {
-        if (values.event.action().is(Action.SEND_APPEND_ENTRIES)) {
-            return null; // changes no server
-        } else if (values.event.action() == TraceAction.LOSE_DISK) {
+        if (values.event.action() == TraceAction.LOSE_DISK) {
             checker.loseDisk(values.nodeIndex + 1);
             return null;
         }

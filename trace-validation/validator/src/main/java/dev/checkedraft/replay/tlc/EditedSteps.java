@@ -3,10 +3,15 @@ package dev.checkedraft.replay.tlc;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import tlc2.tool.TLCState;
+import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
 
@@ -59,14 +64,43 @@ final class EditedSteps {
                 Value is = Variables.at(now, server);
                 if (was != is && !server.equals(node) && !was.equals(is)) {
                     throw new IllegalStateException("it changes another server's " + variable);
+                } else if (was != is) {
+                    checkType(variable.toString(), is);
                 }
             }
         }
-        Value log = Variables.log(after, node);
-        int length = LogValue.length(log);
-        if (length > 0 && !Entries.isEntry(LogValue.element(log, length))) {
-            throw new IllegalStateException("traces have no entry like " + LogValue.element(log, length));
+    }
+
+    /** Checks that every server's variables have the types that a trace reports. */
+    static void checkTypes(TLCState state) {
+        for (UniqueString variable : Variables.FIELDS) {
+            for (Value value : ((FcnRcdValue) ((Value) state.lookup(variable)).toFcnRcd()).values) {
+                checkType(variable.toString(), value);
+            }
         }
+    }
+
+    private static void checkType(String variable, Value value) {
+        boolean fits = switch (variable) {
+            case "currentTerm", "commitIndex" -> isNatural(value);
+            case "votedFor", "role" -> value instanceof StringValue;
+            case "votesGranted", "votesRefused" ->
+                value instanceof Enumerable set
+                        && set.elements().all().stream().allMatch(StringValue.class::isInstance);
+            case "matchIndex" ->
+                value.toFcnRcd() instanceof FcnRcdValue indexes
+                        && Stream.of(indexes.values).allMatch(EditedSteps::isNatural);
+            case "log" ->
+                LogValue.length(value) == 0 || Entries.isEntry(LogValue.element(value, LogValue.length(value)));
+            default -> true;
+        };
+        if (!fits) {
+            throw new IllegalStateException("traces have no " + variable + " like " + value);
+        }
+    }
+
+    private static boolean isNatural(Value value) {
+        return value instanceof IntValue number && number.val >= 0;
     }
 
     private static void checkMessages(TlcValues cluster, TLCState after) {

@@ -116,7 +116,9 @@ public final class Entries {
     static boolean isEntry(Value value) {
         return value instanceof RecordValue record
                 && record.names.length == NAMES.length
-                && Arrays.asList(record.names).containsAll(Arrays.asList(NAMES));
+                && Arrays.asList(record.names).containsAll(Arrays.asList(NAMES))
+                && field(record, TERM) instanceof IntValue
+                && (field(record, VALUE) instanceof StringValue || field(record, VALUE) instanceof ModelValue);
     }
 
     /** A configuration as a set of sets of names. */

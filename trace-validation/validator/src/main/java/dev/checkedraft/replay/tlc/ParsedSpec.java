@@ -4,9 +4,12 @@ import static dev.checkedraft.core.Action.CHANGE_VOTERS;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.eval.CompiledAction;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.StateField;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.st.Location;
@@ -58,12 +62,11 @@ final class ParsedSpec {
 
     /**
      * @param isFixed whether all servers vote from the beginning to the end
-     * @param isInterpreted whether the actions must not be compiled
      * @param texts returns the spec's text at a location
      */
-    ParsedSpec(ReplayTool tool, boolean isFixed, boolean isInterpreted, Function<Location, String> texts) {
+    ParsedSpec(ReplayTool tool, boolean isFixed, TraceSpec modules, Function<Location, String> texts) {
         this.tool = tool;
-        this.isInterpreted = isInterpreted;
+        isInterpreted = modules.needsInterpreter(isFixed);
         List<OpDefNode> definitions = new ArrayList<>();
         for (Action action : Action.OF_RAFT) {
             OpDefNode step = tool.definition(action.label() + "Step");
@@ -71,6 +74,9 @@ final class ParsedSpec {
             steps.put(action.label(), new tlc2.tool.Action(step.getBody(), Context.Empty, step));
             boolean isRedefined = !isFixed && tool.defines("Member" + action.label());
             actions.put(action, tool.definition((isRedefined ? "Membership!" : "") + action.label()));
+        }
+        if (!modules.substitutes().isValid("send-action")) {
+            actions.put(Action.SEND_APPEND_ENTRIES, tool.definition("BoundedSend"));
         }
         if (!isFixed) {
             actions.put(CHANGE_VOTERS, tool.definition("Membership!ChangeVoters"));
@@ -109,7 +115,29 @@ final class ParsedSpec {
                     "Init in Raft.tla has changed, but the validator needs exactly one initial state, without messages: "
                             + TraceSpec.ADVICE);
         }
+        try {
+            EditedSteps.checkTypes(states.elementAt(0));
+        } catch (RuntimeException e) {
+            throw EditedSteps.failure("Init", e);
+        }
         return states.elementAt(0);
+    }
+
+    /** @throws NotEvaluated if an ASSUME is false for this cluster. A trace does not determine those about its values. */
+    void checkAssumptions() {
+        for (ExprNode assumption : tool.getAssumptions()) {
+            String name = "the ASSUME at " + Nodes.place(assumption);
+            boolean holds;
+            try {
+                holds = !Collections.disjoint(UsedVariables.of(assumption), TraceConstants.OPEN)
+                        || tool.isValid(assumption);
+            } catch (RuntimeException e) {
+                throw EditedSteps.failure(name, e);
+            }
+            if (!holds) {
+                throw new NotEvaluated(name + " does not hold for these servers, so the spec says nothing about them");
+            }
+        }
     }
 
     CompiledAction any(String action) {

@@ -1,6 +1,9 @@
 package dev.checkedraft.replay.tlc;
 
 import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.proof.syntax.TlaText;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.substitute.SpecText;
 import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.trace.Membership;
@@ -14,6 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tlc2.tool.impl.ReplayTool;
@@ -192,19 +197,34 @@ public final class TraceSpec {
      * numbers the variables once for all evaluators, and the numbers depend on the root module.
      */
     private String withMembers(String trace) {
-        List<String> members = text.read(MEMBERS + ".tla").lines().toList();
-        int from = members.indexOf("EXTENDS RaftTrace") + 1;
-        return trace.substring(0, trace.lastIndexOf("\n===")) + "\n"
-                + String.join("\n", members.subList(from, members.size()));
+        String members = text.read(MEMBERS + ".tla");
+        int from = find("EXTENDS\\s+RaftTrace\\b", TlaText.code(members)).end();
+        return trace.substring(0, find("====", TlaText.code(trace)).start()) + members.substring(from);
+    }
+
+    private static MatchResult find(String pattern, String code) {
+        return Pattern.compile(pattern)
+                .matcher(code)
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new NotEvaluated("the RaftTrace modules have no text that matches " + pattern
+                        + ", which the validator replaces: restore it"));
+    }
+
+    /** Replaces the first match outside of comments. */
+    private static String replace(String text, String pattern, String replacement) {
+        MatchResult match = find(pattern, TlaText.code(text));
+        return text.substring(0, match.start()) + replacement + text.substring(match.end());
     }
 
     /** RaftTrace.cfg for these servers. Their names cannot contain a quotation mark: see {@code TraceHeader}. */
     private String config(List<String> servers, Membership membership) {
         String initial = membership.voters().sets().stream().map(TraceSpec::set).collect(Collectors.joining(", "));
-        return text.read("RaftTrace.cfg")
-                .replaceFirst("Server = \\{[^}]*}", "Server = " + set(servers))
-                .replaceFirst("Initial = \\{\\{[^}]*}}", "Initial = {" + initial + "}")
-                .replaceFirst("OnAppend = TRUE", "OnAppend = " + (membership.onAppend() ? "TRUE" : "FALSE"));
+        return ModelConfig.parse("RaftTrace.cfg", text.read("RaftTrace.cfg"))
+                .with("Server = " + set(servers))
+                .with("Initial = {" + initial + "}")
+                .with("OnAppend = " + (membership.onAppend() ? "TRUE" : "FALSE"))
+                .text();
     }
 
     private static String set(List<String> servers) {
@@ -213,13 +233,11 @@ public final class TraceSpec {
 
     /** RaftTrace.tla with these quorums. */
     private String trace(int servers, Membership membership) {
-        return text.read("RaftTrace.tla")
-                .replaceFirst(
-                        "(ElectionQuorum\\s*==\\s*)<<.*>>",
-                        "$1" + sizes(servers, size -> membership.quorums(size).election()))
-                .replaceFirst(
-                        "(CommitQuorum\\s*==\\s*)<<.*>>",
-                        "$1" + sizes(servers, size -> membership.quorums(size).commit()));
+        String election = sizes(servers, size -> membership.quorums(size).election());
+        String commit = sizes(servers, size -> membership.quorums(size).commit());
+        String trace = replace(
+                text.read("RaftTrace.tla"), "ElectionQuorum\\s*==\\s*<<[^>]*>>", "ElectionQuorum == " + election);
+        return replace(trace, "CommitQuorum\\s*==\\s*<<[^>]*>>", "CommitQuorum == " + commit);
     }
 
     /** A quorum size for each number of voters up to that of the servers. */
