@@ -76,7 +76,7 @@ final class LeadershipTransfers {
             Cause cause = to == null ? Cause.SHUTDOWN : Cause.OPERATOR;
             pending = new Pending(cause, candidates, status.term(), tick, request.reply());
             // Later entries take no time to apply, and followers may need a heartbeat to learn of their commit.
-            probes.send(candidates, Math.min(goal(status), driver.log().lastCommand()), tick);
+            probes.send(candidates, Math.min(goal(status), driver.log().endOfCommands()), tick);
         }
     }
 
@@ -109,7 +109,7 @@ final class LeadershipTransfers {
     }
 
     void handle(StateDigest answer) {
-        if (!probes.showsReady(answer, driver.log().lastCommand(), tick)) {
+        if (!probes.showsReady(answer, driver.log().endOfCommands(), tick)) {
             return;
         }
         Status status = driver.server().status();

@@ -22,12 +22,14 @@ final class RecentLog {
 
     private @Nullable String votedFor = null;
     private long lastCommand = 0;
+    private long firstIndex = 1;
 
     /** The last Save, as long as the log is empty. */
     private @Nullable Save withoutEntries = null;
 
     void saved(Save save) {
         votedFor = save.votedFor();
+        firstIndex = save.firstIndex();
         withoutEntries = save.lastIndex() == 0 ? save : null;
         lastCommand = Math.min(lastCommand, save.from() - 1);
         last.removeIf(entry -> entry.index() >= save.from() || entry.index() < save.firstIndex());
@@ -74,5 +76,10 @@ final class RecentLog {
     @Nullable
     Save stateWithoutEntries() {
         return withoutEntries == null ? null : Save.of(withoutEntries.header(), List.of());
+    }
+
+    /** An index that covers all commands, including those that a snapshot has replaced. */
+    long endOfCommands() {
+        return Math.max(lastCommand, firstIndex - 1);
     }
 }

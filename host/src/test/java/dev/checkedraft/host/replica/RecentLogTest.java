@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.host.disk.NodeIdentity;
 import java.util.Arrays;
 import java.util.Collections;
@@ -34,5 +36,14 @@ class RecentLogTest {
         assertEquals(List.of(0L, 1L, 2L, 2L, 2L), terms());
         log.installed();
         assertEquals(Collections.nCopies(5, 0L), terms());
+    }
+
+    /** A follower may still have to apply the commands that this node has only in a snapshot. */
+    @Test
+    void commandsEndNoEarlierThanTheSnapshot() {
+        Snapshot snapshot = new Snapshot(7, 1, Voters.of(List.of("a")));
+        log.saved(new NodeIdentity("c", "a", List.of("a"))
+                .stateOf(new DurableState(new HardState(9, null), snapshot, List.of())));
+        assertEquals(7, log.endOfCommands());
     }
 }
