@@ -42,6 +42,7 @@ class GuardedCheckTest {
             Raft; IF a > b THEN a ELSE b; IF b > a THEN b ELSE a; smoke --force; 3; no verdict
             Raft; /\\ upToDate; /\\ FALSE; witness-late-vote; 3; no longer allows
             Raft; /\\ upToDate; /\\ typo; hunt; 2; typo
+            Raft; THEOREM Safety; THEOREM messages = {} THEOREM Safety; hunt; 1; is violated
             Raft; Spec == Init; Spec == TRUE /\\ Init; refinement; 3; not checked
             RaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); hunt; 1; is violated
             RaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); small; 1; is violated

@@ -9,11 +9,13 @@ import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.substitute.Substitutes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 
@@ -86,19 +88,28 @@ public final class ModelGuard {
     public List<String> unlistedProperties() throws IOException {
         WalkedSpec spec = walked().orElse(null);
         String theorems = spec == WalkedSpec.RAFT ? "raft-properties" : "membership-properties";
-        if (spec == null || !config.allProperties().contains("ElectionSafety") || substitutes.isValid(theorems)) {
+        if (spec == null
+                || !config.allProperties().contains("ElectionSafety")
+                || (substitutes.isValid(theorems) && !isEdited())) {
             return List.of();
         }
         // Earlier releases have no theorems for membership changes.
         if (substitutes.spec().read(spec.properties() + ".tla").isEmpty()) {
             return List.of();
         }
-        return Stream.of(parse(spec.module), parse(spec.properties()))
-                .flatMap(module -> TheoremProperty.of(module).stream())
-                .filter(property -> !substitutes.isValid(theorems, property) && !isListed(property))
-                .map(TheoremProperty::name)
-                .distinct()
-                .toList();
+        Set<String> unlisted = new LinkedHashSet<>();
+        for (ModuleNode module : List.of(parse(spec.module), parse(spec.properties()))) {
+            TheoremProperty.of(module).stream()
+                    .filter(property -> !substitutes.isValid(theorems, property) && !isListed(property))
+                    .forEach(property -> unlisted.add(property.name()));
+            // The shipped theorems are all temporal, and fingerprints cover no others.
+            Stream.of(module.getTheorems())
+                    .filter(theorem ->
+                            module.getName().equals(theorem.getLocation().source()))
+                    .filter(theorem -> theorem.getTheorem().getLevel() != LevelConstants.TemporalLevel)
+                    .forEach(theorem -> unlisted.add("the THEOREM at " + Nodes.place(theorem)));
+        }
+        return List.copyOf(unlisted);
     }
 
     /** The configuration's names are those of Raft.tla and RaftProperties.tla; a namesake elsewhere is another property. */
