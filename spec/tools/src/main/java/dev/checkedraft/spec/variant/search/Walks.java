@@ -24,7 +24,7 @@ final class Walks {
     private static final int LEMMA_INTERVAL = 5;
 
     /** A spec whose steps take more CPU time than this gets fewer of them. A short search is allowed the time of a full one. */
-    private static final long NANOS_PER_STEP = 175_000;
+    private static final long NANOS_PER_STEP = 140_000;
 
     /** The share of the walks for each number of servers; 4 for any other. */
     private static final Map<Integer, Integer> SHARES = Map.of(1, 1, 2, 1, 3, 16, 5, 8);
