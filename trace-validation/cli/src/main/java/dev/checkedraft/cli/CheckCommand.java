@@ -206,6 +206,11 @@ final class CheckCommand implements Callable<Integer> {
 
         @Override
         public VariantVerdict walk(WalkedSpec spec) throws IOException {
+            noteIgnored("--tla2tools", tla2tools != null);
+            noteIgnored("--recover", recover != null);
+            noteIgnored("--metadir", metadir != null);
+            noteIgnored("--heap", heap != null);
+            noteIgnored("--distributed", distributed);
             ProgressLine line = new ProgressLine();
             int limit = Objects.requireNonNullElse(steps, VariantCheck.STEPS);
             try {
@@ -242,6 +247,12 @@ final class CheckCommand implements Callable<Integer> {
             line.clear();
             options = options.withRecover(null); // the checkpoint is of the first model
             return result;
+        }
+    }
+
+    private static void noteIgnored(String option, boolean isGiven) {
+        if (isGiven) {
+            System.err.println("raft: random walks ignore " + option + ": they run in this JVM, with the bundled TLC");
         }
     }
 

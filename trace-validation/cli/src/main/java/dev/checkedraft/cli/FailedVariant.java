@@ -31,8 +31,9 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
     /**
      * @param failed the claims that are not proved
      * @param isWhole whether all claims were tried, for all actions
+     * @param servers the number of servers that the proof is for; 0 for any
      */
-    static FailedVariant of(Proof proof, List<String> failed, boolean isWhole) {
+    static FailedVariant of(Proof proof, List<String> failed, boolean isWhole, int servers) {
         Set<String> unneeded = proof.unneededFor(ShippedNames.SAFETY);
         List<String> needed =
                 failed.stream().filter(claim -> !unneeded.contains(claim)).toList();
@@ -70,7 +71,8 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
             lines.add("  If AnyRaft.tla need not allow the variant: " + WITHOUT_REFINEMENT + ".");
         }
         if (isSafe) {
-            lines.add("The safety properties are proved: " + String.join(", ", ShippedNames.SAFETY) + ".");
+            lines.add("The safety properties are proved" + (servers == 0 ? "" : " for --servers " + servers + " only")
+                    + ": " + String.join(", ", ShippedNames.SAFETY) + ".");
         }
         return new FailedVariant(false, lines);
     }

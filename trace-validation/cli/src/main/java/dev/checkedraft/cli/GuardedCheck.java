@@ -10,6 +10,7 @@ import dev.checkedraft.spec.variant.ModelGuard;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import dev.checkedraft.spec.variant.WalkedSpec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,14 +47,13 @@ final class GuardedCheck {
     int run(Model first, boolean isForced, boolean wantsWalks) throws IOException, InterruptedException {
         ModelGuard guard = new ModelGuard(files, substitutes, first);
         if (first.name().equals(WalkedSpec.RAFT.model) && !isForced) {
-            if (wantsWalks
-                    || !Stream.of("raft-actions", "raft-properties", "model-actions", "history-spec")
-                            .allMatch(substitutes::isValid)) {
-                return walk(WalkedSpec.RAFT);
-            } else if (hasEditedMembership()) {
+            if (hasEditedMembership()) {
                 System.out.println(
                         "hunt checks only Raft.tla. For the edit of RaftMembership.tla or its properties, run "
                                 + report.command("check " + WalkedSpec.MEMBERSHIP.model));
+            }
+            if (wantsWalks || guard.needsWalks()) {
+                return walk(WalkedSpec.RAFT);
             }
         }
         List<String> unlisted = guard.whyOutdated().isPresent() ? List.of() : guard.unlistedProperties();
@@ -74,12 +74,19 @@ final class GuardedCheck {
         return ExitCode.OK;
     }
 
+    /** Whether RaftMembership.tla or its properties are edited themselves, and not only through Raft.tla. */
     private boolean hasEditedMembership() {
-        return !substitutes
-                        .spec()
-                        .read(WalkedSpec.MEMBERSHIP.properties() + ".tla")
-                        .isEmpty()
-                && !(substitutes.isValid("membership-actions") && substitutes.isValid("membership-properties"));
+        if (substitutes.spec().read(WalkedSpec.MEMBERSHIP.properties() + ".tla").isEmpty()) {
+            return false;
+        }
+        try {
+            return Stream.of("membership-actions", "membership-properties")
+                    .flatMap(name -> substitutes.editedParts(name).stream())
+                    .anyMatch(part -> part.startsWith(WalkedSpec.MEMBERSHIP.module));
+        } catch (UncheckedIOException e) {
+            // A variant of Raft.tla can break the unedited modules, for example with a new variable.
+            return substitutes.hasShippedText("raft-properties");
+        }
     }
 
     int walk(WalkedSpec spec) throws IOException {

@@ -5,6 +5,7 @@ import dev.checkedraft.spec.proof.ProofCache;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +32,7 @@ final class ProofReuse {
             isOpened = true;
             try {
                 cache = ProofCache.open(Path.of(directory), Path.of(secret));
-            } catch (IOException e) {
+            } catch (IOException | InvalidPathException e) {
                 System.err.println("raft: continuing without the proof cache, which cannot be opened: "
                         + PrintableText.of(ErrorText.message(e)));
             }

@@ -172,9 +172,8 @@ final class VerifyCommand implements Callable<Integer> {
     private boolean checkSpec() throws IOException, InterruptedException {
         SpecFiles files = SpecLoader.builtIn();
         Model model = files.models().find("small").orElseThrow();
-        Substitutes substitutes = Substitutes.of(files);
-        ModelGuard guard = new ModelGuard(files, substitutes, model);
-        if (guard.whyOutdated().isPresent() || !substitutes.isValid("raft-properties")) {
+        ModelGuard guard = new ModelGuard(files, Substitutes.of(files), model);
+        if (guard.needsWalks()) {
             return walkSpec(files);
         }
         ReducedNetworks.check(files, model);

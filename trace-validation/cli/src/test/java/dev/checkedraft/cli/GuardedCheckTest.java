@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,10 @@ class GuardedCheckTest {
             throws IOException {
         Path spec = SpecFiles.extract().root();
         EditedSpecs.edit(spec.resolve(module + ".tla"), text, replacement);
+        assertCheck(spec, arguments, exit, output);
+    }
+
+    private static void assertCheck(Path spec, String arguments, int exit, String output) {
         CommandRun run = raft(Stream.concat(Stream.of("check", "--spec=" + spec), Stream.of(arguments.split(" ")))
                 .toArray(String[]::new));
         assertEquals(exit, run.exit(), run.out() + run.err());
@@ -29,6 +34,31 @@ class GuardedCheckTest {
     @Test
     void reducedModelNamesTheWalks() throws IOException {
         assertCheck("Raft", "/\\ role[i] # Leader\n", "/\\ TRUE\n", "small", 3, "check hunt --spec");
+    }
+
+    @ParameterizedTest
+    @Tag("long") // loads TLC
+    @CsvSource({"Raft, hunt", "Raft, small", "RaftMembership, membership-smoke"})
+    void evaluatesTheTheoremOfAHelperModule(String module, String model) throws IOException {
+        Path spec = SpecFiles.extract().root();
+        Files.writeString(spec.resolve("Helper.tla"), "---- MODULE Helper ----\nTHEOREM 1 = 2\n====\n");
+        EditedSpecs.edit(spec.resolve(module + ".tla"), "EXTENDS ", "EXTENDS Helper, ");
+        assertCheck(spec, model, 1, "Helper.tla:2");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void walksNameTheCommandForAnEditOfMembership() throws IOException {
+        Path spec = SpecFiles.extract().root();
+        EditedSpecs.edit(spec.resolve("Raft.tla"), "/\\ upToDate", "/\\ TRUE");
+        EditedSpecs.edit(spec.resolve("RaftMembership.tla"), "IsQuorum(Config(entries), Holders(index))", "TRUE");
+        assertCheck(spec, "hunt --steps=1", 3, "check hunt-members");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void walksNameAnOptionThatTheyIgnore() throws IOException {
+        assertCheck(SpecFiles.extract().root(), "hunt --steps=1 --heap=1g", 3, "ignore --heap");
     }
 
     @ParameterizedTest

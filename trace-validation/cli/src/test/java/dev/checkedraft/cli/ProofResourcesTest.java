@@ -3,6 +3,7 @@ package dev.checkedraft.cli;
 import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -37,6 +38,9 @@ class ProofResourcesTest {
             CommandRun without = prove("--threads=1");
             assertEquals(0, without.exit(), without.err());
             assertTrue(without.err().contains("without the proof cache"), without.err());
+
+            System.setProperty("raft.proofCache", "no\0path");
+            assertNull(new ProofReuse().cache());
         } finally {
             System.clearProperty("raft.proofCache");
             System.clearProperty("raft.proofCacheKey");

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.Proof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +107,14 @@ class VariantProofTest {
         deleteRefinements();
         assertTrue(
                 prove(1, "Safety does not depend on CommitIndexNeverGoesBack.").contains(SAFE));
+    }
+
+    @Test
+    void safetyForOneClusterSizeIsQualified() throws IOException {
+        Proof proof = Proof.readWithoutRefinements(spec, "RaftInduction", 3);
+        List<String> lines = FailedVariant.of(proof, List.of("CommitIndexNeverGoesBack"), true, 3)
+                .lines();
+        assertTrue(lines.toString().contains(SAFE + " for --servers 3 only"), lines.toString());
     }
 
     @Test

@@ -51,6 +51,15 @@ public final class TlcBounds {
         }
     }
 
+    /** Whether {@link #replaceNat} has put these numbers into a formula. */
+    public static boolean isBounded(SemanticNode formula, ExprNode numbers) {
+        TlcBounds found = new TlcBounds();
+        found.visit(formula, Polarity.POSITIVE);
+        return found.binders.stream()
+                .flatMap(binder -> Stream.of(binder.getBdedQuantBounds()))
+                .anyMatch(numbers::equals);
+    }
+
     private void visit(SemanticNode node, Polarity polarity) {
         if (!polarities.computeIfAbsent(node.getUid(), first -> new HashSet<>()).add(polarity)) {
             return;

@@ -184,7 +184,7 @@ final class Fingerprint {
         Nodes.children(node).forEach(this::addUses);
     }
 
-    private static String hash(SemanticNode node) {
+    static String hash(SemanticNode node) {
         List<String> tokens = new ArrayList<>();
         addTokens(node.getTreeNode(), tokens);
         return hash(tokens);

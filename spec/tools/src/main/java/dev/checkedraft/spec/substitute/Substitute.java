@@ -11,7 +11,8 @@ record Substitute(
         List<String> evaluates,
         List<String> models,
         String check,
-        List<String> valid) {
+        List<String> valid,
+        List<String> released) {
 
     static final String FILE = "substitutes.txt";
 
@@ -33,7 +34,8 @@ record Substitute(
                 Sections.words(fields, "evaluates"),
                 Sections.words(fields, "models"),
                 fields.getOrDefault("check", ""),
-                Sections.words(fields, "valid"));
+                Sections.words(fields, "valid"),
+                Sections.words(fields, "released"));
     }
 
     /** The module of a name such as {@code Raft!Next}. */

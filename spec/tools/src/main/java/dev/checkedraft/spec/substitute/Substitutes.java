@@ -56,6 +56,50 @@ public final class Substitutes {
                         .containsAll(Fingerprint.parts(spec, entry, property).entrySet());
     }
 
+    /** Whether a substitute for whole modules is still valid for those of them that one module consists of. */
+    public boolean isValidFor(String substitute, String module) {
+        if (hasShippedText(substitute)) {
+            return true;
+        }
+        Substitute entry = Substitute.named(substitute);
+        Map<String, String> shipped = ShippedFingerprint.of(entry).parts();
+        try {
+            return !shipped.isEmpty()
+                    && spec.modulesOf(module).stream()
+                            .filter(name -> shipped.containsKey(name + ".tla"))
+                            .map(name -> Fingerprint.hash(spec.module(name)))
+                            .allMatch(hash -> shipped.containsValue(hash)
+                                    || entry.released().contains(hash));
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the files that a substitute depends on are exactly as shipped. This parses nothing. */
+    public boolean hasShippedText(String substitute) {
+        return ShippedFingerprint.of(Substitute.named(substitute)).isOf(spec);
+    }
+
+    /**
+     * The parts of an invalid substitute, such as {@code Raft!Next}, whose own text is new or edited.
+     *
+     * @throws UncheckedIOException if a module cannot be parsed
+     */
+    public Set<String> editedParts(String substitute) {
+        if (isValid(substitute)) {
+            return Set.of();
+        }
+        Substitute entry = Substitute.named(substitute);
+        Map<String, String> shipped = ShippedFingerprint.of(entry).parts();
+        Set<String> edited = new TreeSet<>();
+        Fingerprint.parts(spec, entry).forEach((part, hash) -> {
+            if (!hash.equals(shipped.get(part))) {
+                edited.add(part);
+            }
+        });
+        return edited;
+    }
+
     /** Names the edits that invalidate a substitute, and the substitute, on one line. */
     public String whyInvalid(String substitute) {
         return edits(substitute) + ", but " + Substitute.named(substitute).description();

@@ -49,13 +49,20 @@ public final class ModelGuard {
     }
 
     /** Whether the actions of Raft.tla are not those for which the models were written. */
-    public boolean hasEditedActions() {
+    private boolean hasEditedActions() {
         return substitutes.spec().modulesOf(model.module()).contains("Raft") && !substitutes.isValid("raft-actions");
     }
 
-    /** Whether the spec is not the one for which the state counts and witnesses were recorded. */
+    /** Whether the model's modules are not those for which its state counts and witnesses were recorded. */
     public boolean isEdited() {
-        return !substitutes.isValid("model-results");
+        return !substitutes.isValidFor("model-results", model.module());
+    }
+
+    /** Whether Raft.tla or its theorems are edited so that walks take the place of this model. */
+    public boolean needsWalks() throws IOException {
+        return !Stream.of("raft-actions", "raft-properties", "model-actions", "history-spec", "assumptions")
+                        .allMatch(substitutes::isValid)
+                || !otherTheorems(WalkedSpec.RAFT).isEmpty();
     }
 
     /**
@@ -87,29 +94,51 @@ public final class ModelGuard {
     /** The added or edited properties of the theorems that the model leaves out, although it checks those theorems. */
     public List<String> unlistedProperties() throws IOException {
         WalkedSpec spec = walked().orElse(null);
-        String theorems = spec == WalkedSpec.RAFT ? "raft-properties" : "membership-properties";
-        if (spec == null
-                || !config.allProperties().contains("ElectionSafety")
-                || (substitutes.isValid(theorems) && !isEdited())) {
+        if (spec == null || !config.allProperties().contains("ElectionSafety")) {
             return List.of();
         }
         // Earlier releases have no theorems for membership changes.
         if (substitutes.spec().read(spec.properties() + ".tla").isEmpty()) {
             return List.of();
         }
-        Set<String> unlisted = new LinkedHashSet<>();
-        for (ModuleNode module : List.of(parse(spec.module), parse(spec.properties()))) {
-            TheoremProperty.of(module).stream()
-                    .filter(property -> !substitutes.isValid(theorems, property) && !isListed(property))
+        Set<String> unlisted = new LinkedHashSet<>(otherTheorems(spec));
+        if (!substitutes.isValid(theoremsOf(spec))) {
+            Stream.of(parse(spec.module), parse(spec.properties()))
+                    .flatMap(module -> TheoremProperty.of(module).stream())
+                    .filter(property -> !substitutes.isValid(theoremsOf(spec), property) && !isListed(property))
                     .forEach(property -> unlisted.add(property.name()));
-            // The shipped theorems are all temporal, and fingerprints cover no others.
-            Stream.of(module.getTheorems())
-                    .filter(theorem ->
-                            module.getName().equals(theorem.getLocation().source()))
-                    .filter(theorem -> theorem.getTheorem().getLevel() != LevelConstants.TemporalLevel)
-                    .forEach(theorem -> unlisted.add("the THEOREM at " + Nodes.place(theorem)));
         }
         return List.copyOf(unlisted);
+    }
+
+    private static String theoremsOf(WalkedSpec spec) {
+        return spec == WalkedSpec.RAFT ? "raft-properties" : "membership-properties";
+    }
+
+    /** The theorems that no fingerprint covers, because they are not temporal or in another module. None is shipped. */
+    private List<String> otherTheorems(WalkedSpec spec) throws IOException {
+        if (substitutes.hasShippedText("model-results") && substitutes.hasShippedText(theoremsOf(spec))) {
+            return List.of();
+        }
+        Set<String> ofOtherSpec =
+                spec == WalkedSpec.RAFT ? Set.of() : substitutes.spec().modulesOf(WalkedSpec.RAFT.properties());
+        return Stream.of(outermostModule(spec), parse(spec.module))
+                .flatMap(module -> Stream.of(module.getTheorems()))
+                .filter(theorem -> !ofOtherSpec.contains(theorem.getLocation().source()))
+                .filter(theorem -> theorem.getTheorem().getLevel() != LevelConstants.TemporalLevel
+                        || !Set.of(spec.module, spec.properties())
+                                .contains(theorem.getLocation().source()))
+                .map(theorem -> "the THEOREM at " + Nodes.place(theorem))
+                .toList();
+    }
+
+    private ModuleNode outermostModule(WalkedSpec spec) throws IOException {
+        try {
+            return parse(spec == WalkedSpec.RAFT ? ShippedNames.PROOF : spec.properties());
+        } catch (IOException e) {
+            // The proof is missing or does not fit. TLC reports that if the model needs it.
+            return parse(spec.properties());
+        }
     }
 
     /** The configuration's names are those of Raft.tla and RaftProperties.tla; a namesake elsewhere is another property. */
@@ -143,8 +172,14 @@ public final class ModelGuard {
         return ShippedNames.LEMMAS.contains(name)
                 || MODEL_LEMMAS.contains(name)
                 || Optional.ofNullable(module.getOpDef(name))
-                        .filter(one -> one.getLocation().source().endsWith("Induction"))
+                        .filter(one -> one.getLocation().source().endsWith("Induction") || isAliasOfLemma(one, module))
                         .isPresent();
+    }
+
+    private static boolean isAliasOfLemma(OpDefNode definition, ModuleNode module) {
+        return !definition.getInRecursive()
+                && Nodes.ownDefinition(definition.getBody()) != null
+                && isLemma(Nodes.operator(definition.getBody()), module);
     }
 
     private ModuleNode parse(String module) throws IOException {

@@ -28,6 +28,41 @@ public final class ShippedNames {
             "CommittedIsAppendOnly",
             "RefinesReplicatedLog");
 
+    /** The lemmas of {@link #PROOF} that the model hunt lists. */
+    public static final List<String> PROOF_LEMMAS = List.of(
+            "MessagesOK",
+            "HistoryOK",
+            "BallotTerm",
+            "OneBallot",
+            "BallotNow",
+            "VotesCounted",
+            "AskMsg",
+            "AskLog",
+            "LeaderVotes",
+            "LeaderLed",
+            "CandidateNotLed",
+            "LedElected",
+            "LogTerms",
+            "TermLogTerms",
+            "TermLogOwn",
+            "LeaderLog",
+            "AppendMsg",
+            "AckBound",
+            "AckNow",
+            "MatchAcked",
+            "AckKept",
+            "VoteUpToDate",
+            "LaterLeaders",
+            "CommitCert",
+            "AppendMsgCommit",
+            "CommittedLen",
+            "CommittedCert",
+            "ChosenKept",
+            "UpToDate",
+            "AppendFromLeader",
+            "NoRivalLeader",
+            "LeadersAreNew");
+
     /** The actions of Raft.tla and RaftMembership.tla, and their helpers. Any other action is new. */
     public static final Set<String> ACTIONS = Set.of(
             "StartElection",

@@ -2,8 +2,6 @@ package dev.checkedraft.spec.variant;
 
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.manifest.Cleanup;
-import dev.checkedraft.spec.manifest.Model;
-import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.walk.WalkModel;
@@ -11,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /** Searches an edited Raft.tla or RaftMembership.tla for a run that violates its theorems. */
@@ -25,17 +22,8 @@ public final class VariantCheck {
 
     /** The search, which runs in a class loader of its own. */
     public interface Search {
-        /**
-         * @param listed the properties in the configuration of the model that the walks replace
-         * @throws IllegalArgumentException if the spec cannot be walked
-         */
-        VariantVerdict run(
-                PropertiesModule properties, List<String> listed, long seed, int steps, IntConsumer progress);
-    }
-
-    /** Runs a full search of Raft.tla with the default seed. */
-    public static VariantVerdict run(SpecFiles spec) throws IOException {
-        return run(spec, WalkedSpec.RAFT, 1, STEPS, steps -> {});
+        /** @throws IllegalArgumentException if the spec cannot be walked */
+        VariantVerdict run(PropertiesModule properties, VariantText text, long seed, int steps, IntConsumer progress);
     }
 
     /**
@@ -61,7 +49,7 @@ public final class VariantCheck {
                             "===="));
             Search search = (Search) new Evaluator.Loader(VariantCheck.class.getPackageName() + ".search.")
                     .load("VariantSearch", folder, MODULE, "Unused_", "Unused_", properties.constants());
-            return search.run(properties, listed(spec, walked), seed, steps, progress);
+            return search.run(properties, new VariantText(spec, walked), seed, steps, progress);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
@@ -77,12 +65,5 @@ public final class VariantCheck {
             // The variant uses a name of the proof, or lacks one that it needs. The report says that it was skipped.
             return false;
         }
-    }
-
-    private static List<String> listed(SpecFiles spec, WalkedSpec walked) throws IOException {
-        Optional<Model> model = Files.exists(spec.root().resolve("models/models.json"))
-                ? spec.models().find(walked.model)
-                : Optional.empty();
-        return model.isPresent() ? ModelConfig.of(model.get(), spec).allProperties() : List.of();
     }
 }

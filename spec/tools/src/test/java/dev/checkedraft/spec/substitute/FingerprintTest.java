@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FingerprintTest {
 
     private static final Substitute OF_ROOT =
-            new Substitute("test", "", List.of("Top!Root"), List.of("actions"), List.of(), "", List.of());
+            new Substitute("test", "", List.of("Top!Root"), List.of("actions"), List.of(), "", List.of(), List.of());
 
     private static final String TOP = """
         ---- MODULE Top ----
@@ -92,7 +92,7 @@ class FingerprintTest {
     void theGeneratedFileCannotMakeASubstituteValid() {
         Substitute listed = Substitute.named("raft-actions");
         Substitute unchecked =
-                new Substitute(listed.name(), "", listed.replaces(), List.of(), List.of(), "", List.of());
+                new Substitute(listed.name(), "", listed.replaces(), List.of(), List.of(), "", List.of(), List.of());
         assertFalse(ShippedFingerprint.of(listed).parts().isEmpty());
         assertFalse(ShippedFingerprint.of(unchecked).isOf(Fingerprints.specOf(Path.of(".."))));
     }

@@ -54,6 +54,10 @@ class VariantCheckTest {
         edit("\nNext ==\n", "\n" + definition + "\nNext ==\n    \\/ \\E i \\in Server : " + use + "\n");
     }
 
+    private void addArms(String arms) throws IOException {
+        edit("\nNext ==\n", "      " + arms + "\nNext ==\n");
+    }
+
     private VariantVerdict assertVerdict(WalkedSpec walked, Kind kind, String... texts) throws IOException {
         VariantVerdict verdict = VariantCheck.run(spec, walked, 1, kind == Kind.VIOLATED ? 50_000 : 2000, steps -> {});
         String output = String.join("\n", verdict.lines());
@@ -88,6 +92,64 @@ class VariantCheckTest {
                 "CommitIndexNeverGoesBack was not checked",
                 "Live was not checked",
                 "First was not checked");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void namesTheStepsThatWereNotTried() throws IOException {
+        edit("UNCHANGED durableVars", "UNCHANGED durableVars /\\ currentTerm[i] > 1000");
+        addArms("[] m.type = \"Wipe\" -> messages' = {} /\\ UNCHANGED serverVars");
+        edit("[][Next]_vars", "[][Next]_serverVars");
+        assertVerdict(
+                Kind.UNDECIDED,
+                "Restart was never taken",
+                "the CASE arm in Raft.tla:",
+                "changes only messages was not");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void harmlessGapsAreOnlyMentioned() throws IOException {
+        edit(": Restart(i)", ": FALSE /\\ Restart(i)");
+        edit("Receive(m) ==", "Ignore == UNCHANGED serverVars /\\ Send({})\nReceive(m) ==");
+        addArms(
+                "[] m.type = \"Beat\" -> HandleAppendEntries(m.to, m) [] m.type = \"Ping\" -> Ignore [] OTHER -> UNCHANGED vars");
+        edit("-> HandleRequestVote(m.to, m)", "-> HandleRequestVote(m.to, m) /\\ log' = log");
+        append("Low == \\A t \\in Nat : t < 7\nTHEOREM Spec => []Low");
+        assertVerdict(Kind.NO_VIOLATION, "never taken: Restart", "0..6 in place of Nat: Low", "`prove`: MessagesOK");
+    }
+
+    @Test
+    @Tag("long") // loads TLC twice
+    void dropsNothingIfTheProofDoesNotLoad() throws IOException {
+        append("Sent == 1 OneBallot == FALSE");
+        Path config = spec.find("hunt-four.cfg");
+        Files.writeString(config, Files.readString(config) + "INVARIANT Mine\n");
+        edit("RaftInduction", "MessagesOK ==", "THEOREM FALSE\nMessagesOK ==");
+        assertVerdict(Kind.UNDECIDED, "Mine was not checked", "THEOREM in RaftInduction.tla was not checked");
+        append("Mine == messages = {}");
+        assertVerdict(Kind.VIOLATED, "Mine is violated");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void aliasesAndTheoremsOfTheProofAreLemmas() throws IOException {
+        edit("TypeOK ==\n", "TypeOK ==\n    /\\ messages = {}\n");
+        append("Inv == TypeOK\nTHEOREM Spec => []Inv");
+        edit(
+                "RaftInduction",
+                "MessagesOK ==",
+                "Unled == DOMAIN termLog = {}\nTHEOREM ProofSpec => []Unled\nMessagesOK ==");
+        assertVerdict(Kind.UNDECIDED, "failed lemmas: TypeOK, Unled");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void livenessInSpecIsRejectedWithOnePlace() throws IOException {
+        edit(SPEC, SPEC + " /\\ []<>(messages # {})");
+        String error = assertThrows(IOException.class, () -> assertVerdict(Kind.INVALID))
+                .toString();
+        assertTrue(error.matches("\\S+ Raft.tla:[\\d:]+ the walks check only .*"), error);
     }
 
     @Test
@@ -136,7 +198,7 @@ class VariantCheckTest {
         declare("ASSUME \\A p, q \\in Quorums : p \\cap q # {}");
         assertVerdict(Kind.NO_VIOLATION, "Quorums: ");
         declare("ASSUME {} \\in Quorums");
-        assertTrue(assertThrows(IOException.class, () -> VariantCheck.run(spec))
+        assertTrue(assertThrows(IOException.class, () -> assertVerdict(Kind.NO_VIOLATION))
                 .toString()
                 .contains("ASSUME"));
     }

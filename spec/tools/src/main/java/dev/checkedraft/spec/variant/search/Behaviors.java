@@ -5,19 +5,23 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
 
 /**
  * The conjuncts of a formula such as {@code Init /\ [][Next]_vars}. Fairness is left out, because it excludes no finite run.
  *
  * @param init the conjuncts about the initial state
  * @param next the conjuncts of the first {@code [][A]_v}
+ * @param subscript the names that its {@code v} lists
  * @param constraints any other temporal conjuncts
  */
-record Behaviors(List<SemanticNode> init, List<SemanticNode> next, List<SemanticNode> constraints) {
+record Behaviors(
+        List<SemanticNode> init, List<SemanticNode> next, List<String> subscript, List<SemanticNode> constraints) {
     static Behaviors of(SemanticNode formula) {
-        Behaviors parts = new Behaviors(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Behaviors parts = new Behaviors(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         parts.add(formula);
         return parts;
     }
@@ -33,15 +37,29 @@ record Behaviors(List<SemanticNode> init, List<SemanticNode> next, List<Semantic
                     && Nodes.operator(part).equals("[]")
                     && Nodes.operator(Nodes.arguments(part)[0]).equals("$SquareAct")) {
                 next.addAll(Nodes.conjuncts(Nodes.arguments(Nodes.arguments(part)[0])[0]));
+                addSubscript(Nodes.arguments(Nodes.arguments(part)[0])[1]);
             } else if (Nodes.uses(part, List.of("[]")) || !Nodes.uses(part, List.of("$WF", "$SF"))) {
                 constraints.add(part);
             }
         }
     }
 
+    private void addSubscript(SemanticNode node) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
+            addSubscript(definition.getBody());
+        } else if (node instanceof SubstInNode instance) {
+            addSubscript(instance.getBody());
+        } else if (Set.of("$Tuple", "\\o", "$RcdConstructor", "$Pair").contains(Nodes.operator(node))) {
+            Nodes.children(node).forEach(this::addSubscript);
+        } else {
+            subscript.add(Nodes.operator(node));
+        }
+    }
+
     /** What this conjoins with Init and Next; empty if it has another form. */
     Optional<Behaviors> besidesInitAndNext() {
-        Behaviors rest = new Behaviors(without(init, "Init"), without(next, "Next"), constraints);
+        Behaviors rest = new Behaviors(without(init, "Init"), without(next, "Next"), subscript, constraints);
         boolean hasBoth = rest.init.size() < init.size() && rest.next.size() < next.size();
         return hasBoth && constraints.isEmpty() ? Optional.of(rest) : Optional.empty();
     }

@@ -78,19 +78,8 @@ record Disjunct(
         return Nodes.operator(node).equals("$BoundedForall") ? List.of(this) : split(parts(node), networks);
     }
 
-    /** Adds the names of the actions that a step of a formula can consist of. */
-    static void addActions(SemanticNode node, Set<String> names) {
-        if (isAction(node)) {
-            OpDefNode definition = Nodes.ownDefinition(node);
-            if (definition != null && names.add(LoadedSpec.nameOf(node))) {
-                addActions(definition.getBody(), names);
-            }
-            parts(node).forEach(part -> addActions(part, names));
-        }
-    }
-
     /** The subformulas that a step can satisfy, as opposed to conditions and values. */
-    private static List<SemanticNode> parts(SemanticNode node) {
+    static List<SemanticNode> parts(SemanticNode node) {
         if (node instanceof LetInNode let) {
             return List.of(let.getBody());
         } else if (node instanceof SubstInNode instance) {
@@ -114,7 +103,7 @@ record Disjunct(
         };
     }
 
-    private static boolean isAction(SemanticNode node) {
+    static boolean isAction(SemanticNode node) {
         // SANY computes no level for an arm of a CASE whose guard is OTHER.
         return Nodes.operator(node).equals("$Pair") || ((LevelNode) node).getLevel() == LevelConstants.ActionLevel;
     }

@@ -57,7 +57,7 @@ final class Findings {
     /** Checks the proof's lemmas, until one fails. They are slow, but expose a mistake long before it does harm. */
     void checkProof(Run run) {
         for (Property lemma : properties) {
-            if (lemma.isOfProof && violated.isEmpty() && !errors.containsKey(lemma) && violates(run, lemma)) {
+            if (lemma.isSampled && violated.isEmpty() && !errors.containsKey(lemma) && violates(run, lemma)) {
                 violated.put(lemma, run);
             }
         }
@@ -74,7 +74,7 @@ final class Findings {
         try {
             return hasValues && errors.getOrDefault(property, 0) < MOST_ERRORS && !property.holds(run);
         } catch (RuntimeException | StackOverflowError e) {
-            if (!property.isOfProof) {
+            if (!property.isSampled) {
                 unchecked.putIfAbsent(property.name, LoadedSpec.reason(e));
             }
             errors.merge(property, 1, Integer::sum);

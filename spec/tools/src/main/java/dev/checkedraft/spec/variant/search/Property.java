@@ -23,18 +23,26 @@ final class Property {
     final String name;
     final SemanticNode formula;
     final boolean isLemma;
-    final boolean isOfProof;
+
+    /** Whether it is a lemma of the proof that only a model lists, and so is evaluated at the end of some runs. */
+    final boolean isSampled;
+
+    private final boolean isOfProof;
     private final LoadedSpec spec;
     private final boolean isAlways;
     private final BitSet reads;
 
-    /** @param isAlways whether the formula is under {@code []} */
-    Property(LoadedSpec spec, String name, SemanticNode formula, boolean isAlways) {
+    /**
+     * @param isAlways whether the formula is under {@code []}
+     * @param isListed whether it comes from a model's configuration
+     */
+    Property(LoadedSpec spec, String name, SemanticNode formula, boolean isAlways, boolean isListed) {
         this.spec = spec;
         this.name = name;
         this.formula = formula;
         this.isAlways = isAlways;
         isOfProof = LoadedSpec.isOfProof(formula);
+        isSampled = isOfProof && isListed;
         isLemma = isOfProof || ShippedNames.LEMMAS.contains(name);
         reads = spec.reads(formula);
     }
@@ -54,7 +62,7 @@ final class Property {
      */
     boolean isDue(Run run, boolean isThorough) {
         if (isOfProof) {
-            return false;
+            return isThorough && !isSampled;
         }
         return isThorough
                 ? run.length == 0 || isAboutSteps() || reads.intersects(run.changed)

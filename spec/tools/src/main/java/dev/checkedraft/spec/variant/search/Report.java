@@ -1,24 +1,23 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.FailingPart;
+import dev.checkedraft.spec.evaluation.TlcBounds;
 import dev.checkedraft.spec.result.Counterexample;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.variant.ShippedNames;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import dev.checkedraft.spec.variant.VariantVerdict.Kind;
+import dev.checkedraft.spec.walk.WalkModel;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.SemanticNode;
 
 /** Draws the verdict from finished walks, and puts it into words. */
 final class Report {
@@ -53,7 +52,7 @@ final class Report {
             walks.constants.describe().forEach(line -> lines.add("  " + line));
             return Kind.INVALID;
         }
-        Set<String> neverTaken = neverTaken();
+        Set<String> neverTaken = NeverTaken.in(walks);
         List<String> doubts = doubts(neverTaken);
         findings.violated.entrySet().stream()
                 .findFirst()
@@ -89,21 +88,6 @@ final class Report {
         return FailingPart.equations(values);
     }
 
-    private Set<String> neverTaken() {
-        Set<String> names = new TreeSet<>();
-        walks.stepper.raft.next().forEach(conjunct -> Disjunct.addActions(conjunct, names));
-        names.removeAll(walks.stepper.takenActions);
-        for (Disjunct disjunct : walks.disjuncts) {
-            SemanticNode leaf = disjunct.leaf();
-            if (leaf != null
-                    && !walks.stepper.takenDisjuncts.containsKey(disjunct)
-                    && Collections.disjoint(LoadedSpec.namesIn(leaf), names)) {
-                names.add(RunText.unnamed(leaf));
-            }
-        }
-        return names;
-    }
-
     private List<String> doubts(Set<String> neverTaken) {
         List<String> doubts = new ArrayList<>();
         if (!findings.violated.isEmpty()) {
@@ -112,7 +96,7 @@ final class Report {
         }
         findings.unchecked.forEach((name, reason) -> doubts.add(name + " was not checked: " + reason));
         neverTaken.stream()
-                .filter(name -> !ShippedNames.ACTIONS.contains(name))
+                .filter(name -> !walks.text.isOriginal(name))
                 .forEach(name -> doubts.add(name + " was never taken: check its enabling condition"));
         if (walks.archive.mostCommitted == 0) {
             doubts.add("no cluster of several servers ever committed an entry");
@@ -136,8 +120,16 @@ final class Report {
                 walks.theorems.properties.stream().filter(findings::hasValue).toList();
         lines.add("  properties: " + names(checked.stream().filter(one -> !one.isLemma)) + ", and "
                 + checked.stream().filter(one -> one.isLemma).count() + " lemmas");
+        String bounded = names(checked.stream()
+                .filter(one -> !one.isLemma && TlcBounds.isBounded(one.formula, walks.spec.require("Numbers_"))));
+        if (!bounded.isEmpty()) {
+            lines.add("  checked only for " + WalkModel.NUMBERS + " in place of Nat: " + bounded);
+        }
+        if (walks.spec.hasProof() && walks.text.listed().contains(Theorems.MESSAGE_TYPES)) {
+            lines.add("  left to `prove`: " + Theorems.MESSAGE_TYPES);
+        }
         String undefined =
-                names(walks.theorems.properties.stream().filter(one -> one.isOfProof && !findings.hasValue(one)));
+                names(walks.theorems.properties.stream().filter(one -> one.isSampled && !findings.hasValue(one)));
         if (!walks.spec.hasMembership() && (!walks.spec.hasProof() || !undefined.isEmpty())) {
             lines.add("  skipped, because " + ShippedNames.PROOF + ".tla does not fit this variant: "
                     + (undefined.isEmpty() ? "its lemmas" : undefined));

@@ -67,6 +67,7 @@ final class Sampler {
 
     final List<Choice> choices = new ArrayList<>();
     final List<Call> calls = new ArrayList<>();
+    final List<SemanticNode> arms = new ArrayList<>();
     final List<UniqueString> assigned = new ArrayList<>();
 
     /** The expression that was evaluated last, which is the place of any error. */
@@ -124,7 +125,7 @@ final class Sampler {
             case "$BoundedForall" ->
                 each(args[0], instances(spec.tool.contexts(formula, context, current, next, control())), rest);
             case "$IfThenElse" -> solve(args[holds(args[0], context) ? 1 : 2], context, rest);
-            case "$Case" -> solve(arm(formula, context), context, rest);
+            case "$Case" -> takeArm(arm(formula, context), context, rest);
             case "=>" -> holds(args[0], context) ? solve(args[1], context, rest) : rest.getAsBoolean();
             case "=", "\\in", "\\subseteq" -> relate(formula, context, rest);
             case "UNCHANGED" -> unchanged(args[0], context, rest);
@@ -263,6 +264,15 @@ final class Sampler {
             }
         }
         return false;
+    }
+
+    private boolean takeArm(SemanticNode arm, Context context, BooleanSupplier rest) {
+        arms.add(arm);
+        boolean isSolved = solve(arm, context, rest);
+        if (!isSolved) {
+            arms.remove(arms.size() - 1);
+        }
+        return isSolved;
     }
 
     private SemanticNode arm(OpApplNode node, Context context) {

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -32,6 +33,9 @@ final class Stepper {
     /** The actions that were part of a step, even of one that changed nothing. */
     final Set<String> takenActions = new HashSet<>();
 
+    /** The same for the arms of a CASE. */
+    final Set<SemanticNode> takenArms = new HashSet<>();
+
     /** The same for disjuncts, each with the number of choices in its last step. */
     final IdentityHashMap<Disjunct, Integer> takenDisjuncts = new IdentityHashMap<>();
 
@@ -43,7 +47,7 @@ final class Stepper {
     private final Behaviors history;
     private final List<Property> constraints;
 
-    /** @param unchecked receives HistorySpec if the runs may not be all of its behaviors */
+    /** @param unchecked receives the behaviors of Spec and HistorySpec that the runs may leave out */
     Stepper(LoadedSpec spec, Random random, Map<String, String> unchecked) {
         this.spec = spec;
         this.random = random;
@@ -52,8 +56,17 @@ final class Stepper {
             throw new IllegalArgumentException(
                     Nodes.place(spec.behaviors()) + ": expected Spec == Init /\\ [][Next]_vars");
         }
+        List<String> free = new ArrayList<>(
+                spec.ownVariables.stream().map(UniqueString::toString).toList());
+        free.removeAll(raft.subscript());
+        if (!free.isEmpty()) {
+            unchecked.put(
+                    "a step that changes only " + String.join(", ", free),
+                    Nodes.place(spec.behaviors())
+                            + ": Spec allows any such step: write [][Next]_vars, and list every variable in vars");
+        }
         constraints = raft.constraints().stream()
-                .map(part -> new Property(spec, "Spec", part, false))
+                .map(part -> new Property(spec, "Spec", part, false, false))
                 .toList();
         Optional<ExprNode> written = spec.find("HistorySpec").filter(TlcFormulas::isTemporal);
         Optional<Behaviors> added =
@@ -63,8 +76,8 @@ final class Stepper {
                     "HistorySpec",
                     "expected Init /\\ HistoryInit /\\ [][Next /\\ HistoryNext]_v: edit Raft.tla instead");
         }
-        history = added.orElseGet(() ->
-                new Behaviors(List.of(spec.require("HistoryInit")), List.of(spec.require("HistoryNext")), List.of()));
+        history = added.orElseGet(() -> new Behaviors(
+                List.of(spec.require("HistoryInit")), List.of(spec.require("HistoryNext")), List.of(), List.of()));
         Stream.concat(history.init().stream(), history.next().stream())
                 .flatMap(part -> spec.whyDisabled(part).stream())
                 .forEach(reason -> {
@@ -121,11 +134,13 @@ final class Stepper {
     private boolean accepts(Run run) {
         requireAssigned(run.state, spec.ownVariables, run.step);
         for (Property constraint : constraints) {
+            run.step.evaluated = constraint.formula;
             if (!constraint.holds(run)) {
                 return false;
             }
         }
         run.step.calls.forEach(call -> takenActions.add(LoadedSpec.nameOf(call.node)));
+        takenArms.addAll(run.step.arms);
         takenDisjuncts.put(run.disjunct, run.step.choices.size());
         noteChanges(run, run.step.assigned);
         return run.length == 0 || !run.changed.isEmpty();
@@ -159,7 +174,9 @@ final class Stepper {
 
     private static String describe(Throwable error, Sampler sampler) {
         SemanticNode at = sampler.evaluated;
-        return (at == null ? "Spec" : Nodes.place(at)) + ": " + LoadedSpec.reason(error);
+        String reason = LoadedSpec.reason(error);
+        boolean hasPlace = reason.matches("\\w+\\.tla:\\d.*");
+        return hasPlace ? reason : (at == null ? "Spec" : Nodes.place(at)) + ": " + reason;
     }
 
     @SuppressWarnings("ReferenceEquality") // most values are the same object, which saves comparing them

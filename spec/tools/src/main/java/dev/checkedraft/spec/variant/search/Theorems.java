@@ -5,8 +5,10 @@ import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.TheoremProperty;
 import dev.checkedraft.spec.variant.ShippedNames;
+import dev.checkedraft.spec.variant.VariantText;
 import dev.checkedraft.spec.variant.WalkedSpec;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,9 +22,13 @@ import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.TheoremNode;
+import util.UniqueString;
 
 /** The properties that the theorems state, with those of the paper and of the model even if no theorem does. */
 final class Theorems {
+    /** The lemma that only declares the message types to the prover. */
+    static final String MESSAGE_TYPES = "MessagesOK";
+
     /** Those of the paper come first, and lemmas last. */
     final List<Property> properties = new ArrayList<>();
 
@@ -36,24 +42,27 @@ final class Theorems {
         this.spec = spec;
     }
 
-    static Theorems of(LoadedSpec spec, List<String> listed) {
+    static Theorems of(LoadedSpec spec, VariantText text) {
         Theorems all = new Theorems(spec);
         for (String name : ShippedNames.SAFETY) {
             spec.find(name)
                     .ifPresentOrElse(
-                            body -> all.add(name, body, !TlcFormulas.isTemporal(body)),
+                            body -> all.add(name, body, !TlcFormulas.isTemporal(body), false),
                             () -> all.unchecked.put(name, "it is no longer defined"));
         }
-        ModuleNode root = spec.tool.getRootModule();
-        for (ModuleNode module : spec.tool.getSpecProcessor().getModuleTbl().getModuleNodes()) {
-            boolean isAboutSpec = spec.hasMembership()
-                    ? module.equals(spec.protocol) || module.getName().equals(spec.module.walked.properties())
-                    : root.extendsModule(module) && !LoadedSpec.isOfProof(module);
-            if (isAboutSpec) {
-                all.addTheorems(module);
-            }
+        List<ModuleNode> modules = Stream.of(
+                        spec.tool.getSpecProcessor().getModuleTbl().getModuleNodes())
+                .filter(all::isAboutSpec)
+                .toList();
+        modules.stream().filter(module -> !LoadedSpec.isOfProof(module)).forEach(all::addTheorems);
+        text.listed().forEach(all::addListed);
+        // These come last, so that the slow lemmas that a model lists are still only sampled.
+        modules.stream().filter(LoadedSpec::isOfProof).forEach(all::addTheorems);
+        if (!spec.hasMembership() && !spec.hasProof() && text.proofHasTheorem()) {
+            all.unchecked.put(
+                    "the THEOREM in " + ShippedNames.PROOF + ".tla",
+                    "that module does not fit this variant: move the theorem to RaftProperties.tla");
         }
-        listed.forEach(all::addListed);
         all.properties.sort(Comparator.comparing(property -> property.isLemma));
         TlcBounds.replaceNat(
                 all.properties.stream()
@@ -65,61 +74,86 @@ final class Theorems {
         return all;
     }
 
+    private boolean isAboutSpec(ModuleNode module) {
+        ModuleNode fixed = spec.tool
+                .getSpecProcessor()
+                .getModuleTbl()
+                .getModuleNode(UniqueString.uniqueStringOf(WalkedSpec.RAFT.properties()));
+        return isPartOf(spec.protocol, module)
+                || (isPartOf(spec.tool.getRootModule(), module) && !(spec.hasMembership() && isPartOf(fixed, module)));
+    }
+
+    private static boolean isPartOf(ModuleNode whole, ModuleNode module) {
+        return whole.equals(module) || whole.extendsModule(module);
+    }
+
     private void addListed(String name) {
+        // Without the proof, the name of one of its lemmas can only be that of a namesake.
+        if (name.equals(MESSAGE_TYPES) || (!spec.hasProof() && ShippedNames.PROOF_LEMMAS.contains(name))) {
+            return;
+        }
         ExprNode body = spec.find(name).orElse(null);
-        if (body == null || name.equals("MessagesOK")) {
-            // That only declares the message types to the prover.
-            if (body == null && spec.hasProof()) {
-                unchecked.putIfAbsent(name, "the model lists it, but the spec does not define it");
-            }
-        } else if (spec.hasProof() || body.getLocation().source().equals(WalkedSpec.RAFT.properties())) {
-            // Without the proof, a name in Raft.tla may only be the namesake of a lemma.
-            add(name, body, !TlcFormulas.isTemporal(body));
+        if (body != null) {
+            addDefinition(name, body, !TlcFormulas.isTemporal(body), true);
+        } else if (spec.hasProof()) {
+            unchecked.putIfAbsent(name, "the model lists it, but the spec does not define it");
+        } else if (!ShippedNames.LEMMAS.contains(name) && !ShippedNames.COROLLARIES.contains(name)) {
+            unchecked.putIfAbsent(name, "the model lists it, but neither Raft.tla nor RaftProperties.tla defines it");
         }
     }
 
     private void addTheorems(ModuleNode module) {
         for (TheoremProperty property : TheoremProperty.of(module)) {
             SemanticNode conjunct = property.conjunct();
-            // HistoryMissesNoRun is about Raft.tla, although it is in RaftMembershipProperties.tla.
-            if (!spec.hasMembership() || !Nodes.uses(conjunct, List.of("HistorySpec"))) {
+            if (LoadedSpec.isOfProof(conjunct)
+                    && Nodes.operator(conjunct).equals("=>")
+                    && Nodes.operator(Nodes.arguments(conjunct)[0]).equals("ProofSpec")) {
+                addConclusion(Nodes.arguments(conjunct)[1], false, false);
+            } else if (!spec.hasMembership() || !Nodes.uses(conjunct, List.of("HistorySpec"))) {
+                // That leaves out HistoryMissesNoRun, which is about Raft.tla.
                 addConclusion(
                         conjunct,
-                        property.kind() == TheoremProperty.Kind.EVERY_STATE && !TlcFormulas.isTemporal(conjunct));
+                        property.kind() == TheoremProperty.Kind.EVERY_STATE && !TlcFormulas.isTemporal(conjunct),
+                        false);
             }
         }
         for (TheoremNode theorem : module.getTheorems()) {
             if (module.getName().equals(theorem.getLocation().source())
                     && !TlcFormulas.isTemporal(theorem.getTheorem())) {
-                addConclusion(theorem.getTheorem(), true);
+                addConclusion(theorem.getTheorem(), true, false);
             }
         }
     }
 
-    private void addConclusion(SemanticNode conclusion, boolean isAlways) {
+    private void addConclusion(SemanticNode conclusion, boolean isAlways, boolean isListed) {
         for (SemanticNode part : Nodes.conjuncts(conclusion)) {
             OpDefNode definition = Nodes.ownDefinition(part);
             if (Nodes.operator(part).equals("[]")) {
-                addConclusion(Nodes.arguments(part)[0], true);
+                addConclusion(Nodes.arguments(part)[0], true, isListed);
             } else if (definition == null || definition.getArity() > 0) {
-                add(spec.sources.line(Nodes.range(part)) + " (" + Nodes.place(part) + ")", part, isAlways);
-            } else if (isListWithLemma(definition)) {
-                addConclusion(definition.getBody(), isAlways);
+                add(spec.sources.line(Nodes.range(part)) + " (" + Nodes.place(part) + ")", part, isAlways, isListed);
             } else {
-                add(spec.module.writtenName(LoadedSpec.nameOf(part)), definition.getBody(), isAlways);
+                addDefinition(
+                        spec.module.writtenName(LoadedSpec.nameOf(part)), definition.getBody(), isAlways, isListed);
             }
         }
     }
 
-    /** Whether it is like {@code Inv == TypeOK /\ LogMatching}, whose failure need not be one of safety. */
-    private static boolean isListWithLemma(OpDefNode definition) {
-        SemanticNode body = definition.getBody();
-        return !ShippedNames.LEMMAS.contains(definition.getName().toString())
-                && (Nodes.isConjunction(body) || Nodes.operator(body).equals("[]"))
-                && Nodes.uses(body, ShippedNames.LEMMAS);
+    /** Unfolds {@code Inv == TypeOK} and {@code Inv == TypeOK /\ LogMatching}, whose failure need not be one of safety. */
+    private void addDefinition(String name, SemanticNode body, boolean isAlways, boolean isListed) {
+        List<String> lemmas = LoadedSpec.isOfProof(body) ? ShippedNames.PROOF_LEMMAS : ShippedNames.LEMMAS;
+        OpDefNode aliased = Nodes.ownDefinition(body);
+        boolean isAlias = aliased != null && aliased.getArity() == 0 && !aliased.getInRecursive();
+        if ((isAlias || Nodes.isConjunction(body) || Nodes.operator(body).equals("[]"))
+                && !lemmas.contains(name)
+                && !Collections.disjoint(LoadedSpec.namesIn(body), lemmas)) {
+            addConclusion(body, isAlways, isListed);
+        } else {
+            add(name, body, isAlways, isListed);
+        }
     }
 
-    private void add(String name, SemanticNode formula, boolean isAlways) {
+    private void add(String name, SemanticNode formula, boolean isAlways, boolean isListed) {
         Optional<String> error = Optional.ofNullable(spec.module.disabled().get(spec.module.nameOf(name)))
                 .or(() -> spec.whyDisabled(formula));
         if (error.isPresent()) {
@@ -127,7 +161,7 @@ final class Theorems {
         } else if (!(formula instanceof ExprNode)) {
             unchecked.put(name, "ASSUME ... PROVE is not supported");
         } else if (isAlways || TlcFormulas.isTemporal(formula) ? seen.add(formula) : !seen.contains(formula)) {
-            properties.add(new Property(spec, name, formula, isAlways));
+            properties.add(new Property(spec, name, formula, isAlways, isListed));
         }
     }
 }

@@ -3,9 +3,9 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.evaluation.TlcEvaluator;
 import dev.checkedraft.spec.variant.PropertiesModule;
 import dev.checkedraft.spec.variant.VariantCheck;
+import dev.checkedraft.spec.variant.VariantText;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.IntConsumer;
 import tlc2.tool.impl.FastTool;
 
@@ -19,8 +19,8 @@ public final class VariantSearch implements VariantCheck.Search {
 
     @Override
     public VariantVerdict run(
-            PropertiesModule properties, List<String> listed, long seed, int steps, IntConsumer progress) {
-        Walks walks = new Walks(new LoadedSpec(tool, properties), listed, seed);
+            PropertiesModule properties, VariantText text, long seed, int steps, IntConsumer progress) {
+        Walks walks = new Walks(new LoadedSpec(tool, properties), text, seed);
         walks.search(steps, progress);
         return new Report(walks).verdict();
     }

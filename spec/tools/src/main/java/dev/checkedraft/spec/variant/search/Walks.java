@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.variant.VariantCheck;
+import dev.checkedraft.spec.variant.VariantText;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,6 +31,7 @@ final class Walks {
     private static final Map<Integer, Integer> SHARES = Map.of(1, 1, 2, 1, 3, 16, 5, 8);
 
     final LoadedSpec spec;
+    final VariantText text;
     final long seed;
     final Theorems theorems;
     final Constants constants;
@@ -45,11 +47,12 @@ final class Walks {
     int longestRun;
     private final Random random;
 
-    Walks(LoadedSpec spec, List<String> listed, long seed) {
+    Walks(LoadedSpec spec, VariantText text, long seed) {
         this.spec = spec;
+        this.text = text;
         this.seed = seed;
         random = new Random(new SplittableRandom(seed).nextLong());
-        theorems = Theorems.of(spec, listed);
+        theorems = Theorems.of(spec, text);
         constants = Constants.choose(spec, random);
         stepper = new Stepper(spec, random, theorems.unchecked);
         findings = new Findings(theorems);

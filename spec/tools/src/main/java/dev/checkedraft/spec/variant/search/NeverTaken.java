@@ -1,0 +1,81 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+
+/** Finds the actions, disjuncts of Next and CASE arms of Receive that were part of no step. */
+final class NeverTaken {
+    private final Set<String> names = new TreeSet<>();
+    private final Set<SemanticNode> arms = new HashSet<>();
+
+    private NeverTaken() {}
+
+    /** Their names, or their places if they have none. */
+    static Set<String> in(Walks walks) {
+        NeverTaken found = new NeverTaken();
+        walks.stepper.raft.next().forEach(conjunct -> found.addActions(conjunct, false));
+        Set<String> names = found.names;
+        names.removeAll(walks.stepper.takenActions);
+        for (Disjunct disjunct : walks.disjuncts) {
+            SemanticNode leaf = disjunct.leaf();
+            if (leaf != null
+                    && !walks.stepper.takenDisjuncts.containsKey(disjunct)
+                    && Collections.disjoint(LoadedSpec.namesIn(leaf), names)) {
+                names.add(RunText.unnamed(leaf));
+            }
+        }
+        Predicate<String> isCovered =
+                action -> names.contains(action) || (action.startsWith("Handle") && walks.text.isOriginal(action));
+        for (SemanticNode arm : found.arms) {
+            if (!walks.stepper.takenArms.contains(arm) && hasEffect(arm, isCovered)) {
+                names.add("the CASE arm in " + Nodes.place(arm));
+            }
+        }
+        return names;
+    }
+
+    /** Adds the actions and arms that a step of a formula can consist of. */
+    private void addActions(SemanticNode node, boolean isInReceive) {
+        boolean isArm = Nodes.operator(node).equals("$Pair");
+        if (!Disjunct.isAction(node) || (isArm && !hasEffect(node, action -> false))) {
+            return;
+        }
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null && names.add(LoadedSpec.nameOf(node))) {
+            addActions(definition.getBody(), LoadedSpec.nameOf(node).equals("Receive"));
+        } else if (isArm && isInReceive) {
+            arms.add(Nodes.arguments(node)[1]);
+        }
+        Disjunct.parts(node).forEach(part -> addActions(part, isInReceive));
+    }
+
+    /** Whether a formula may change a variable outside the ignored actions. */
+    private static boolean hasEffect(SemanticNode node, Predicate<String> isIgnored) {
+        String name = LoadedSpec.nameOf(node);
+        if (!Disjunct.isAction(node) || name.equals("UNCHANGED") || sendsNothing(node) || isIgnored.test(name)) {
+            return false;
+        }
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
+            return definition.getInRecursive()
+                    || Nodes.children(node).stream().anyMatch(Disjunct::isAction)
+                    || hasEffect(definition.getBody(), isIgnored);
+        }
+        List<SemanticNode> parts = Disjunct.parts(node);
+        return parts.isEmpty() || parts.stream().anyMatch(part -> hasEffect(part, isIgnored));
+    }
+
+    private static boolean sendsNothing(SemanticNode node) {
+        return LoadedSpec.nameOf(node).equals("Send")
+                && Nodes.children(node).stream()
+                        .allMatch(set -> Nodes.operator(set).equals("$SetEnumerate")
+                                && Nodes.children(set).isEmpty());
+    }
+}
