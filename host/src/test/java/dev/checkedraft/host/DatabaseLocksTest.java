@@ -1,6 +1,7 @@
 package dev.checkedraft.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.host.disk.Sqlite;
@@ -11,6 +12,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +107,20 @@ class DatabaseLocksTest {
             Hosts.await(() -> backup.isDone() || thread.getState() == Thread.State.TIMED_WAITING);
         }
         assertTrue(backup.get());
+    }
+
+    @Test
+    @Tag("real-time") // waits for SQLite's busy timeout
+    void stoppingNodeGivesUpOnAWriteLock() throws Exception {
+        Connection lock = hold("BEGIN IMMEDIATE");
+        try (lock) {
+            CompletableFuture<String> blocked = host.write("x");
+            Hosts.await(() -> logged("waiting up to") > 0);
+            assertThrows(IOException.class, host::close);
+            Hosts.await(() -> host.stopped().isDone() && blocked.isCompletedExceptionally());
+            assertEquals(1, logged("end the program that holds the lock"), hosts.log::toString);
+        }
+        assertEquals("2", hosts.startAll(new Tally()).write("x").join());
     }
 
     @Test

@@ -51,6 +51,9 @@ final class Database implements AutoCloseable {
     /** How often a transaction checks that the WAL is still the same file. Each checks that it exists. */
     private static final long KEY_CHECK_NANOS = 10_000_000;
 
+    /** How long a stopping node retries a lock. With SQLite's busy timeout, this is less than {@code close} waits. */
+    private static final long STOP_WAIT_NANOS = 5_000_000_000L;
+
     private final Path file;
     private final Path walFile;
     private final SyncPolicy policy;
@@ -66,7 +69,9 @@ final class Database implements AutoCloseable {
 
     private final SaveCount saveCount;
     private final Consumer<String> log;
-    private final PreparedStatement emptyWrite;
+    private @Nullable PreparedStatement emptyWrite = null;
+    private volatile boolean isStopping = false;
+    private volatile long stoppingSince = 0;
     private boolean hasReportedLongWal = false;
     private long nextKeyCheck = System.nanoTime();
 
@@ -84,7 +89,7 @@ final class Database implements AutoCloseable {
             FileChannel wal,
             SaveCount saveCount,
             Consumer<String> log)
-            throws IOException, SQLException {
+            throws IOException {
         this.file = file;
         this.policy = policy;
         this.db = db;
@@ -92,7 +97,6 @@ final class Database implements AutoCloseable {
         this.wal = wal;
         this.saveCount = saveCount;
         this.log = log;
-        emptyWrite = db.prepareStatement("DELETE FROM owner WHERE 0");
         walFile = WriteAheadLog.of(file);
         walKey = keyOf(walFile);
         checkpointFrames = policy.checkpointFrames().getAsInt();
@@ -226,7 +230,8 @@ final class Database implements AutoCloseable {
             throw new StoreException(file + ": cannot write after a failure or a close: start the node again");
         }
         mayWrite = false;
-        LockWait.retry(log, this::takeWriteLock);
+        LockWait.retry(
+                log, () -> isStopping && System.nanoTime() - stoppingSince > STOP_WAIT_NANOS, this::takeWriteLock);
         transaction.run(db);
         db.commit();
         policy.fsync().sync(wal);
@@ -244,11 +249,16 @@ final class Database implements AutoCloseable {
      */
     private int takeWriteLock() throws SQLException, StoreException {
         try {
+            if (emptyWrite == null) {
+                emptyWrite = db.prepareStatement("DELETE FROM owner WHERE 0");
+            }
             return emptyWrite.executeUpdate();
         } catch (SQLException e) {
             if (!Sqlite.isBusy(e)) {
                 throw e;
             }
+            DiskFiles.closeQuietly(emptyWrite);
+            emptyWrite = null; // The driver finalizes a statement after SQLITE_PROTOCOL.
             db.rollback(); // An earlier read may have left a snapshot open, which the other program makes stale.
             throw new LockWait.LockedException(file + ": cannot write: the database is locked");
         }
@@ -320,6 +330,14 @@ final class Database implements AutoCloseable {
     private void syncSaveCount() throws IOException {
         if (policy.syncsDatabase()) {
             saveCount.sync();
+        }
+    }
+
+    /** See {@link Store#beginStop}. */
+    void beginStop() {
+        if (!isStopping) {
+            stoppingSince = System.nanoTime();
+            isStopping = true;
         }
     }
 

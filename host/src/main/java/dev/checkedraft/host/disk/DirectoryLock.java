@@ -7,6 +7,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -16,7 +17,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * opens one at a time.
  */
 final class DirectoryLock implements Closeable {
-    private static final Set<String> TAKEN = ConcurrentHashMap.newKeySet();
+    /** The directories that this JVM has locked, and whether each lock is shared. */
+    private static final Map<String, Boolean> TAKEN = new ConcurrentHashMap<>();
 
     /** Channels that not even the garbage collector may close. */
     private static final Set<FileChannel> KEPT_OPEN = ConcurrentHashMap.newKeySet();
@@ -33,8 +35,9 @@ final class DirectoryLock implements Closeable {
     static DirectoryLock take(Path directory) throws IOException, StoreException {
         DirectoryLock lock = tryLock(directory, false, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock == null) {
+            boolean isSharedHere = TAKEN.getOrDefault(directory.toRealPath().toString(), false);
             try (@Nullable DirectoryLock reader = share(directory)) {
-                throw reader == null
+                throw reader == null && !isSharedHere
                         ? new StoreException(directory + ": in use by another node")
                         : new LockWait.LockedException(directory + ": in use by a restore");
             }
@@ -50,7 +53,7 @@ final class DirectoryLock implements Closeable {
     private static @Nullable DirectoryLock tryLock(Path directory, boolean isShared, OpenOption... options)
             throws IOException {
         String real = directory.toRealPath().toString();
-        if (!TAKEN.add(real)) {
+        if (TAKEN.putIfAbsent(real, isShared) != null) {
             return null;
         }
         FileChannel file;

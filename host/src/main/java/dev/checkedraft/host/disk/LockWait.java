@@ -1,6 +1,7 @@
 package dev.checkedraft.host.disk;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Retries an operation while another program, such as a backup, has locked a node's files. */
@@ -29,6 +30,12 @@ public final class LockWait {
     /** Returns the result of the first attempt that finds no lock. Logs once that it waits. */
     public static <T, E extends Exception> T retry(Consumer<String> log, Attempt<T, E> attempt)
             throws StoreException, E {
+        return retry(log, () -> false, attempt);
+    }
+
+    /** The same, but it can be told to give up early. */
+    static <T, E extends Exception> T retry(Consumer<String> log, BooleanSupplier givesUp, Attempt<T, E> attempt)
+            throws StoreException, E {
         long begun = System.nanoTime();
         for (boolean isFirst = true; ; isFirst = false) {
             try {
@@ -38,7 +45,9 @@ public final class LockWait {
                     log.accept(e.getMessage() + "; waiting up to " + MAX_MINUTES
                             + " minutes for the backup or other program that holds the lock");
                 }
-                if (System.nanoTime() - begun > TimeUnit.MINUTES.toNanos(MAX_MINUTES) || !pause()) {
+                if (System.nanoTime() - begun > TimeUnit.MINUTES.toNanos(MAX_MINUTES)
+                        || givesUp.getAsBoolean()
+                        || !pause()) {
                     throw new StoreException(e.getMessage() + "; end the program that holds the lock, and try again");
                 }
             }

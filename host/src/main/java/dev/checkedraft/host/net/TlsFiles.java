@@ -51,8 +51,11 @@ final class TlsFiles {
         TlsIdentity next = TlsIdentity.read(directory, name);
         String problem = next.problem();
         // If the old files fail the check too, they are no better, or the peers trust another authority than this node.
-        if (problem != null && identity.problem() == null) {
-            reject(found, problem);
+        String refusal = problem != null && identity.problem() != null
+                ? TlsIdentity.problemUnderAnyAuthority(directory, name)
+                : problem;
+        if (refusal != null) {
+            reject(found, refusal);
             return;
         } else if (problem != null || !rejected.isEmpty()) {
             log.accept("reloaded " + changed(found) + (problem == null ? "" : ", but " + problem));

@@ -6,12 +6,14 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -27,24 +29,25 @@ record TlsIdentity(String name, SslContext accepting, JdkSslContext connecting) 
     /** @throws IllegalArgumentException if a file is missing or cannot be parsed */
     static TlsIdentity read(Path directory, String name) {
         File authority = file(directory, "ca.pem");
+        return read(directory, name, builder -> builder.trustManager(authority));
+    }
+
+    private static TlsIdentity read(Path directory, String name, UnaryOperator<SslContextBuilder> trust) {
         File certificate = file(directory, name + ".pem");
         File key = file(directory, name + ".key");
         try {
             SslContextBuilder server =
                     SslContextBuilder.forServer(certificate, key).clientAuth(ClientAuth.REQUIRE);
             SslContextBuilder client = SslContextBuilder.forClient().keyManager(certificate, key);
-            return new TlsIdentity(name, build(server, authority), (JdkSslContext) build(client, authority));
+            return new TlsIdentity(name, build(trust.apply(server)), (JdkSslContext) build(trust.apply(client)));
         } catch (IllegalArgumentException | IOException e) {
             throw new IllegalArgumentException(directory + ": expected certificates in ca.pem and " + name
                     + ".pem, and a key in " + name + ".key (RSA or EC, in PKCS 8): " + e.getMessage());
         }
     }
 
-    private static SslContext build(SslContextBuilder builder, File authority) throws SSLException {
-        return builder.sslProvider(SslProvider.JDK)
-                .protocols("TLSv1.3")
-                .trustManager(authority)
-                .build();
+    private static SslContext build(SslContextBuilder builder) throws SSLException {
+        return builder.sslProvider(SslProvider.JDK).protocols("TLSv1.3").build();
     }
 
     private static File file(Path directory, String name) {
@@ -61,6 +64,13 @@ record TlsIdentity(String name, SslContext accepting, JdkSslContext connecting) 
         SSLParameters parameters = client.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("");
         client.setSSLParameters(parameters);
+    }
+
+    /** Why every peer would reject these files, such as a wrong key or name; null if that depends on its authority. */
+    static @Nullable String problemUnderAnyAuthority(Path directory, String name) {
+        // These contexts only shake hands with each other, in memory.
+        return read(directory, name, builder -> builder.trustManager(InsecureTrustManagerFactory.INSTANCE))
+                .problem();
     }
 
     /** Why a peer with the same {@code ca.pem} would reject this identity; null if it would not. */

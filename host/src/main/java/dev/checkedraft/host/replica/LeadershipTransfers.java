@@ -9,6 +9,7 @@ import dev.checkedraft.host.table.Result;
 import dev.checkedraft.server.Answer;
 import dev.checkedraft.server.Answer.Outcome;
 import dev.checkedraft.server.Status;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * state machine has caught up. A node that is elected with a long backlog passes leadership on in the same way.
  */
 final class LeadershipTransfers {
+    static final Result SHUTTING_DOWN =
+            Result.failed(Reason.BUSY, "the leader is shutting down: try again on its successor");
+
+    /** Measured by the clock, like the wait of {@code close}: ticks get longer under load. */
+    private static final long TIMEOUT_NANOS = NodeSettings.SUCCESSOR_TIMEOUT * NodeSettings.TICK.toNanos();
+
     private enum Cause {
         OPERATOR,
         SHUTDOWN,
@@ -28,7 +35,8 @@ final class LeadershipTransfers {
     }
 
     /** A transfer that waits for one of its candidates to catch up. */
-    private record Pending(Cause cause, List<String> candidates, long term, long since, Consumer<Result> reply) {}
+    private record Pending(
+            Cause cause, List<String> candidates, long term, long sinceTick, long sinceNanos, Consumer<Result> reply) {}
 
     private final List<String> nodes;
     private final ReplicatedState state;
@@ -37,6 +45,10 @@ final class LeadershipTransfers {
     private final Reachability reachability;
     private final ApplyProbes probes;
     private final boolean probesSuccessors;
+
+    /** The calls of {@code close} that share one transfer, until the server has answered it. */
+    private final List<Consumer<Result>> closers = new ArrayList<>();
+
     private @Nullable Pending pending = null;
     private long tick = 0;
     private long backlogTicks = 0;
@@ -58,7 +70,7 @@ final class LeadershipTransfers {
         probes = new ApplyProbes(settings, transport);
     }
 
-    void ask(Input.TransferLeadership request) {
+    void ask(Input.TransferLeadership request, long now) {
         Status status = driver.server().status();
         String to = request.to();
         if (status.role() != Status.Role.LEADER) {
@@ -68,36 +80,59 @@ final class LeadershipTransfers {
             request.reply().accept(noVoter(to, status));
             return;
         }
+        if (to == null) {
+            closers.add(request.reply());
+            if (closers.size() == 1) {
+                begin(null, status, now, this::answerClosers);
+            }
+        } else if (isShuttingDown()) {
+            request.reply().accept(SHUTTING_DOWN);
+        } else {
+            begin(to, status, now, request.reply());
+        }
+    }
+
+    /** Whether {@code close} waits for a transfer, which an operator's request would cancel. */
+    boolean isShuttingDown() {
+        return !closers.isEmpty();
+    }
+
+    private void answerClosers(Result result) {
+        closers.forEach(reply -> reply.accept(result));
+        closers.clear();
+    }
+
+    private void begin(@Nullable String to, Status status, long now, Consumer<Result> reply) {
         end(Result.failed(Reason.BUSY, "a later leadership transfer has replaced this one"));
         List<String> candidates = to == null ? otherVoters(status) : List.of(to);
         if (!probesSuccessors || candidates.isEmpty() || candidates.contains(status.id())) {
-            transfer(best(candidates, status), status, request.reply());
+            transfer(best(candidates, status), status, reply);
         } else {
             Cause cause = to == null ? Cause.SHUTDOWN : Cause.OPERATOR;
-            pending = new Pending(cause, candidates, status.term(), tick, request.reply());
+            pending = new Pending(cause, candidates, status.term(), tick, now, reply);
             // Later entries take no time to apply, and followers may need a heartbeat to learn of their commit.
             probes.send(candidates, Math.min(goal(status), driver.log().endOfCommands()), tick);
         }
     }
 
-    void tick(Status status) {
+    void tick(Status status, long now) {
         tick++;
         backlogTicks = hasInheritedBacklog(status) ? backlogTicks + 1 : 0;
         if (probesSuccessors
                 && pending == null
                 && status.successor() == null
                 && backlogTicks > NodeSettings.MIN_ELECTION_TIMEOUT) {
-            pending = new Pending(Cause.OWN_BACKLOG, otherVoters(status), status.term(), tick, result -> {});
+            pending = new Pending(Cause.OWN_BACKLOG, otherVoters(status), status.term(), tick, now, result -> {});
         }
         Pending waiting = stillPending(status);
         if (waiting == null) {
             return;
         }
-        long waited = tick - waiting.since;
+        long waited = tick - waiting.sinceTick;
         String best = best(waiting.candidates, status);
         if (waited > NodeSettings.HEARTBEAT && waiting.candidates.stream().noneMatch(reachability::responds)) {
             end(unresponsive(best));
-        } else if (waited < NodeSettings.SUCCESSOR_TIMEOUT) {
+        } else if (now - waiting.sinceNanos < TIMEOUT_NANOS) {
             probes.send(waiting.candidates, goal(status), tick);
         } else if (waiting.cause == Cause.SHUTDOWN) {
             transfer(best, status, waiting.reply); // An election would find no better leader.

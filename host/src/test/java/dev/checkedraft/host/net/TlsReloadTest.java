@@ -63,6 +63,26 @@ class TlsReloadTest {
         assertNotEquals(working, tls.context());
     }
 
+    @ParameterizedTest
+    @CsvSource({"a.pem, a.key does not work with a.pem", "b.pem, common name b"})
+    void checksKeyAndNameIfPeersHaveAnotherAuthority(String certificate, String problem) throws Exception {
+        TestAuthority own = new TestAuthority();
+        TestAuthority ofPeers = new TestAuthority();
+        own.issue(directory, "a");
+        own.issue(directory, "b");
+        ofPeers.writeOwnCertificate(directory);
+        Tls tls = new Tls(directory, "a", log::add);
+        SSLContext working = tls.context();
+        Files.write(directory.resolve("a.pem"), Files.readAllBytes(directory.resolve(certificate)));
+        Files.write(directory.resolve("a.key"), Files.readAllBytes(directory.resolve("b.key")));
+        assertSame(working, tls.context());
+        assertTrue(log.get(0).contains(problem), log::toString);
+
+        own.issue(directory, "a");
+        ofPeers.writeOwnCertificate(directory);
+        assertNotEquals(working, tls.context());
+    }
+
     @Test
     @Tag("real-time") // waits for the supervisor's next check
     void nodeReportsABadFileWithoutANewConnection() throws Exception {

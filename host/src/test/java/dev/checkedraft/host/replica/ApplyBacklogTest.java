@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.replica.TestCluster.Request;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.service.Table;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leadership goes to a node whose state machine has caught up. */
 class ApplyBacklogTest {
@@ -66,9 +68,35 @@ class ApplyBacklogTest {
     void closingLeaderServesForAWhileIfNoFollowerIsReady() {
         giveBacklogTo("b", "c");
         Request transfer = transferTo(null);
-        cluster.run(NodeSettings.SUCCESSOR_TIMEOUT - 1);
-        assertServes("a");
-        assertNull(cluster.await(transfer).reason());
+        long timeout = cluster.now + NodeSettings.SUCCESSOR_TIMEOUT * NodeSettings.TICK.toNanos();
+        long closeGivesUp = cluster.now + NodeSettings.MAX_TRANSFER.toNanos();
+        cluster.runUntil(
+                () -> { // The slow nodes make each tick longer.
+                    if (cluster.now < timeout) {
+                        assertServes("a");
+                    }
+                    return transfer.result != null;
+                });
+        assertNull(transfer.result.reason());
+        assertTrue(cluster.now < closeGivesUp);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laterRequestsDoNotCancelTheTransferOfAClosingLeader(boolean hasChosenSuccessor) {
+        giveBacklogTo("c");
+        cluster.passes = message -> hasChosenSuccessor && !(message instanceof PeerMessage.RaftPacket);
+        Request first = transferTo(null);
+        assertEquals(hasChosenSuccessor, cluster.status("a").successor() != null);
+        Request second = transferTo(null);
+        Request transfer = transferTo("a");
+        Request change = cluster.ask("a", reply -> new Input.ChangeVoters(List.of(), List.of("b"), reply));
+        cluster.heal();
+        cluster.held.forEach(cluster::deliver);
+        assertEquals(Result.done("b"), cluster.await(first));
+        assertEquals(Result.done("b"), second.result);
+        assertEquals(Reason.BUSY, transfer.result.reason());
+        assertEquals(Reason.BUSY, change.result.reason());
     }
 
     @Test
