@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -73,11 +74,9 @@ public final class FormulaProof {
             boolean needsRefinement = !proof.base().isEmpty();
             List<Obligation> obligations =
                     proof.obligations(claim -> needsRefinement || !claim.equals("RefinesAnyRaft"));
-            for (ProofVerdict verdict : Prover.onAllProcessors().prove(obligations, seen -> {})) {
-                if (!verdict.isProved()) {
-                    return "the proof of " + spec + " fails at " + verdict.obligation()
-                            + "; run `raft prove` for details";
-                }
+            Optional<Obligation> gap = Prover.onAllProcessors().anyUnproved(obligations);
+            if (gap.isPresent()) {
+                return "the proof of " + spec + " fails at " + gap.get() + "; run `raft prove` for details";
             }
             spec = proof.base();
         }

@@ -18,12 +18,14 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -127,6 +129,33 @@ public record Prover(
             }
             return verdicts;
         });
+    }
+
+    /** An obligation that cannot be proved; empty if all can. The search stops there, since each failure may take long. */
+    public Optional<Obligation> anyUnproved(List<Obligation> obligations) throws InterruptedException {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        List<ProofVerdict> failures = inThreads(batches(obligations), batch -> {
+            List<ProofVerdict> found = hasFailed.get() ? List.of() : firstFailures(batch);
+            if (!found.isEmpty()) {
+                hasFailed.set(true);
+            }
+            return found;
+        });
+        return failures.stream().findFirst().map(ProofVerdict::obligation);
+    }
+
+    private List<ProofVerdict> firstFailures(List<List<Obligation>> batch) {
+        try (Context context = new Context()) {
+            for (List<Obligation> group : batch) {
+                List<ProofVerdict> failures = prove(group, context, true).stream()
+                        .filter(verdict -> !verdict.isProved())
+                        .toList();
+                if (!failures.isEmpty()) {
+                    return failures;
+                }
+            }
+            return List.of();
+        }
     }
 
     /** As {@link #prove(List, Consumer)}, but those of each step only as far as {@link #proveUntilLimit} does. */

@@ -76,6 +76,8 @@ class SubstitutesTest {
             substitute.models().forEach(model -> assertNotEquals("", SPEC.read(model + ".tla"), model));
             Stream.concat(substitute.replaces().stream(), substitute.evaluates().stream())
                     .filter(name -> !name.matches("actions|.*!(\\*|VARIABLES|CONSTANTS|ASSUME|THEOREM)"))
+                    // These are listed so that adding them is noticed.
+                    .filter(name -> !name.matches("ClusterId!(Next|Spec)"))
                     .forEach(name -> assertTrue(exists(name), name));
         }
     }
