@@ -1,6 +1,7 @@
 package dev.checkedraft.cli;
 
 import static dev.checkedraft.cli.CommandRun.raft;
+import static java.nio.file.attribute.PosixFilePermission.OWNER_WRITE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -45,6 +46,14 @@ class SpecFolderTest {
                 StandardCharsets.ISO_8859_1);
         assertExit(0, "obligations proved", proveSome(spec));
         assertArrayEquals(written, Files.readAllBytes(raft));
+    }
+
+    @Test
+    void theCopyOfAReadOnlyModuleCanBeConverted() throws IOException {
+        SpecFiles spec = SpecFiles.extract();
+        assertTrue(spec.find("Raft.tla").toFile().setReadOnly());
+        // Root could write it anyway, so check the mode.
+        assertTrue(Files.getPosixFilePermissions(spec.copy().find("Raft.tla")).contains(OWNER_WRITE));
     }
 
     @Test
