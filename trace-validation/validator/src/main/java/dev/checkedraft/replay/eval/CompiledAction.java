@@ -28,7 +28,8 @@ public final class CompiledAction {
         this.tree = tree;
         this.parameters = parameters;
         this.slots = slots;
-        this.constants = constants;
+        // Before the linker adds the values that it folds.
+        this.constants = Map.copyOf(constants);
         body = new Linker(constants, slots).link(tree);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.checkedraft.core.Action;
@@ -65,6 +66,17 @@ class CompiledSpecTest {
         assertNotNull(prepared);
         SpecEvaluator parsed = evaluator(servers, SpecEvaluator.raft() + " ");
         assertEquals(parsed.initial(), prepared.initial());
+    }
+
+    @Test
+    void anEditedSpecIsParsedOnlyForTheFirstCluster() {
+        TraceSpec spec = TraceSpec.BUILT_IN.with("Raft", SpecEvaluator.raft().replace("IF a > b", "IF a >= b"));
+        SpecEvaluator.of(new TraceHeader(List.of("a"), Set.of(), Map.of()), spec);
+        List<String> servers = List.of("b", "c");
+        Membership fixed = SpecEvaluator.fixed(servers, null);
+        CompiledSpec second = spec.compile(new TlcValues(servers), fixed, true, () -> fail("parsed again"));
+        assertEquals(Set.copyOf(Action.OF_RAFT), second.actions().keySet());
+        assertEquals(SpecEvaluator.of(servers).initial(), second.initial());
     }
 
     @Test
