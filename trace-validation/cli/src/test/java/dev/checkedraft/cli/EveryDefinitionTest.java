@@ -14,8 +14,11 @@ import dev.checkedraft.report.invariant.InvariantSearch;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.substitute.Substitutes;
+import dev.checkedraft.spec.variant.ModelGuard;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.validate.TraceValidator;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Edits each definition of the specs so that it has no value. A command that evaluates the edit then fails, and one that
@@ -42,6 +46,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EveryDefinitionTest {
 
     private static final Pattern HEAD = Pattern.compile("(?m)^(\\w+)(?:\\([\\w,\\s]*\\))? *==(?! *INSTANCE)");
+
+    private static final String STEPS = "--steps=2000";
 
     /** For each module, the models with which {@code check} claims to check it. */
     private static final Map<String, List<String>> CHECKS = new TreeMap<>(Map.of(
@@ -100,7 +106,7 @@ class EveryDefinitionTest {
         String given = System.getenv().getOrDefault("RAFT_SEED", "");
         long seed = given.isEmpty() ? System.nanoTime() : Long.parseLong(given);
         List<Edit> edits = edits();
-        edits.removeIf(edit -> !VALIDATED.contains(edit.module));
+        edits.removeIf(edit -> !edit.module.equals("Raft") && !edit.module.equals("RaftMembership"));
         Collections.shuffle(edits, new Random(seed));
         assertAll("RAFT_SEED=" + seed, edits.stream().limit(2).map(edit -> () -> noCommandPasses(edit)));
     }
@@ -119,7 +125,7 @@ class EveryDefinitionTest {
             wrong.add("validate");
         }
         for (String model : matters ? CHECKS.get(edit.module) : List.<String>of()) {
-            CommandRun run = CommandRun.raft("check", model, "--spec", folder.toString());
+            CommandRun run = check(model, folder);
             if (run.exit() == ExitCode.OK || run.exit() == ExitCode.FAULT) {
                 wrong.add("check " + model + ": " + run);
             }
@@ -133,6 +139,22 @@ class EveryDefinitionTest {
         }
         Cleanup.delete(folder);
         assertEquals(List.of(), wrong, edit.toString());
+    }
+
+    /** Runs a model. Walks are shortened, because they continue after a property without a value. */
+    private static CommandRun check(String model, Path folder) throws IOException {
+        SpecFiles files = SpecFiles.in(folder);
+        Model hunt = files.models().find("hunt").orElseThrow();
+        boolean walks = model.equals("hunt-members")
+                || (model.equals("hunt") && new ModelGuard(files, Substitutes.of(files), hunt).needsWalks());
+        return CommandRun.raft("check", model, "--spec=" + folder, walks ? STEPS : "--workers=1");
+    }
+
+    @Tag("mutants") // a control for the other tests of this suite
+    @ParameterizedTest
+    @ValueSource(strings = {"hunt", "hunt-members"})
+    void shortWalksPassTheUneditedSpec(String model) {
+        assertEquals(ExitCode.OK, CommandRun.raft("check", model, STEPS).exit());
     }
 
     @Test
