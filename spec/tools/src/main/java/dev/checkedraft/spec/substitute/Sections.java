@@ -30,7 +30,10 @@ final class Sections {
                 fields = new HashMap<>();
                 sections.put(line.substring(1, line.length() - 1), fields);
             } else if (line.startsWith(" ")) {
-                fields.put(key, String.join(" ", fields.getOrDefault(key, ""), line.strip()).strip());
+                fields.put(
+                        key,
+                        String.join(" ", fields.getOrDefault(key, ""), line.strip())
+                                .strip());
             } else if (line.contains(":")) {
                 key = line.substring(0, line.indexOf(':'));
                 fields.put(key, line.substring(key.length() + 1).strip());

@@ -161,10 +161,12 @@ public final class PropertiesModule {
 
     /** What the original calls a name of the copy. */
     public String writtenName(String name) {
-        return renamed.keySet().stream()
-                .filter(old -> nameOf(old).equals(name))
-                .findFirst()
-                .orElse(name);
+        for (String old : renamed.keySet()) {
+            if (nameOf(old).equals(name)) {
+                return old;
+            }
+        }
+        return name;
     }
 
     /** The definitions that must not be evaluated, each with the parser's error. */

@@ -22,7 +22,11 @@ public final class VariantCheck {
 
     /** The search, which runs in a class loader of its own. */
     public interface Search {
-        /** @throws IllegalArgumentException if the spec cannot be walked */
+        /**
+         * Takes the walks.
+         *
+         * @throws IllegalArgumentException if the spec cannot be walked
+         */
         VariantVerdict run(PropertiesModule properties, VariantText text, long seed, int steps, IntConsumer progress);
     }
 

@@ -3,7 +3,6 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.EarlierModules;
-import dev.checkedraft.spec.manifest.OldClusterTheorem;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
 import java.nio.file.Files;

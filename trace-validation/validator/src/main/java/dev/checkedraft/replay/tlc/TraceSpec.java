@@ -68,7 +68,7 @@ public final class TraceSpec {
         return substitutes;
     }
 
-    /** @throws NotEvaluated if an edit has invalidated this substitute */
+    /** Throws {@link NotEvaluated} if an edit has invalidated this substitute. */
     public void require(String substitute) {
         substitutes.require(substitute, ADVICE);
     }
@@ -80,7 +80,7 @@ public final class TraceSpec {
         requireIn(MEMBERS, "event-comparison");
     }
 
-    /** @throws NotEvaluated if traces cannot describe the spec's states */
+    /** Throws {@link NotEvaluated} if traces cannot describe the spec's states. */
     public void requireTraceState() {
         requireIn("Raft", "trace-state");
     }

@@ -4,7 +4,6 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -25,10 +24,10 @@ import tla2sany.semantic.SubstInNode;
  * @param receiver the name that it binds to a message, if any
  */
 record Disjunct(
-        Map<SemanticNode, Integer> branches,
+        IdentityHashMap<SemanticNode, Integer> branches,
         @Nullable SemanticNode leaf,
         @Nullable SemanticNode receiver) {
-    static final Disjunct WHOLE = new Disjunct(Map.of(), null, null);
+    static final Disjunct WHOLE = new Disjunct(new IdentityHashMap<>(), null, null);
 
     /**
      * Splits this by the conjunct that has the most alternatives.
@@ -53,7 +52,7 @@ record Disjunct(
             List<Disjunct> all = new ArrayList<>();
             SemanticNode[] parts = Nodes.arguments(node);
             for (int k = 0; k < parts.length; k++) {
-                Map<SemanticNode, Integer> more = new IdentityHashMap<>(branches);
+                IdentityHashMap<SemanticNode, Integer> more = new IdentityHashMap<>(branches);
                 more.put(node, k);
                 all.addAll(new Disjunct(more, parts[k], null).split(parts[k], networks));
             }

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.SemanticNode;
@@ -24,7 +25,7 @@ record Move(Disjunct disjunct, @Nullable Value message, List<Value> servers, Lis
         if (position < replayed.size() && replayed.get(position).site().equals(site)) {
             return replayed.get(position).value();
         }
-        return message != null && site.equals(disjunct.receiver()) ? message : null;
+        return message != null && Objects.equals(site, disjunct.receiver()) ? message : null;
     }
 
     /** Moves a preferred server to the front of some witnesses, if it is among them. */

@@ -139,7 +139,7 @@ final class Report {
         }
     }
 
-    private static String names(Stream<Property> properties) {
+    private static String names(Stream<? extends Property> properties) {
         return properties.map(one -> one.name).distinct().collect(Collectors.joining(", "));
     }
 }

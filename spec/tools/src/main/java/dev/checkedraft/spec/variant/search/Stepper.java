@@ -209,7 +209,7 @@ final class Stepper {
                 sent.add(message);
             }
         }
-        return now instanceof SetEnumValue && same == before.size() ? after.size() > same : differ(old, now);
+        return (now instanceof SetEnumValue && same == before.size()) ? after.size() > same : differ(old, now);
     }
 
     private static List<Value> contents(Value network) {

@@ -160,7 +160,7 @@ final class Theorems {
             unchecked.put(name, error.get());
         } else if (!(formula instanceof ExprNode)) {
             unchecked.put(name, "ASSUME ... PROVE is not supported");
-        } else if (isAlways || TlcFormulas.isTemporal(formula) ? seen.add(formula) : !seen.contains(formula)) {
+        } else if ((isAlways || TlcFormulas.isTemporal(formula)) ? seen.add(formula) : !seen.contains(formula)) {
             properties.add(new Property(spec, name, formula, isAlways, isListed));
         }
     }
