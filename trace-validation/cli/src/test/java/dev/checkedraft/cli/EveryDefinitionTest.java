@@ -166,6 +166,11 @@ class EveryDefinitionTest {
                 checkout.root().resolve("RaftProperties.tla"),
                 "MatchIndexIsTrue ==",
                 "MatchIndexIsTrue == " + falseFact + " /\\");
+        // A property without an entry in the plan is no fact, and must not prevent the recheck.
+        EditedSpecs.edit(
+                checkout.root().resolve("RaftProperties.tla"),
+                "/\\ RefinesReplicatedLog",
+                "/\\ RefinesReplicatedLog /\\ []HistoryInit");
         // A step formula gets a quicker model.
         Formulas formulas = Formulas.parse(checkout, falseFact + "'", "formula", false);
         FormulaAnswer answer =

@@ -151,12 +151,6 @@ public final class TraceValidator {
                 header, options, reader.name(), SpecEvaluator.of(header), Replay.LIKELY, reader.lacksServers(), true);
     }
 
-    /** Opens a validator for a simulated run, which is checked for the simulator's properties and for edited ones. */
-    public static TraceValidator ofSimulation(TraceHeader header) {
-        return new TraceValidator(
-                header, ValidatorOptions.DEFAULT, "trace", SpecEvaluator.of(header), Replay.LIKELY, false, false);
-    }
-
     /** Opens a validator that only replays the steps, for a caller that checks the rules itself. */
     public static TraceValidator ofSteps(
             TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec) {

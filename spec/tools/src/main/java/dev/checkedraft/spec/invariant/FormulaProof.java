@@ -73,7 +73,7 @@ public final class FormulaProof {
             Proof proof = Proof.read(formulas.files().root(), spec + "Induction");
             boolean needsRefinement = !proof.base().isEmpty();
             List<Obligation> obligations =
-                    proof.obligations(claim -> needsRefinement || !claim.equals("RefinesAnyRaft"));
+                    proof.obligationsOfPlan(claim -> needsRefinement || !claim.equals("RefinesAnyRaft"));
             Optional<Obligation> gap = Prover.onAllProcessors().anyUnproved(obligations);
             if (gap.isPresent()) {
                 return "the proof of " + spec + " fails at " + gap.get() + "; run `raft prove` for details";

@@ -161,7 +161,7 @@ public final class Proof {
      * Checks that the proof shows what the theorems of the spec say: all claims are there, and the steps are those of the
      * theorem, to which the proof may add only history variables.
      */
-    private void checkTheorems(List<ActionPath> steps) {
+    private void checkTheorems(List<ActionPath> steps, boolean needsAllClaims) {
         List<Theorem> theorems = theorems();
         if (theorems.isEmpty()) {
             throw new UntranslatableException(
@@ -170,7 +170,7 @@ public final class Proof {
         for (Theorem theorem : theorems) {
             theorem.claims.forEach((name, ofSteps) -> {
                 Claim claim = known.find(name);
-                if (claim == null || (claim.sort() == Sort.STEP) != ofSteps) {
+                if (claim == null ? needsAllClaims : ((claim.sort() == Sort.STEP) != ofSteps)) {
                     throw theorem.error(known + " has no proof of " + name);
                 }
             });
@@ -266,6 +266,13 @@ public final class Proof {
         return obligations(chosen, actions, true);
     }
 
+    /** The obligations of the chosen claims, for a proof that assumes them. The theorems may claim more than the plan. */
+    public List<Obligation> obligationsOfPlan(Predicate<String> chosen) {
+        List<ActionPath> steps = spec.steps(known.relation());
+        checkTheorems(steps, false);
+        return new Obligations(known, expressions, spec, theory, steps, chosen, true).all(action -> true);
+    }
+
     /** The same obligations without their texts, which take most of the time. */
     public List<Obligation> listed(Predicate<String> chosen, Predicate<String> actions) {
         return obligations(chosen, actions, false);
@@ -274,7 +281,7 @@ public final class Proof {
     private List<Obligation> obligations(Predicate<String> chosen, Predicate<String> actions, boolean withText) {
         // First, so that an error in a definition that claims use, too, names an action.
         List<ActionPath> steps = spec.steps(known.relation());
-        checkTheorems(steps);
+        checkTheorems(steps, true);
         return new Obligations(known, expressions, spec, theory, steps, chosen, withText).all(actions);
     }
 }

@@ -1,13 +1,16 @@
 package dev.checkedraft.report.verify;
 
 import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.validate.TraceValidator;
 import java.util.ArrayList;
@@ -53,7 +56,9 @@ public record CheckedRun(
 
     /** Replays the events of a simulation against the spec while it runs. */
     private static CheckedRun of(Setup setup, Function<TraceSink, RunOutcome> simulation) {
-        TraceValidator validator = TraceValidator.ofSimulation(setup.traceHeader(Map.of()));
+        TraceHeader header = setup.traceHeader(Map.of());
+        TraceValidator validator =
+                TraceValidator.ofSteps(header, ValidatorOptions.DEFAULT, "trace", SpecEvaluator.of(header));
         AtomicBoolean isDecided = new AtomicBoolean();
         List<NotEvaluated> notEvaluated = new ArrayList<>();
         RunOutcome outcome = simulation.apply(event -> {
