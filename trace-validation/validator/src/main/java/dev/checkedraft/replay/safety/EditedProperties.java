@@ -85,6 +85,8 @@ public final class EditedProperties {
         if (properties == null) {
             properties = new EditedProperties(spec.modules().substitutes().spec(), spec.isFixed());
             properties.divide(spec.modules(), needsImplied, inJava);
+            // A command has only one spec, but tests have many, each with its own copy of TLC.
+            CACHE.keySet().removeIf(other -> !other.contains(spec.modules()));
             CACHE.put(key, properties);
         }
         return properties;
