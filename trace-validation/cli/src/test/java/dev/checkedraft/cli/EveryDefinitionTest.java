@@ -72,10 +72,23 @@ class EveryDefinitionTest {
             "AppendEntriesResponses",
             "WellTypedMessages");
 
+    /** A step of A satisfies {@code [A]_v} for any v, so an accepted trace does not depend on these. */
+    private static final Set<String> SUBSCRIPTS = Set.of("vars", "history");
+
     /** @param text the module's text after the edit */
     record Edit(String module, String definition, String text) {
         boolean isOfMembers() {
             return module.contains("Membership");
+        }
+
+        List<String> models() {
+            return switch (definition) {
+                // It is in no theorem, and only the models with membership changes list it.
+                case "CommittedEntriesBlock" -> List.of("any-members");
+                // No action or property of its module uses it.
+                case "MaySend" -> List.of();
+                default -> CHECKS.get(module);
+            };
         }
 
         @Override
@@ -111,7 +124,7 @@ class EveryDefinitionTest {
         assertAll("RAFT_SEED=" + seed, edits.stream().limit(2).map(edit -> () -> noCommandPasses(edit)));
     }
 
-    @Tag("mutants") // a few seconds for each of some 250 definitions
+    @Tag("mutants") // a few seconds for each of some 300 definitions
     @ParameterizedTest
     @MethodSource("edits")
     void noCommandPasses(Edit edit) throws IOException {
@@ -121,10 +134,11 @@ class EveryDefinitionTest {
         assertNotNull(spec.substitutes().spec().module(edit.module), "a syntax error would fail every command");
         boolean matters = !ONLY_IN_PROOFS.contains(edit.definition);
         List<String> wrong = new ArrayList<>();
-        if (VALIDATED.contains(edit.module) && isAccepted(spec, edit.isOfMembers()) == matters) {
+        if (VALIDATED.contains(edit.module)
+                && isAccepted(spec, edit.isOfMembers()) == (matters && !SUBSCRIPTS.contains(edit.definition))) {
             wrong.add("validate");
         }
-        for (String model : matters ? CHECKS.get(edit.module) : List.<String>of()) {
+        for (String model : matters ? edit.models() : List.<String>of()) {
             CommandRun run = check(model, folder);
             if (run.exit() == ExitCode.OK || run.exit() == ExitCode.FAULT) {
                 wrong.add("check " + model + ": " + run);

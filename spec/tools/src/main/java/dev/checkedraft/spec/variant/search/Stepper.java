@@ -76,6 +76,15 @@ final class Stepper {
                     "HistorySpec",
                     "expected Init /\\ HistoryInit /\\ [][Next /\\ HistoryNext]_v: edit Raft.tla instead");
         }
+        for (UniqueString variable : spec.variables) {
+            if (added.isPresent()
+                    && !spec.ownVariables.contains(variable)
+                    && !added.get().subscript().contains(variable.toString())) {
+                unchecked.put(
+                        "a step that changes only " + variable,
+                        "HistorySpec allows any such step: list every history variable in its subscript");
+            }
+        }
         history = added.orElseGet(() -> new Behaviors(
                 List.of(spec.require("HistoryInit")), List.of(spec.require("HistoryNext")), List.of(), List.of()));
         Stream.concat(history.init().stream(), history.next().stream())
