@@ -1,5 +1,7 @@
 package dev.checkedraft.core;
 
+import static java.lang.Math.addExact;
+
 import dev.checkedraft.core.Message.RequestVote;
 import java.util.Map;
 import java.util.TreeMap;
@@ -92,7 +94,7 @@ public final class Guard {
      */
     public static boolean mayVote(RaftNode node, long term, boolean released, long now) {
         long promisedTerm = node.guard.promisedTerm;
-        return !isBound(node, now) || (released && promisedTerm > 0 && term == promisedTerm + 1);
+        return !isBound(node, now) || (released && promisedTerm > 0 && term == addExact(promisedTerm, 1));
     }
 
     /** Handles a RequestVote. Requires {@link #mayVote} for the request's term. */
@@ -105,7 +107,7 @@ public final class Guard {
 
     /** Starts an election. Requires {@link #mayVote} for the next term, and that this server is not the leader. */
     public static Ready stand(RaftNode node, boolean released, long now) {
-        checkMayVote(node, node.currentTerm() + 1, released, now);
+        checkMayVote(node, addExact(node.currentTerm(), 1), released, now);
         Ready ready = node.startElection();
         node.guard.promisedUntil = 0;
         return ready;
@@ -132,7 +134,7 @@ public final class Guard {
         long promise = isFree ? Math.min(m.promise(), longest) : 0;
         if (promise > 0) {
             guard.promisedTerm = m.term();
-            guard.promisedUntil = Math.max(guard.promisedUntil, now + promise);
+            guard.promisedUntil = Math.max(guard.promisedUntil, addExact(now, promise));
         }
         return new ConfirmResponse(m.term(), node.id(), m.from(), m.round(), m.stamp(), promise);
     }
@@ -151,7 +153,7 @@ public final class Guard {
         if (node.isLeader() && m.term() == node.currentTerm() && m.round() <= node.guard.round) {
             Heard before = heardFrom(node, m.from());
             // The promise began after the stamp was taken, so it ends no earlier than this.
-            long until = Math.max(before.until(), m.stamp() + m.promise());
+            long until = Math.max(before.until(), addExact(m.stamp(), m.promise()));
             node.guard.heard.put(m.from(), new Heard(m.term(), Math.max(before.round(), m.round()), until));
         }
     }
@@ -163,7 +165,7 @@ public final class Guard {
         if (!knowsCommitted(node)) {
             return null;
         }
-        node.guard.round++;
+        node.guard.round = addExact(node.guard.round, 1);
         return new Round(node.currentTerm(), node.guard.round, node.commitIndex());
     }
 
@@ -182,7 +184,7 @@ public final class Guard {
      */
     public static boolean holdsLease(RaftNode node, long drift, long now) {
         // Promises must expire strictly after now + drift. Clock rounding costs one more unit.
-        long needed = now + drift + 2;
+        long needed = addExact(addExact(now, drift), 2);
         return knowsCommitted(node)
                 && node.guard.releasedTerm != node.currentTerm()
                 && node.voters().quorumIndex(voter -> untilOf(node, voter, needed)) >= needed;

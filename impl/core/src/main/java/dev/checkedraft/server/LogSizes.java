@@ -14,12 +14,15 @@ final class LogSizes {
      * {@code sums[k]} is the cumulative size of the log up to index {@code baseIndex + k}. The sums are strictly
      * increasing, and only their differences are meaningful.
      */
-    private long[] sums = new long[16];
+    private long[] sums = new long[1];
 
     private int count = 1;
 
-    LogSizes(long baseIndex) {
-        this.baseIndex = baseIndex;
+    /** Starts over with an empty log after this index. */
+    void reset(long index) {
+        baseIndex = index;
+        sums = new long[1];
+        count = 1;
     }
 
     void onLogChange(LogChange change) {

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 public final class SpecFiles {
     private static final String RESOURCES = "dev/checkedraft/spec/tla";
     private static final String CORE = "dev/checkedraft/spec/core";
+    private static final String KERNEL = "dev/checkedraft/spec/kernel";
     private static final List<String> FOLDERS = List.of("models", "mutants", "proof");
 
     private final Path root;
@@ -70,6 +71,13 @@ public final class SpecFiles {
     public static Path extractCore() throws IOException {
         Path directory = Cleanup.temporaryDirectory("core");
         extract(CORE, directory);
+        return directory;
+    }
+
+    /** Like {@link #extractCore}, for the server's safety kernel. */
+    public static Path extractKernel() throws IOException {
+        Path directory = Cleanup.temporaryDirectory("kernel");
+        extract(KERNEL, directory);
         return directory;
     }
 

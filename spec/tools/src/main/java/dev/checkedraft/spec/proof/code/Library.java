@@ -67,6 +67,8 @@ final class Library {
             case "Math.min(long,long)", "Math.min(int,int)" -> ifKnown(args, () -> values.ite(isLess(a, b), a, b));
             case "Long.compare(long,long)", "Integer.compare(int,int)" -> ifKnown(args, () -> compare(a, b));
             case "Long.signum(long)", "Integer.signum(int)" -> ifKnown(args, () -> compare(a, new Prim(ZERO)));
+            case "Math.addExact(long,long)" -> exact(plus(number(a), number(b)));
+            case "Math.subtractExact(long,long)" -> exact(minus(number(a), number(b)));
             case "Math.toIntExact(long)" -> checked(fits(number(a), 32), "ArithmeticException", a);
             case "Long.remainderUnsigned(long,long)" -> remainder(number(b));
             case "Objects.checkFromToIndex(int,int,int)" ->
@@ -146,6 +148,10 @@ final class Library {
 
     private static Value ifKnown(List<Value> args, Supplier<Value> result) {
         return args.stream().anyMatch(Value::mayBeUnknown) ? UNKNOWN : result.get();
+    }
+
+    private Value exact(Term result) {
+        return checked(fits(result, 64), "overflow of LONG", new Prim(result));
     }
 
     private Value checked(Term condition, String failure, Value result) {

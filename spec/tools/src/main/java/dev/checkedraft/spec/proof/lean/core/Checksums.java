@@ -43,8 +43,22 @@ import javax.lang.model.element.Modifier;
  * covers the signature, and whether they write.
  */
 final class Checksums {
-    /** In the packaged {@code lean} folder. */
-    static final String FILE = "Trusted/Core/checksums.txt";
+    /** The files to check. */
+    enum Scope {
+        CORE("Trusted/Core/checksums.txt"),
+        KERNEL("Trusted/Server/checksums.txt");
+
+        /** The reviewed checksums, in the packaged {@code lean} folder. */
+        final String file;
+
+        Scope(String file) {
+            this.file = file;
+        }
+
+        static Scope of(CompilationUnitTree source) {
+            return KernelInterface.PACKAGE.equals(String.valueOf(source.getPackageName())) ? KERNEL : CORE;
+        }
+    }
 
     /** A comment, or in group 1 a token. */
     private static final Pattern TOKEN = Pattern.compile(
@@ -53,17 +67,19 @@ final class Checksums {
     /** Unicode escapes and text blocks, which could make code look like a comment to {@link #TOKEN}. */
     private static final Pattern AMBIGUOUS = Pattern.compile("\\\\u|\"\"\"");
 
+    private final Scope scope;
     private final JavaSources sources;
     private final Map<Element, Translation.Definition> translated;
 
-    Checksums(Translation translation) {
+    Checksums(Translation translation, Scope scope) {
+        this.scope = scope;
         sources = translation.sources;
         translated = translation.definitions();
     }
 
-    /** The lines of the {@link #FILE}, without its comments. */
-    static List<String> reviewed() throws IOException {
-        Path file = SpecFiles.extract().root().resolve("lean").resolve(FILE);
+    /** The lines of the scope's file, without its comments. */
+    List<String> reviewed() throws IOException {
+        Path file = SpecFiles.extract().root().resolve("lean").resolve(scope.file);
         return Files.readAllLines(file).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
@@ -75,7 +91,7 @@ final class Checksums {
         for (String line : lines()) {
             if (!reviewed.contains(line)) {
                 throw new IllegalArgumentException(line.split(" ", 2)[1]
-                        + ": code outside the Lean translation has changed; review it as spec/lean/" + FILE
+                        + ": code outside the Lean translation has changed; review it as spec/lean/" + scope.file
                         + " describes, and then set the file's line there to \"" + line + "\"");
             }
         }
@@ -86,6 +102,9 @@ final class Checksums {
         Set<Element> calledFromOutside = calledFromOutside();
         List<String> lines = new ArrayList<>();
         for (CompilationUnitTree file : sources.files()) {
+            if (Scope.of(file) != scope) {
+                continue;
+            }
             List<Tree> omitted = new ArrayList<>(file.getImports());
             omitted.removeIf(tree -> ((ImportTree) tree).isStatic());
             Set<String> exposed = new TreeSet<>();

@@ -145,6 +145,9 @@ final class ExpressionPrinter {
     }
 
     String arithmetic(Tree operation, String left, String right) {
+        require(
+                !block.translation.requiresExactArithmetic,
+                "an operator that may wrap around here, unlike Math.addExact and Math.subtractExact");
         String type = erasure(sources.type(operation));
         boolean isShift = operation.getKind() == Tree.Kind.UNSIGNED_RIGHT_SHIFT;
         require(type.equals("long") || (type.equals("int") && !isShift), "this operator on " + type);

@@ -1,0 +1,184 @@
+package dev.checkedraft.spec.proof.lean.core;
+
+import static dev.checkedraft.spec.proof.lean.core.Symbols.erasure;
+import static dev.checkedraft.spec.proof.lean.core.Symbols.isStatic;
+import static dev.checkedraft.spec.proof.lean.core.Symbols.nameOf;
+import static dev.checkedraft.spec.proof.lean.core.Symbols.present;
+import static dev.checkedraft.spec.proof.lean.core.Unsupported.require;
+
+import com.sun.source.tree.EnhancedForLoopTree;
+import com.sun.source.tree.IdentifierTree;
+import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.util.TreePath;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
+import javax.lang.model.element.TypeElement;
+import javax.lang.model.element.VariableElement;
+import javax.lang.model.type.DeclaredType;
+import javax.lang.model.type.TypeKind;
+import javax.lang.model.type.TypeMirror;
+
+/**
+ * Translates the safety kernel, and checks that its public members give callers no more power than the theorem models.
+ * Only values cross this interface, so no caller shares mutable state with the kernel or runs code within it. The one
+ * exception is the lease clock.
+ */
+final class KernelInterface {
+    static final String PACKAGE = "dev.checkedraft.kernel";
+    static final String PACKET = PACKAGE + ".Body";
+    private static final String KERNEL = PACKAGE + ".Kernel";
+
+    /** The methods of the class Kernel that {@code Trusted/Server/Cluster.lean} calls. */
+    static final Set<String> MODELED = Set.of(
+            "Kernel_new",
+            "Kernel_invokeWrite",
+            "Kernel_invokeRead",
+            "Kernel_invokeAdmin",
+            "Kernel_addSnapshot",
+            "Kernel_addCopy",
+            "Kernel_compact",
+            "Kernel_deleteSnapshot",
+            "Kernel_saved",
+            "Kernel_takeWrite",
+            "Kernel_takeEffects");
+
+    /** The getters with which the API layer connects the policy and the tracer. */
+    private static final Set<String> GETTERS = Set.of("Kernel_controls", "Kernel_observedCore");
+
+    private final Translation translation;
+    private final JavaSources sources;
+    private final List<ExecutableElement> policyMethods = new ArrayList<>();
+
+    private KernelInterface(Translation translation) {
+        this.translation = translation;
+        sources = translation.sources;
+    }
+
+    /**
+     * Adds all of the kernel's classes to a translation of the core. Returns the methods that the policy can call.
+     *
+     * @throws IllegalArgumentException if the kernel uses unsupported Java
+     */
+    static List<ExecutableElement> translate(Translation translation) {
+        // The core's claim excludes overflow only in the methods translated so far.
+        translation.requiresExactArithmetic = true;
+        KernelInterface kernel = new KernelInterface(translation);
+        for (TypeElement type : translation.sources.types()) {
+            if (type.getKind() == ElementKind.CLASS && erasure(type.asType()).startsWith(PACKAGE + ".")) {
+                for (Element member : type.getEnclosedElements()) {
+                    kernel.sources.at(present(kernel.sources.declaration(member)), () -> {
+                        kernel.add(member);
+                        return member;
+                    });
+                }
+            }
+        }
+        return List.copyOf(kernel.policyMethods);
+    }
+
+    private void add(Element member) {
+        boolean isPublic = member.getModifiers().contains(Modifier.PUBLIC);
+        require(!isPublic || !member.getKind().isField(), "a public field in the kernel");
+        if (member instanceof ExecutableElement method) {
+            Translation.Definition definition = translation.define(method);
+            if (isPublic && erasure(Symbols.owner(method).asType()).equals(KERNEL)) {
+                checkApiMethod(method, definition);
+            } else if (isPublic) {
+                checkPolicyMethod(method);
+                policyMethods.add(method);
+            }
+        }
+    }
+
+    private void checkApiMethod(ExecutableElement method, Translation.Definition definition) {
+        if (GETTERS.contains(definition.name())) {
+            require(
+                    !definition.writes() && method.getParameters().isEmpty(),
+                    "a getter with side effects or parameters");
+        } else {
+            require(
+                    MODELED.contains(definition.name()),
+                    "a public method that Trusted/Server/Cluster.lean never calls");
+            checkSignature(method);
+        }
+    }
+
+    private void checkPolicyMethod(ExecutableElement method) {
+        require(
+                method.getKind() == ElementKind.METHOD && !isStatic(method),
+                "a public constructor or static method outside the class Kernel");
+        checkSignature(method);
+        require(!containsPacket(method.getReturnType()), "giving the policy a packet, which it could pass as received");
+    }
+
+    private void checkSignature(ExecutableElement method) {
+        for (VariableElement parameter : method.getParameters()) {
+            String type = erasure(parameter.asType());
+            if (type.equals("java.util.function.LongSupplier")) {
+                require(
+                        method.getKind() == ElementKind.CONSTRUCTOR
+                                && nameOf(parameter).equals("nanoClock"),
+                        "a LongSupplier other than the kernel's nanoClock");
+            } else if (type.equals("java.util.List")) {
+                require(
+                        translation.types.lean(parameter.asType()).equals("(List Jdk.Str)") && isOnlyRead(parameter),
+                        "a caller's list, except for iterating over or copying a list of strings");
+            } else {
+                require(isImmutable(parameter.asType()), "a public method that takes a " + type);
+            }
+        }
+        TypeMirror result = method.getReturnType();
+        require(
+                result.getKind() == TypeKind.VOID || isImmutable(result),
+                "a public method that returns a " + erasure(result));
+    }
+
+    /** A record counts, because the {@link Checksums} cover the constructors that copy its lists. */
+    private boolean isImmutable(TypeMirror type) {
+        if (sources.ownType(type) == null || translation.types.isObject(type)) {
+            return type.getKind().isPrimitive() || erasure(type).equals("java.lang.String");
+        }
+        translation.types.value(type);
+        return true;
+    }
+
+    private boolean isOnlyRead(VariableElement list) {
+        for (TreePath node : sources.nodes()) {
+            if (node.getLeaf() instanceof IdentifierTree name
+                    && name.getName().equals(list.getSimpleName())
+                    && list.equals(sources.variable(name))) {
+                Tree use = present(node.getParentPath()).getLeaf();
+                boolean isCopy = use instanceof MethodInvocationTree
+                        && sources.jdkSignature(use).equals("List.copyOf(Collection)");
+                if (!isCopy && !(use instanceof EnhancedForLoopTree)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    private boolean containsPacket(TypeMirror type) {
+        TypeElement own = sources.ownType(type);
+        if (own == null) {
+            return type instanceof DeclaredType generic
+                    && generic.getTypeArguments().stream().anyMatch(this::containsPacket);
+        }
+        return isPacket(sources, type)
+                || own.getPermittedSubclasses().stream().anyMatch(this::containsPacket)
+                || own.getRecordComponents().stream().anyMatch(component -> containsPacket(component.asType()));
+    }
+
+    /** Whether a type is Body or implements it. */
+    static boolean isPacket(JavaSources sources, TypeMirror type) {
+        TypeElement own = sources.ownType(type);
+        return erasure(type).equals(PACKET)
+                || (own != null && own.getInterfaces().stream().anyMatch(parent -> isPacket(sources, parent)));
+    }
+}

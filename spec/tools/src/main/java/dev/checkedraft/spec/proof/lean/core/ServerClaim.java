@@ -1,0 +1,61 @@
+package dev.checkedraft.spec.proof.lean.core;
+
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
+import dev.checkedraft.spec.proof.lean.LeanClaim;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The claim that the server's safety kernel is linearizable, as {@code Trusted/Server/Claim.lean} states it. */
+public final class ServerClaim implements LeanClaim {
+    @Override
+    public String name() {
+        return "RaftServer";
+    }
+
+    @Override
+    public String meaning() {
+        return "the Java server's safety kernel is linearizable";
+    }
+
+    @Override
+    public String proofModule() {
+        return "ServerProof";
+    }
+
+    @Override
+    public @Nullable String whyUnchecked(Path spec) {
+        return CoreSources.hasJavac() ? null : CoreSources.NO_JAVAC;
+    }
+
+    /** Translates the core and the kernel that are packaged with this program. */
+    @Override
+    public Statement state(Path spec, Path proofs) throws IOException {
+        Translation java = CoreClaim.translate(SpecFiles.extractCore(), SpecFiles.extractKernel());
+        new Checksums(java, Checksums.Scope.CORE).verify();
+        Map<String, String> printed = addKernel(java);
+        new Checksums(java, Checksums.Scope.KERNEL).verify();
+        return new Statement(
+                printed,
+                "Trusted.Server.Claim",
+                "Java.ServerClaim",
+                List.of(
+                        "Trusted/Server/Claim.lean: for " + java.definitions().size()
+                                + " translated methods of the built-in safety kernel and core",
+                        "  reads and writes are linearizable, however timers and flow control call the kernel",
+                        "  no snapshot that recovery needs is deleted",
+                        "  assumes: callers follow the contract of Output, lease clocks stay within their drift bound,",
+                        "    and the core's numbers stay within Trusted/Core/Bounds.lean, where RaftCode excludes overflow",
+                        "  not covered: the API layer, the policy's allowlist, encoding, recovery, answers to membership changes",
+                        "    and transfers, synchronous mode, restored or migrated clusters, liveness and RaftHost"));
+    }
+
+    /** Adds the kernel to the core's translation, and returns the generated files by path. */
+    static Map<String, String> addKernel(Translation java) {
+        String calls = new PolicyCallPrinter(java, KernelInterface.translate(java)).text();
+        return Map.of(CoreClaim.PRINTED, java.text(), "Printed/PolicyCall.lean", calls);
+    }
+}
