@@ -182,6 +182,7 @@ final class ExpressionPrinter {
 
     private String lambda(LambdaExpressionTree lambda) {
         require(lambda.getBody() instanceof ExpressionTree && !block.inLambda, "a nested lambda, or one with a block");
+        require(!erasure(sources.type(lambda)).equals("java.util.function.LongSupplier"), "a lambda as the clock");
         String binders = join(
                 lambda.getParameters(),
                 (Tree parameter) -> fill(

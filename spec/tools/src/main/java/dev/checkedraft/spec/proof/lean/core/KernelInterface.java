@@ -55,9 +55,11 @@ final class KernelInterface {
     private final JavaSources sources;
     private final List<ExecutableElement> policyMethods = new ArrayList<>();
 
-    private KernelInterface(Translation translation) {
+    KernelInterface(Translation translation) {
         this.translation = translation;
         sources = translation.sources;
+        // The core's claim excludes overflow only in the methods translated so far.
+        translation.requiresExactArithmetic = true;
     }
 
     /**
@@ -66,23 +68,24 @@ final class KernelInterface {
      * @throws IllegalArgumentException if the kernel uses unsupported Java
      */
     static List<ExecutableElement> translate(Translation translation) {
-        // The core's claim excludes overflow only in the methods translated so far.
-        translation.requiresExactArithmetic = true;
         KernelInterface kernel = new KernelInterface(translation);
         for (TypeElement type : translation.sources.types()) {
             if (type.getKind() == ElementKind.CLASS && erasure(type.asType()).startsWith(PACKAGE + ".")) {
-                for (Element member : type.getEnclosedElements()) {
-                    kernel.sources.at(present(kernel.sources.declaration(member)), () -> {
-                        kernel.add(member);
-                        return member;
-                    });
-                }
+                type.getEnclosedElements().forEach(kernel::add);
             }
         }
         return List.copyOf(kernel.policyMethods);
     }
 
-    private void add(Element member) {
+    /** Translates and checks one member of a kernel class. */
+    void add(Element member) {
+        sources.at(present(sources.declaration(member)), () -> {
+            translateMember(member);
+            return member;
+        });
+    }
+
+    private void translateMember(Element member) {
         boolean isPublic = member.getModifiers().contains(Modifier.PUBLIC);
         require(!isPublic || !member.getKind().isField(), "a public field in the kernel");
         if (member instanceof ExecutableElement method) {

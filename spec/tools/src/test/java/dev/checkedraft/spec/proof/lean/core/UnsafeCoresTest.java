@@ -57,7 +57,7 @@ class UnsafeCoresTest {
     @ParameterizedTest
     @MethodSource("rejected")
     void untranslatedCodeNeedsAReview(UnsafeCore core) throws IOException {
-        Checksums checksums = new Checksums(core.translate());
+        Checksums checksums = new Checksums(core.translate(), Checksums.Scope.CORE);
         String message = assertThrows(IllegalArgumentException.class, checksums::verify, core.what())
                 .getMessage();
         assertTrue(message.startsWith(core.where() + ": code outside the Lean translation"), core + ": " + message);
