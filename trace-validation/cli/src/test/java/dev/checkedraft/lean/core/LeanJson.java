@@ -2,14 +2,21 @@ package dev.checkedraft.lean.core;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.core.Message;
+import dev.checkedraft.kernel.Body;
+import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.util.List;
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Encodes the core's values as the JSON that Lean derives for their translated types. */
+/** Encodes the core's and the kernel's values as the JSON that Lean derives for their translated types. */
 final class LeanJson {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Map<Class<?>, RecordComponent[]> COMPONENTS = new ConcurrentHashMap<>();
 
     private LeanJson() {}
 
@@ -17,13 +24,24 @@ final class LeanJson {
         if (value instanceof JsonNode encoded) {
             return encoded;
         } else if (value instanceof String text) {
-            return JSON.valueToTree(text.chars().toArray());
-        } else if (value instanceof List<?> list) {
+            return of(text.chars().boxed().toList());
+        } else if (value instanceof Number number) {
+            return LongNode.valueOf(number.longValue());
+        } else if (value instanceof Boolean flag) {
+            return BooleanNode.valueOf(flag);
+        } else if (value instanceof Collection<?> list) {
             return JSON.createArrayNode().addAll(list.stream().map(LeanJson::of).toList());
         } else if (value instanceof Message message) {
             return variant("of" + message.getClass().getSimpleName(), "value", components(message));
+        } else if (value instanceof Body body) {
+            return variant("ofBody" + body.getClass().getSimpleName(), "value", components(body));
         }
         return value instanceof Record ? components(value) : JSON.valueToTree(value);
+    }
+
+    /** Like {@link #of}, but a message is a variant only if it is declared as an interface. */
+    static JsonNode declaredAs(Class<?> type, Object value) {
+        return type.isRecord() && value != null ? components(value) : of(value);
     }
 
     /** @param fields names and values, in turn */
@@ -47,9 +65,11 @@ final class LeanJson {
 
     private static JsonNode components(Object record) {
         ObjectNode object = JSON.createObjectNode();
-        for (RecordComponent component : record.getClass().getRecordComponents()) {
+        for (RecordComponent component : COMPONENTS.computeIfAbsent(record.getClass(), Class::getRecordComponents)) {
             try {
-                object.set(component.getName(), of(component.getAccessor().invoke(record)));
+                Method accessor = component.getAccessor();
+                accessor.setAccessible(true);
+                object.set(component.getName(), declaredAs(component.getType(), accessor.invoke(record)));
             } catch (ReflectiveOperationException e) {
                 throw new LinkageError(component.toString(), e);
             }

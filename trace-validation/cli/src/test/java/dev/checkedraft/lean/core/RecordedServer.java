@@ -53,7 +53,7 @@ final class RecordedServer {
         } catch (IllegalArgumentException e) {
             node = null;
         }
-        record(variant("restart", "config", config), object("node", observeNode()));
+        record(variant("restart", "config", config), object("node", observeNode(node)));
     }
 
     /** Runs a call, which is this {@code Call} in Lean. */
@@ -73,7 +73,7 @@ final class RecordedServer {
             outcome = variant("other exception");
             count.accept("other exception");
         }
-        record(variant("call", "call", call), object("outcome", outcome, "node", observeNode()));
+        record(variant("call", "call", call), object("outcome", outcome, "node", observeNode(node)));
     }
 
     /** Persists the oldest pending output, and returns its packets. */
@@ -130,7 +130,8 @@ final class RecordedServer {
         return variant("send", "packet", output == null ? null : LeanJson.packet(output));
     }
 
-    private ObjectNode observeNode() {
+    /** What {@code observeNode} in {@code Prelude.lean} must return. */
+    static ObjectNode observeNode(RaftNode node) {
         if (node == null) {
             return null;
         }
