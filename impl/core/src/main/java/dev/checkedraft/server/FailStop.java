@@ -1,7 +1,6 @@
 package dev.checkedraft.server;
 
 import dev.checkedraft.core.InvalidInputException;
-import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -16,48 +15,29 @@ final class FailStop {
         this.id = id;
     }
 
-    /** Throws if the server has stopped. */
-    private void checkRunning() {
-        Throwable cause = failure;
-        if (cause != null) {
-            throw new IllegalStateException(
-                    id + " has stopped, and must be restarted from its durable state, after " + cause, cause);
+    void checkRunning() {
+        if (failure != null) {
+            throw stopped(failure);
         }
     }
 
-    void run(Runnable step) {
-        checkRunning();
-        try {
-            step.run();
-        } catch (Throwable e) {
-            failure = e;
-            hideIllegalArgument(e);
-            throw e;
-        }
-    }
-
-    <T> T call(Supplier<T> step) {
-        checkRunning();
-        return callEvenIfStopped(step);
-    }
-
-    <T> T callEvenIfStopped(Supplier<T> step) {
-        try {
-            return step.get();
-        } catch (Throwable e) {
-            failure = e;
-            hideIllegalArgument(e);
-            throw e;
-        }
-    }
-
-    /** Replaces an {@link IllegalArgumentException}, which would tell the application that nothing has changed. */
-    private void hideIllegalArgument(Throwable e) {
-        if (e instanceof InvalidInputException) {
-            throw new IllegalStateException(
+    /**
+     * Stops the server, and returns the exception to throw. That is never an {@link IllegalArgumentException}, which
+     * would tell the application that nothing has changed.
+     */
+    RuntimeException stop(Throwable e) {
+        failure = e;
+        if (e instanceof Error error) {
+            throw error;
+        } else if (e instanceof InvalidInputException) {
+            return new IllegalStateException(
                     e.getMessage() + ", so a server has lost saved records, or two have the same name", e);
-        } else if (e instanceof IllegalArgumentException) {
-            checkRunning();
         }
+        return e instanceof RuntimeException other && !(e instanceof IllegalArgumentException) ? other : stopped(e);
+    }
+
+    private IllegalStateException stopped(Throwable cause) {
+        return new IllegalStateException(
+                id + " has stopped, and must be restarted from its durable state, after " + cause, cause);
     }
 }
