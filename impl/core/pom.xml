@@ -28,6 +28,11 @@
       <artifactId>checker-qual</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-tree</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -133,7 +138,7 @@
                 <param>*.ServerPropertyTest</param>
                 <param>*.OperationsPropertyTest</param>
                 <param>*.PlantedServerBugsTest</param>
-                <param>*.GuardedCallsTest</param>
+                <param>*.PolicyBoundaryTest</param>
               </excludedTestClasses>
               <timestampedReports>false</timestampedReports>
               <threads>2</threads>
