@@ -1,8 +1,7 @@
 -------------------------- MODULE ClusterPremises ---------------------------
 (***************************************************************************)
 (* The proof of the Java core assumes these invariants before each call.   *)
-(* They hold in a cluster, for every message that a core may get. The      *)
-(* remaining premises of a call are listed in proof/premises.txt.          *)
+(* They hold in a cluster, for every message that a core may get.          *)
 (***************************************************************************)
 EXTENDS Cluster
 

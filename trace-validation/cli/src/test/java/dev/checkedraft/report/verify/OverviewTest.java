@@ -60,8 +60,8 @@ class OverviewTest {
                   passed  The key-value demo: 10 simulated runs
 
                 Not checked in this run:
-                  The steps that connect the theorems: argued on paper in docs/PROOF.md
-                  The second proofs, in Lean: run raft prove --lean
+                  The steps that connect the core's theorems: argued on paper in docs/CORE-PROOF.md
+                  The Lean proofs, including that of RaftServer's safety kernel: run raft prove --lean
                   RaftServer's conformance to Cluster.tla, and RaftHost: mvn verify tests them
                 """, text());
     }
