@@ -6,20 +6,22 @@
 
 mod codec;
 mod core;
+mod exact;
 mod name;
+mod policy;
 mod server;
 
 pub use codec::Row;
 pub use name::{Name, Names};
-pub use server::{
-    Answer, Builder, Command, FollowerState, Leases, Outcome, Output, Packet, Reason, Role, Save, Server, Status,
-};
+pub use policy::{FollowerState, Role, Status};
+pub use server::kernel::{Outcome, Reason, Reply as Answer};
+pub use server::{Builder, Command, Leases, Output, Packet, Save, Server};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Error {
     /// An argument is wrong, and nothing has changed.
     Invalid(&'static str),
-    /// Saved data is lost, or the clock is broken. Stop the server.
+    /// Saved data is lost, or the clock is broken. The server has stopped for good.
     Broken(&'static str),
 }
 

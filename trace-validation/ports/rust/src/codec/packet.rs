@@ -1,6 +1,6 @@
 use super::values::{Decoder, Encoder};
 use crate::core::{AppendEntries, AppendResponse, Confirm, Entry, LastEntry, Snapshot};
-use crate::server::{Append, Body, CompactedPrefix};
+use crate::server::kernel::{Append, Body, CompactedPrefix, Envelope};
 use crate::{require, Error, Packet, Result};
 
 const FORMAT: u8 = 1;
@@ -24,9 +24,10 @@ const USE_SNAPSHOT: u64 = 15;
 
 impl Packet {
     pub fn encode(&self) -> Vec<u8> {
+        let Envelope { term, from, to, body } = &self.envelope;
         let mut out = Encoder::new(FORMAT);
-        out.number(self.cluster.into()).number(self.term).name(&self.from).name(&self.to);
-        encode_body(&mut out, &self.body);
+        out.number(self.cluster.into()).number(*term).name(from).name(to);
+        encode_body(&mut out, body);
         out.finish()
     }
 
@@ -38,7 +39,7 @@ impl Packet {
         require(term > 0 && from != to, "expected a term above 0, and two different servers")?;
         let body = decode_body(&mut input, term)?;
         input.finish()?;
-        Ok(Packet { cluster, term, from, to, body })
+        Ok(Packet { cluster, envelope: Envelope { term, from, to, body } })
     }
 }
 

@@ -1,6 +1,7 @@
 use super::values::{Decoder, Encoder};
 use crate::core::{Entry, Payload};
-use crate::server::{ServerIdentity, StoredSnapshot};
+use crate::server::kernel::StoredSnapshot;
+use crate::server::ServerIdentity;
 use crate::{require, Result, Save};
 
 const RECORD: u8 = 66;

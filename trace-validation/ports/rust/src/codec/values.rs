@@ -1,7 +1,7 @@
 //! The values of packets and records: a byte for the format, the values, and their CRC-32C.
 
 use crate::core::{Entry, Payload, Snapshot, Voters};
-use crate::server::CompactedPrefix;
+use crate::server::kernel::CompactedPrefix;
 use crate::{require, Error, Name, Names, Result, LIMIT};
 
 const NO_OP: u64 = 0;

@@ -1,4 +1,5 @@
 use super::Raft;
+use crate::exact::add_exact;
 use crate::Name;
 use std::collections::BTreeMap;
 
@@ -50,7 +51,8 @@ impl Guard {
 
     /// Whether this server may vote or campaign in a term. If so, its promise ends.
     pub fn begins_vote(&mut self, term: u64, released: bool, now: u64) -> bool {
-        let may_vote = !self.is_bound(now) || (released && self.promised_term > 0 && term == self.promised_term + 1);
+        let may_vote =
+            !self.is_bound(now) || (released && self.promised_term > 0 && term == add_exact(self.promised_term, 1));
         if may_vote {
             self.promised_until = 0;
         }
@@ -64,7 +66,7 @@ impl Guard {
         let promise = if is_free { m.promise.min(longest) } else { 0 };
         if promise > 0 {
             self.promised_term = term;
-            self.promised_until = self.promised_until.max(now + promise);
+            self.promised_until = self.promised_until.max(add_exact(now, promise));
         }
         Confirm { promise, ..m }
     }
@@ -78,14 +80,18 @@ impl Guard {
     pub fn confirmed(&mut self, raft: &Raft, term: u64, from: &Name, m: Confirm) {
         if raft.is_leader() && term == raft.term() && m.round <= self.round {
             let before = self.heard_from(raft, from);
-            let heard = Heard { term, round: before.round.max(m.round), until: before.until.max(m.stamp + m.promise) };
+            let heard = Heard {
+                term,
+                round: before.round.max(m.round),
+                until: before.until.max(add_exact(m.stamp, m.promise)),
+            };
             self.heard.insert(from.clone(), heard);
         }
     }
 
     pub fn begin(&mut self, raft: &Raft) -> Option<Round> {
         knows_committed(raft).then(|| {
-            self.round += 1;
+            self.round = add_exact(self.round, 1);
             Round { term: raft.term(), number: self.round, index: raft.commit_index() }
         })
     }
@@ -96,19 +102,16 @@ impl Guard {
 
     pub fn holds_lease(&self, raft: &Raft, drift: u64, now: u64) -> bool {
         // Promises must expire strictly after now + drift. Clock rounding costs one more unit.
-        let needed = now + drift + 2;
+        let needed = add_exact(add_exact(now, drift), 2);
         knows_committed(raft) && self.released_term != raft.term() && self.has_quorum(raft, needed, |heard| heard.until)
     }
 
-    /// Releases a leader's lease for the rest of its term.
-    pub fn release(&mut self, raft: &Raft) {
+    /// Releases a leader's lease for the rest of its term. Returns whether this server is the leader.
+    pub fn release(&mut self, raft: &Raft) -> bool {
         if raft.is_leader() {
             self.released_term = raft.term();
         }
-    }
-
-    pub fn released_term(&self) -> u64 {
-        self.released_term
+        raft.is_leader()
     }
 
     /// Whether a quorum has reached a value, which this server itself has.

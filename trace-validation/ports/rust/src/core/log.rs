@@ -59,6 +59,12 @@ impl Log {
         &self.snapshot
     }
 
+    /// The snapshot that would replace the entries up to an index.
+    pub fn snapshot_at(&self, index: u64) -> Snapshot {
+        assert!(index >= self.snapshot.index, "a snapshot must not precede the log");
+        Snapshot { index, term: self.term_at(index), voters: self.voters_at(index).clone() }
+    }
+
     pub fn last_index(&self) -> u64 {
         self.snapshot.index + self.entries.len() as u64
     }
@@ -117,7 +123,11 @@ impl Log {
 
     /// The last voters in the log, committed or not.
     pub fn voters(&self) -> &Voters {
-        match self.changes.last().map(|&index| &self.at(index).payload) {
+        self.voters_at(self.last_index())
+    }
+
+    fn voters_at(&self, index: u64) -> &Voters {
+        match self.changes.iter().rfind(|&&at| at <= index).map(|&at| &self.at(at).payload) {
             Some(Payload::Voters(voters)) => voters,
             _ => &self.snapshot.voters,
         }

@@ -1,6 +1,7 @@
 use super::{Entry, LastEntry, Log, Payload, Snapshot, Voters};
 use crate::{trust, Name, Names, Result};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AppendEntries {
@@ -103,11 +104,42 @@ impl Raft {
 
     // The leader
 
-    /// Appends an entry to a leader's log.
-    pub fn append(&mut self, payload: Payload) {
+    pub fn propose(&mut self, command: Arc<[u8]>) {
+        self.append(Payload::Command(command));
+    }
+
+    /// Appends a configuration, which takes effect at once. The last one, and an entry of this term, must be committed.
+    pub fn change_voters(&mut self, next: Voters) {
+        assert!(self.log.voters_index() <= self.commit_index, "only one membership change may be pending");
+        assert!(self.log.term_at(self.commit_index) == self.term, "an entry of this term must be committed");
+        assert!(next.sets().len() <= 2 && !next.sets().contains(&Names::new()), "expected one or two sets of voters");
+        assert!(self.voters().overlap(&next), "the quorums of consecutive configurations must overlap");
+        self.append(Payload::Voters(next));
+    }
+
+    fn append(&mut self, payload: Payload) {
+        assert!(self.is_leader(), "only a leader can append");
         self.log.append(Entry { term: self.term, payload });
         self.log_changed_from = Some(self.log.last_index());
         self.advance_commit_index();
+    }
+
+    /// Creates an AppendEntries for any range of the log.
+    pub fn append_entries(&self, prev_log_index: u64, last: u64, max_commit: u64) -> AppendEntries {
+        assert!(self.is_leader(), "only a leader can send entries");
+        assert!(prev_log_index >= self.log.snapshot().index, "compacted entries cannot be sent");
+        AppendEntries {
+            prev_log_index,
+            prev_log_term: self.log.term_at(prev_log_index),
+            entries: self.log.between(prev_log_index, last).to_vec(),
+            leader_commit: self.commit_index.min(max_commit),
+        }
+    }
+
+    /// Returns the snapshot and the commit index for an InstallSnapshot.
+    pub fn snapshot(&self, index: u64) -> (Snapshot, u64) {
+        assert!(self.is_leader() && index > 0, "only a leader can send a snapshot, and only a nonempty one");
+        (self.log.snapshot_at(index), self.commit_index.min(index))
     }
 
     pub fn handle_append_response(&mut self, term: u64, follower: &Name, m: AppendResponse) -> Result<()> {
@@ -196,14 +228,14 @@ impl Raft {
     }
 
     /// Replaces committed entries by their snapshot.
-    pub fn compact(&mut self, snapshot: Snapshot) {
-        self.log.begin_after(snapshot);
+    pub fn compact(&mut self, index: u64) {
+        self.log.begin_after(self.log.snapshot_at(index));
     }
 
     // The state
 
     /// The first index of the log that has changed since the last call.
-    pub fn take_log_change(&mut self) -> Option<u64> {
+    pub(super) fn take_log_change(&mut self) -> Option<u64> {
         self.log_changed_from.take()
     }
 
@@ -231,7 +263,12 @@ impl Raft {
         self.commit_index
     }
 
-    fn surely_committed(&self) -> u64 {
+    /// Whether the log has a committed entry of this term at the index. False once that entry is compacted.
+    pub fn is_committed(&self, term: u64, index: u64) -> bool {
+        self.log.snapshot().index < index && index <= self.commit_index && self.log.term_at(index) == term
+    }
+
+    pub(super) fn surely_committed(&self) -> u64 {
         self.commit_index.max(self.log.snapshot().index)
     }
 

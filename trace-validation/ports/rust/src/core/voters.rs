@@ -51,11 +51,17 @@ impl Voters {
         self.0.iter().map(of_majority).min().unwrap_or(0)
     }
 
+    /// Whether each quorum of these voters intersects each quorum of the others.
+    pub fn overlap(&self, other: &Voters) -> bool {
+        let majorities_overlap = |a: &Names, b: &Names| least_majority(a) + least_majority(b) > a.union(b).count();
+        self.0.iter().any(|a| other.0.iter().any(|b| majorities_overlap(a, b)))
+    }
+
     /// The next step to a target: the target itself if its quorums overlap these, and otherwise joint consensus.
     pub fn next(&self, target: &Names) -> Voters {
-        let overlaps = |set: &Names| least_majority(set) + least_majority(target) > set.union(target).count();
-        if self.0.iter().any(overlaps) {
-            Voters::of(target)
+        let alone = Voters::of(target);
+        if self.overlap(&alone) {
+            alone
         } else {
             Voters::new(vec![self.0[0].clone(), target.clone()])
         }

@@ -1,4 +1,5 @@
-use super::{CompactedPrefix, Save, Server, ServerIdentity, StoredSnapshot};
+use super::kernel::{CompactedPrefix, StoredSnapshot};
+use super::{Save, Server, ServerIdentity};
 use crate::core::Entry;
 use crate::{require, Name, Names, Result, LIMIT};
 use std::sync::Arc;
@@ -88,21 +89,21 @@ impl Builder {
         }
     }
 
-    pub(super) fn request_ticks(&self) -> u64 {
+    pub(crate) fn request_ticks(&self) -> u64 {
         self.request_timeout.unwrap_or(50 * self.max_election_timeout)
     }
 
-    pub(super) fn kept_tail_bytes(&self) -> u64 {
+    pub(crate) fn kept_tail_bytes(&self) -> u64 {
         self.tail_bytes.min(self.max_kept_bytes)
     }
 
     /// How long a follower waits for a missing AppendEntries before rejecting a later one.
-    pub(super) fn reorder_ticks(&self) -> u64 {
+    pub(crate) fn reorder_ticks(&self) -> u64 {
         self.heartbeat_interval.min(self.min_election_timeout / 3).max(1)
     }
 
     /// As in Java: SplitMix64 over the seed, the name's UTF-16 code units and the term.
-    pub(super) fn election_timeout(&self, term: u64) -> u64 {
+    pub(crate) fn election_timeout(&self, term: u64) -> u64 {
         let values = self.id.as_str().encode_utf16().map(u64::from).chain([term]);
         let mixed = values.fold(split_mix(self.seed), |mixed, value| split_mix(mixed ^ value));
         self.min_election_timeout + mixed % (self.max_election_timeout - self.min_election_timeout + 1)
@@ -135,8 +136,7 @@ impl Builder {
         let snapshot = &state.snapshot;
         let equals_snapshot = applied_index >= snapshot.last_command;
         require(equals_snapshot || snapshot.name.is_some(), "the state machine has lost what it had reached")?;
-        let effective_applied = if equals_snapshot { applied_index.max(snapshot.index) } else { applied_index };
-        Ok(Server::new(self.clone(), state, effective_applied, rejoin_id))
+        Ok(Server::new(self.clone(), state, applied_index, rejoin_id))
     }
 
     fn check_ranges(&self) -> Result<()> {

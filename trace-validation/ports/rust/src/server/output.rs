@@ -1,5 +1,5 @@
-use super::{Packet, Save, Status};
-use crate::Name;
+use super::{Packet, Save};
+use crate::{Answer, Name, Status};
 use std::sync::Arc;
 
 /// What a server asks its caller to do, in the order of these fields.
@@ -26,36 +26,4 @@ pub struct Output {
 pub struct Command {
     pub index: u64,
     pub bytes: Arc<[u8]>,
-}
-
-/// How a request has ended.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Answer {
-    pub request: u64,
-    pub outcome: Outcome,
-    /// Only a hint.
-    pub leader: Option<Name>,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Outcome {
-    /// It has taken effect. The index is a write's own, or else one that the state machine has reached.
-    Done(u64),
-    /// It has had no effect, and never will.
-    Refused(Reason),
-    /// It may have taken effect, or may do so later.
-    Unknown(Reason),
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Reason {
-    NotLeader,
-    Transferring,
-    Busy,
-    TooLarge,
-    Timeout,
-    Unavailable,
-    NotAVoter,
-    OtherVoters,
-    Replaced,
 }

@@ -1,5 +1,6 @@
+use super::kernel::{CompactedPrefix, StoredSnapshot};
 use crate::codec::Encoder;
-use crate::core::{Entry, Snapshot, Voters};
+use crate::core::Entry;
 use crate::{require, Error, Name, Names, Result};
 
 /// Identifies a server and its cluster. It never changes, and is persisted with the server's state.
@@ -15,43 +16,6 @@ impl ServerIdentity {
     pub fn cluster(&self) -> u32 {
         Encoder::new(0).name_or_empty(self.cluster_name.as_ref()).names(&self.first_voters).checksum()
     }
-}
-
-/// Metadata for the log prefix that compaction has discarded.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CompactedPrefix {
-    pub snapshot: Snapshot,
-    /// The voters at the snapshot index or, in joint consensus, the incoming voters.
-    pub target: Names,
-}
-
-impl CompactedPrefix {
-    pub fn new(snapshot: Snapshot, target: Names) -> Result<CompactedPrefix> {
-        require(snapshot.voters.sets().contains(&target), "a snapshot's voters do not lead to its target")?;
-        Ok(CompactedPrefix { snapshot, target })
-    }
-
-    /// Creates the metadata for a compacted log that still has the initial configuration.
-    pub fn of(index: u64, term: u64, first_voters: &Names) -> CompactedPrefix {
-        CompactedPrefix {
-            snapshot: Snapshot { index, term, voters: Voters::of(first_voters) },
-            target: first_voters.clone(),
-        }
-    }
-
-    pub fn index(&self) -> u64 {
-        self.snapshot.index
-    }
-}
-
-/// Metadata for a state machine snapshot that the application has taken or received.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct StoredSnapshot {
-    pub index: u64,
-    /// An upper bound on the index of the snapshot's last client command.
-    pub last_command: u64,
-    /// None if a persistent state machine takes the place of the snapshot, or the index is 0.
-    pub name: Option<Name>,
 }
 
 /// One atomic write: a header that replaces the previous one, and a log suffix.

@@ -66,7 +66,7 @@ impl Session {
     fn begin(&mut self, start: impl Fn(&Session) -> Result<Server>) -> Result<Reply> {
         *self = Session::default();
         let server = start(self)?;
-        Ok(Reply::ok().flag("hasOutput", self.server.insert(server).has_output()))
+        Ok(Reply::ok().flag("hasOutput", self.server.insert(server).has_output()?))
     }
 
     fn builder(&self, id: &str, first_voters: &str, settings: &[&str]) -> Result<Builder> {
@@ -111,10 +111,10 @@ impl Session {
             ["compact", index] => server.compact(number(index), None)?,
             ["compact", index, snapshot] => server.compact(number(index), Some(&name(snapshot)?))?,
             ["offerSnapshot", index, snapshot] => server.offer_snapshot(number(index), &name(snapshot)?)?,
-            ["setLearners", learners] => server.set_learners(items(learners).map(name).collect::<Result<_>>()?),
+            ["setLearners", learners] => server.set_learners(items(learners).map(name).collect::<Result<_>>()?)?,
             ["saved"] => server.saved(&self.saving.take().ok_or(Error::Invalid("no Save is being written"))?)?,
             ["takeOutput"] => {
-                let output = server.take_output();
+                let output = server.take_output()?;
                 reply = Reply::output(&output);
                 self.saving = output.save.or(self.saving.take());
             }
@@ -122,7 +122,7 @@ impl Session {
             ["status"] => reply = Reply::status(&server.status()),
             _ => reply = reply.field("request", request(server, words)?),
         }
-        Ok(reply.flag("hasOutput", server.has_output()))
+        Ok(reply.flag("hasOutput", server.has_output()?))
     }
 }
 
