@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -72,6 +73,37 @@ class GeneratedProgramsTest {
                         .map(body -> new Program(head + body + tail, Set.of()))
                         .toList());
         assertFalse(verdicts.containsKey(Verdict.REFUSED), verdicts::toString);
+    }
+
+    @Example
+    void exactArithmeticIsProvedUpToTheLimits() throws IOException, ReflectiveOperationException {
+        checkLongs(
+                "Math.addExact(7L, n)",
+                "Math.subtractExact(7L, n)",
+                "Math.addExact(Long.MAX_VALUE - n, n)",
+                "Math.subtractExact(Long.MIN_VALUE + n, n)");
+        assertEquals(Set.of(Verdict.EXACT), verdicts.keySet());
+    }
+
+    /** The executor does not know the result of an operation on bits. */
+    @Example
+    void exactArithmeticMustNotOverflow() throws IOException, ReflectiveOperationException {
+        checkLongs(
+                "Math.addExact(Long.MAX_VALUE - n, n + 1)",
+                "Math.subtractExact(Long.MIN_VALUE + n, n + 1)",
+                "Math.addExact(Long.MAX_VALUE | n, 1)");
+        assertEquals(Set.of(Verdict.CAUGHT), verdicts.keySet());
+    }
+
+    private void checkLongs(String... expressions) throws IOException, ReflectiveOperationException {
+        String method = "(Box box, int a, long b, boolean p, int n, String x, String y, List<String> names,"
+                + " List<Point> points) { return new Result(a, %s, p, x, new Point(n), box, new ArrayList<>(),"
+                + " new TreeSet<>(), new TreeMap<>(), new long[0]); }";
+        check(
+                1,
+                Stream.of(expressions)
+                        .map(value -> new Program(method.formatted(value), Set.of()))
+                        .toList());
     }
 
     private void check(long seed, int count) throws IOException, ReflectiveOperationException {
