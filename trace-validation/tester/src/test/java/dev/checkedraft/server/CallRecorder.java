@@ -42,7 +42,7 @@ final class CallRecorder {
                 .add("maxWaitingBytes=" + settings.maxWaitingBytes())
                 .add("maxKeptBytes=" + settings.maxKeptBytes())
                 .add("tailBytes=" + settings.tailBytes());
-        if (leases != null) {
+        if (!leases.equals(Settings.Leases.NONE)) {
             clock = leases.clock().getAsLong();
             line.add("leases=" + leases.duration() + ":" + leases.drift()).add("clock=" + word(clock));
         }
@@ -53,7 +53,7 @@ final class CallRecorder {
         if (isFull) {
             return;
         }
-        if (leases != null && leases.clock().getAsLong() != clock) {
+        if (leases.clock().getAsLong() != clock) {
             clock = leases.clock().getAsLong();
             inputs.add("clock " + word(clock));
         }
