@@ -128,6 +128,8 @@
               <targetTests>
                 <param>dev.checkedraft.core.*</param>
                 <param>dev.checkedraft.embedded.*</param>
+                <param>dev.checkedraft.kernel.*</param>
+                <param>dev.checkedraft.server.*</param>
               </targetTests>
               <!-- Only the simulator calls it, from another module. -->
               <excludedClasses>
@@ -135,6 +137,7 @@
               </excludedClasses>
               <!-- These take many seconds for each mutant, or read the unchanged classes. -->
               <excludedTestClasses>
+                <param>*.OneServerTest</param>
                 <param>*.ServerPropertyTest</param>
                 <param>*.OperationsPropertyTest</param>
                 <param>*.PlantedServerBugsTest</param>

@@ -78,6 +78,10 @@ public final class Answer {
     /**
      * For a successful write, the index of its {@link Command}, which is in the same output. For any other successful
      * request, an index that the state machine will have reached once this output is applied. Otherwise 0.
+     *
+     * <p>A read's index is at least that of every command that any server had delivered when the read was requested. You
+     * may therefore serve the read once the state machine has applied all commands up to this index, even if later ones
+     * are still waiting.
      */
     public long index() {
         return index;

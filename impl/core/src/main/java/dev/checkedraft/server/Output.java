@@ -16,7 +16,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *   <li>Delete the {@link #unusedSnapshots}.
  * </ol>
  *
- * <p>Steps 1 and 2 of later outputs may overlap with steps 3 to 6 of this one.
+ * <p>Steps 1 and 2 of later outputs may overlap with steps 3 to 6 of this one. A successful read need only wait for the
+ * commands up to its {@link Answer#index}.
  *
  * <p>With the synchronous API, {@link ServerBuilder#start}, the first step is to persist the {@link #record} instead.
  * <b>Do nothing else with this output until its record and all earlier records are durable.</b> Otherwise a crash can
@@ -64,6 +65,9 @@ public final class Output {
      * The state to persist, or null if there is none. Write it on any thread, and call {@link RaftServer#saved} once it
      * is durable. Only then does the server issue the next {@code Save}, which batches all changes made in the
      * meantime. If the write fails, discard the server and reopen it from durable state.
+     *
+     * <p><b>An outstanding write must not land after reopening.</b> Wait until it has finished or can no longer take
+     * effect before you read the state, or it could overwrite what the new server persists.
      *
      * @throws UnsupportedOperationException if the server was created by {@link ServerBuilder#start}
      */
@@ -117,7 +121,10 @@ public final class Output {
         return restoreIndex;
     }
 
-    /** The commands to apply, in order. */
+    /**
+     * The commands to apply, in order. They are committed, and every later read reflects them. Any server, including a
+     * follower, may therefore answer a client's write as soon as it has applied the command.
+     */
     public List<Command> commands() {
         return commands;
     }
