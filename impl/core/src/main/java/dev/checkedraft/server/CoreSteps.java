@@ -18,6 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * Makes the policy's kernel calls that step the core. After each one, it updates the {@link LogSizes} and the
  * {@link Configurations}, and notifies the {@link StepObserver}. The rest of the policy never handles a {@link Ready}.
+ *
+ * <p>Invariant: {@code sizes} and {@code configurations} describe the core's log.
  */
 final class CoreSteps {
     private final Settings settings;

@@ -26,7 +26,9 @@ final class FailStop {
      * would tell the application that nothing has changed.
      */
     RuntimeException stop(Throwable e) {
-        failure = e;
+        if (failure == null) {
+            failure = e;
+        }
         if (e instanceof Error error) {
             throw error;
         } else if (e instanceof InvalidInputException) {
