@@ -740,6 +740,13 @@ HandedOutResult == handedOut
 IsCommittedArguments == <<msg.term, upTo>>
 IsCommittedResult    == upTo \in (compacted[self] + 1)..commitIndex[self] /\ log[self][upTo].term = msg.term
 
+\* The entries after msg.prevLogIndex and up to upTo.
+LogRangeGiven     == compacted[self] <= msg.prevLogIndex /\ msg.prevLogIndex <= upTo /\ upTo <= Len(log[self])
+LogRangeArguments == <<msg.prevLogIndex + 1, upTo>>
+LogRangeReturns(list) == msg.prevLogIndex + list.size = upTo /\ Holds(list, log[self], msg.prevLogIndex)
+
+IsCandidateResult == role[self] = Raft!Candidate
+
 \* No step of the spec. The argument is the server's Config, with one more server at the end of its list.
 Longer(list) == [k \in 1..(Len(list) + 1) |-> IF k <= Len(list) THEN list[k] ELSE peer]
 
