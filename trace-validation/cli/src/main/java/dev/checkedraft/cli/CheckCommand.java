@@ -108,7 +108,8 @@ final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--steps",
             paramLabel = "N",
-            description = "with hunt or hunt-members: take up to N random steps; default: 200000")
+            description =
+                    "with hunt or hunt-members: take up to N random steps, or 50 percent more if a lemma fails; default: 200000")
     private @Nullable Integer steps;
 
     @Option(
@@ -219,7 +220,7 @@ final class CheckCommand implements Callable<Integer> {
                         spec,
                         Objects.requireNonNullElse(seed, 1L),
                         limit,
-                        far -> line.show("%s: %,d of %,d random steps", spec.model, far, limit));
+                        far -> line.show("%s: %,d random steps", spec.model, far));
             } finally {
                 line.clear();
             }

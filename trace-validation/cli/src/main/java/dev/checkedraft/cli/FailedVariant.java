@@ -84,7 +84,7 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
         ProgressLine line = new ProgressLine();
         try {
             VariantVerdict verdict = VariantCheck.run(
-                    SpecFiles.in(spec), WalkedSpec.RAFT, 1, steps, done -> line.show("%,d of %,d steps", done, steps));
+                    SpecFiles.in(spec), WalkedSpec.RAFT, 1, steps, done -> line.show("%,d steps", done));
             return new FailedVariant(verdict.kind() == VariantVerdict.Kind.VIOLATED, verdict.lines());
         } catch (IOException e) {
             // The proof's verdict stands without the walks.

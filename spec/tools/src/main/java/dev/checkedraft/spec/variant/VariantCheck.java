@@ -31,7 +31,7 @@ public final class VariantCheck {
     }
 
     /**
-     * Walks until a safety property is violated, or for this many steps.
+     * Walks until a safety property is violated, or for this many steps, and half as many more if a lemma fails.
      *
      * @param progress receives the number of steps so far
      * @throws IOException if the spec cannot be read or walked; the message is one line for the user

@@ -77,6 +77,49 @@ class VariantCheckTest {
         assertTrue(Objects.requireNonNull(verdict.run()).steps().size() < 20, verdict.toString());
     }
 
+    private void assertFullSearchRefutes(String text) throws IOException {
+        // The higher limit keeps a slow machine from ending the search early.
+        VariantVerdict verdict = VariantCheck.run(spec, WalkedSpec.RAFT, 1, 3 * VariantCheck.STEPS, steps -> {});
+        String output = String.join("\n", verdict.lines());
+        assertEquals(Kind.VIOLATED, verdict.kind(), output);
+        assertTrue(output.contains(text), output);
+        assertTrue(verdict.steps() <= VariantCheck.STEPS * 3 / 2, verdict.steps() + " steps with seed 1");
+    }
+
+    /** The target has caught up when TimeoutNow is sent, so only a delayed one is unsafe. */
+    @Test
+    @Tag("long") // takes up to a full search
+    void refutesALeadershipTransferThatSkipsTheLogCheck() throws IOException {
+        edit("lastLogTerm) ==", "lastLogTerm, force) ==");
+        edit("|-> lastLogTerm]", "|-> lastLogTerm, force |-> force]");
+        edit("StartElection(i) ==", "Campaign(i, force) ==");
+        edit("LastTerm(log[i])) : j", "LastTerm(log[i]), force) : j");
+        edit("/\\ upToDate", "/\\ (m.force \\/ upToDate)");
+        edit("Receive(m) ==", """
+                StartElection(i) == Campaign(i, FALSE)
+                HandleTimeoutNow(i, m) ==
+                    IF m.term = currentTerm[i] /\\ role[i] = Follower
+                    THEN Campaign(i, TRUE)
+                    ELSE UNCHANGED serverVars /\\ Send({})
+                Receive(m) ==""");
+        addArms("[] m.type = \"TimeoutNow\" -> HandleTimeoutNow(m.to, m)");
+        addAction("""
+                Transfer(i, j) ==
+                    /\\ role[i] = Leader /\\ j # i /\\ matchIndex[i][j] = Len(log[i])
+                    /\\ UNCHANGED serverVars
+                    /\\ Send({[type |-> "TimeoutNow", term |-> currentTerm[i], from |-> i, to |-> j]})
+                """, "\\E j \\in Server : Transfer(i, j)");
+        assertFullSearchRefutes("TimeoutNow");
+    }
+
+    /** The leader must lose the acknowledged entries and be elected again, which takes five servers. */
+    @Test
+    @Tag("long") // takes up to a full search
+    void refutesALeaderThatCountsAcknowledgementsOfAnOlderTerm() throws IOException {
+        edit("m.term = currentTerm[i] /\\ role[i] = Leader", "m.term <= currentTerm[i] /\\ role[i] = Leader");
+        assertFullSearchRefutes("Server = {s1, s2, s3, s4, s5}");
+    }
+
     @Test
     @Tag("long") // loads TLC
     void namesEachReasonWhySafetyIsUndecided() throws IOException {

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.FcnRcdValue;
@@ -25,6 +26,16 @@ final class Draws {
 
     static <T> T any(List<T> list, Random random) {
         return list.get(random.nextInt(list.size()));
+    }
+
+    /** The cheapest of a few random elements. */
+    static <T> T cheapest(List<T> list, int contenders, ToDoubleFunction<T> cost, Random random) {
+        T best = any(list, random);
+        for (int k = 1; k < contenders; k++) {
+            T other = any(list, random);
+            best = cost.applyAsDouble(other) < cost.applyAsDouble(best) ? other : best;
+        }
+        return best;
     }
 
     static double oneOf(Random random, double... values) {

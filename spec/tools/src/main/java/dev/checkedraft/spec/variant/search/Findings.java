@@ -1,9 +1,11 @@
 package dev.checkedraft.spec.variant.search;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Evaluates the properties at the end of each run, and keeps the first run for each kind of failure. */
@@ -35,7 +37,8 @@ final class Findings {
         return isUnsafe || invalidSteps >= MOST_ERRORS;
     }
 
-    void check(Run run, boolean isThorough) {
+    /** Returns the properties that fail. A lemma that has failed before is always checked. */
+    List<Property> check(Run run, boolean isThorough) {
         String historyError = run.historyError;
         if (run.error != null) {
             invalid = invalid == null ? run : invalid;
@@ -43,24 +46,40 @@ final class Findings {
         } else if (historyError != null) {
             unchecked.putIfAbsent("HistoryNext", historyError);
         }
+        return failing(run, property -> property.isDue(run, isThorough || violated.containsKey(property)));
+    }
+
+    /** Returns the proof's lemmas that fail. They are slow, but expose a mistake long before it violates safety. */
+    List<Property> checkProof(Run run, boolean isThorough) {
+        return failing(run, lemma -> lemma.isSampled && hasValue(lemma) && (isThorough || violated.containsKey(lemma)));
+    }
+
+    private List<Property> failing(Run run, Predicate<Property> isDue) {
+        List<Property> failed = new ArrayList<>();
         for (Property property : properties) {
-            if (!isUnsafe
-                    && property.isDue(run, isThorough)
-                    && !violated.containsKey(property)
-                    && violates(run, property)) {
-                violated.put(property, run);
+            if (!isUnsafe && isDue.test(property) && violates(run, property)) {
+                failed.add(property);
+                violated.putIfAbsent(property, run);
                 isUnsafe = !property.isLemma;
             }
         }
+        return failed;
     }
 
-    /** Checks the proof's lemmas, until one fails. They are slow, but expose a mistake long before it does harm. */
-    void checkProof(Run run) {
-        for (Property lemma : properties) {
-            if (lemma.isSampled && violated.isEmpty() && !errors.containsKey(lemma) && violates(run, lemma)) {
-                violated.put(lemma, run);
+    /** Bisects a run that violates a lemma, for a prefix whose last step breaks it. */
+    Run onset(Run run, Property lemma) {
+        List<Run> prefixes = run.prefixes();
+        int holds = -1;
+        int fails = run.length;
+        while (fails - holds > 1) {
+            int middle = (holds + fails) / 2;
+            if (violates(prefixes.get(middle), lemma)) {
+                fails = middle;
+            } else {
+                holds = middle;
             }
         }
+        return prefixes.get(fails);
     }
 
     boolean hasValue(Property property) {

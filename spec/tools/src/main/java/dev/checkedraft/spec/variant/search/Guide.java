@@ -3,23 +3,21 @@ package dev.checkedraft.spec.variant.search;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tlc2.value.impl.RecordValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
  * Chooses the steps of one walk, without knowing any action by name. Uniformly random steps rarely finish an election or
  * a commit, so it usually delivers the newest message. Most walks also consist of episodes, in which one server acts and
- * reaches only a bare majority or fewer. Each walk has its own loss rate and action weights.
+ * reaches only some of the others. Each walk has its own rates of lost and late messages, and its own action weights.
  */
 final class Guide {
     private static final int ATTEMPTS = 16;
-    private static final Value TO = new StringValue("to");
 
     private final Stepper stepper;
+    private final LateMessages lateMessages;
+    private final Episodes episodes;
     private final Random random;
 
     /** Each disjunct occurs as often as its weight says. */
@@ -30,31 +28,40 @@ final class Guide {
     private final double eagerness;
     private final double loss;
 
+    /** The chance of trying a late message instead of an action. */
+    private final double lateness;
+
+    private boolean isFirstStep = true;
+
     /** The chance that an episode ends before an action; 0 in a walk without episodes. */
     private final double turnover;
 
     /** The servers of this episode, beginning with the one that acts. */
     private List<Value> connected = List.of();
 
-    private final List<Value> pending = new ArrayList<>();
+    private final List<Envelope> pending = new ArrayList<>();
 
     /** The last action again, for the episode's other servers. */
     private final List<Move> broadcast = new ArrayList<>();
 
-    Guide(Stepper stepper, List<Disjunct> disjuncts, List<Value> servers, Random random) {
+    Guide(Stepper stepper, List<Disjunct> disjuncts, LateMessages lateMessages, List<Value> servers, Random random) {
+        this.lateMessages = lateMessages;
+        lateness = Draws.oneOf(random, 0, 0.1, 0.4);
         this.stepper = stepper;
         this.random = random;
-        this.servers = new ArrayList<>(servers);
+        this.servers = servers;
+        episodes = new Episodes(servers, random);
         for (Disjunct disjunct : disjuncts) {
             // An action with many parameters has many different steps.
-            int variety = stepper.takenDisjuncts.getOrDefault(disjunct, 0) > 2 ? 4 : 1;
-            weighted.addAll(Collections.nCopies(variety * (int) Draws.oneOf(random, 2, 6, 18), disjunct));
+            int parameters = stepper.takenDisjuncts.getOrDefault(disjunct, 0);
+            int variety = parameters > 2 ? 8 : parameters == 2 ? 3 : 1;
+            weighted.addAll(Collections.nCopies(variety * (int) Draws.oneOf(random, 1, 3, 9), disjunct));
         }
         // A disjunction that one step reaches twice may need a different branch each time.
         weighted.add(Disjunct.WHOLE);
         receivers = new ArrayList<>(
                 disjuncts.stream().filter(one -> one.receiver() != null).toList());
-        turnover = Draws.oneOf(random, 0, 0.25, 0.5);
+        turnover = Draws.oneOf(random, 0, 0.25, 0.5, 0.5, 0.75);
         eagerness = turnover > 0 ? Draws.oneOf(random, 0.9, 1) : Draws.oneOf(random, 0.5, 0.8, 0.95, 1);
         loss = turnover > 0 ? 0 : Draws.oneOf(random, 0, 0.1, 0.3);
     }
@@ -62,10 +69,13 @@ final class Guide {
     /** The run with one more step; null if none is found. */
     @Nullable
     Run extend(Run run) {
-        List<Value> sent = new ArrayList<>(run.sent);
+        List<Envelope> sent = new ArrayList<>(run.sent);
         Collections.shuffle(sent, random);
         sent.removeIf(message -> isCutOff(message) || random.nextDouble() < (run.sent.size() > 1 ? loss : loss / 3));
-        pending.addAll(sent);
+        // Half of the walks leave the messages in flight with which an archived run ends.
+        if (!isFirstStep || random.nextBoolean()) {
+            pending.addAll(sent);
+        }
         Run longer = null;
         while (longer == null && !pending.isEmpty() && random.nextDouble() < eagerness) {
             longer = deliver(run, pending.remove(pending.size() - 1));
@@ -73,24 +83,30 @@ final class Guide {
         if (longer == null && !broadcast.isEmpty()) {
             longer = stepper.step(run, broadcast.remove(broadcast.size() - 1));
         }
+        if (longer == null && random.nextDouble() < (isFirstStep ? 0.5 : lateness)) {
+            longer = lateMessages.deliver(run, message -> deliver(run, message), random);
+            if (longer != null && !longer.sent.isEmpty()) {
+                // Its receiver may be outside the episode, and must get the responses to what it sent.
+                connected = List.of();
+            }
+        }
+        isFirstStep = false;
         return longer != null ? longer : act(run);
     }
 
-    private boolean isCutOff(Value message) {
-        Value receiver = receiver(message);
-        return !connected.isEmpty() && Move.hasSame(servers, receiver) && !Move.hasSame(connected, receiver);
-    }
-
-    /** Whom a message is for; a placeholder if it does not say. */
-    static Value receiver(Value message) {
-        return Objects.requireNonNullElse(((RecordValue) message).select(TO), TO);
+    private boolean isCutOff(Envelope message) {
+        Value receiver = message.to();
+        return !connected.isEmpty()
+                && receiver != null
+                && Move.hasSame(servers, receiver)
+                && !Move.hasSame(connected, receiver);
     }
 
     /** Prefers an action that handles the message to one that only drops or duplicates it. */
-    private @Nullable Run deliver(Run run, Value message) {
+    private @Nullable Run deliver(Run run, Envelope envelope) {
         Collections.shuffle(receivers, random);
         for (Disjunct receiver : receivers) {
-            Run longer = stepper.step(run, new Move(receiver, message, List.of(), List.of()));
+            Run longer = stepper.step(run, new Move(receiver, envelope.message(), List.of(), List.of()));
             if (longer != null && (!longer.sent.isEmpty() || longer.changesServers || !longer.canContinue())) {
                 return longer;
             }
@@ -100,20 +116,22 @@ final class Guide {
 
     private @Nullable Run act(Run run) {
         if (turnover > 0 && (connected.isEmpty() || random.nextDouble() < turnover)) {
-            Collections.shuffle(servers, random);
-            int size = random.nextInt(3) == 0 ? 1 + random.nextInt(servers.size()) : servers.size() / 2 + 1;
-            connected = List.copyOf(servers.subList(0, size));
+            connected = episodes.next(run);
         }
-        for (int k = 0; k < ATTEMPTS; k++) {
-            Disjunct disjunct = Draws.any(weighted, random);
+        List<Disjunct> untried = new ArrayList<>(weighted);
+        for (int k = 0; k < ATTEMPTS && !untried.isEmpty(); k++) {
+            Disjunct disjunct = Draws.any(untried, random);
             Value message = disjunct.receiver() != null && random.nextBoolean() ? recent(run) : null;
             Run longer = stepper.step(run, new Move(disjunct, message, connected, List.of()));
             // Most old messages are only rejected.
             if (longer != null && (disjunct.receiver() == null || longer.changesServers || random.nextInt(4) == 0)) {
                 planBroadcast(longer);
                 return longer;
+            } else if (!connected.isEmpty()) {
+                untried.removeIf(disjunct::equals);
             }
         }
+        connected = List.of();
         return null;
     }
 
@@ -137,7 +155,7 @@ final class Guide {
     private @Nullable Value recent(Run run) {
         for (Run at = run; at != null; at = at.parent) {
             if (!at.sent.isEmpty() && random.nextInt(4) == 0) {
-                return Draws.any(at.sent, random);
+                return Draws.any(at.sent, random).message();
             }
         }
         return null;

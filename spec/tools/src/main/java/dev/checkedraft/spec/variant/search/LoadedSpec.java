@@ -46,9 +46,13 @@ final class LoadedSpec {
     /** The variables of Raft.tla, without the history. */
     final List<UniqueString> ownVariables;
 
+    /** The history variable with the committed entries. */
+    final UniqueString committed;
+
     LoadedSpec(FastTool tool, PropertiesModule module) {
         this.tool = tool;
         this.module = module;
+        committed = UniqueString.uniqueStringOf(module.nameOf("committed"));
         sources = module.sources();
         variables = names(tool.getRootModule().getVariableDecls());
         protocol =

@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.variant.search;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -28,14 +27,15 @@ record Move(Disjunct disjunct, @Nullable Value message, List<Value> servers, Lis
         return message != null && Objects.equals(site, disjunct.receiver()) ? message : null;
     }
 
-    /** Moves a preferred server to the front of some witnesses, if it is among them. */
-    void prefer(int position, List<Value> witnesses, Random random) {
+    /** Narrows some witnesses to a preferred server, if it is among them. */
+    List<Value> narrow(int position, List<Value> witnesses, Random random) {
         if (servers.size() > Math.min(position, 1)) {
             Value server = servers.get(position == 0 ? 0 : 1 + random.nextInt(servers.size() - 1));
             if (hasSame(witnesses, server)) {
-                Collections.swap(witnesses, 0, witnesses.indexOf(server));
+                return List.of(server);
             }
         }
+        return witnesses;
     }
 
     /** Whether a given value is in a set, whose elements may be of a type that TLC cannot compare it with. */

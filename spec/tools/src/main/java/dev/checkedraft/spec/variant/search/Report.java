@@ -98,7 +98,7 @@ final class Report {
         neverTaken.stream()
                 .filter(name -> !walks.text.isOriginal(name))
                 .forEach(name -> doubts.add(name + " was never taken: check its enabling condition"));
-        if (walks.archive.mostCommitted == 0) {
+        if (walks.mostCommitted == 0) {
             doubts.add("no cluster of several servers ever committed an entry");
         }
         return doubts;
@@ -112,7 +112,7 @@ final class Report {
                 walks.spec.protocol.getName(),
                 walks.seed,
                 walks.longestRun,
-                walks.archive.mostCommitted));
+                walks.mostCommitted));
         lines.add("  servers: "
                 + walks.sizes.stream().distinct().map(String::valueOf).collect(Collectors.joining(", ")));
         walks.constants.describe().forEach(line -> lines.add("  " + line));

@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.Value;
 
 /** A run of the spec: its last state and step, and the run before that step. */
 final class Run {
@@ -25,7 +24,7 @@ final class Run {
     /** Whether the last step changed more than the messages. */
     boolean changesServers;
 
-    final List<Value> sent = new ArrayList<>();
+    final List<Envelope> sent = new ArrayList<>();
 
     /** Why the last step cannot be evaluated, in which case the state is incomplete. */
     @Nullable
@@ -34,6 +33,8 @@ final class Run {
     /** Why the history variables cannot record the last step, in which case they are unchanged. */
     @Nullable
     String historyError;
+
+    private @Nullable Outline outline;
 
     Run(@Nullable Run parent, Constants.Setting setting, TLCState state, Disjunct disjunct, Sampler step) {
         this.parent = parent;
@@ -50,6 +51,26 @@ final class Run {
 
     boolean canContinue() {
         return error == null && historyError == null;
+    }
+
+    Outline outline() {
+        if (outline == null) {
+            outline = new Outline(this, step.spec.committed);
+        }
+        return outline;
+    }
+
+    Outline outlineBefore() {
+        return parent == null ? outline() : parent.outline();
+    }
+
+    /** The messages of all steps, the newest first. */
+    List<Envelope> allSent() {
+        List<Envelope> all = new ArrayList<>();
+        for (Run at = this; at != null; at = at.parent) {
+            all.addAll(at.sent);
+        }
+        return all;
     }
 
     /** All prefixes, from the initial state to this run. */

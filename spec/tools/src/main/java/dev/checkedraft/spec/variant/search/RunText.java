@@ -70,7 +70,7 @@ final class RunText {
         if (arguments.size() > 1
                 && run.sent.size() == 1
                 && arguments.stream().noneMatch(TlaValue.Struct.class::isInstance)) {
-            detail = TlcConversion.from(run.sent.get(0));
+            detail = TlcConversion.from(run.sent.get(0).message());
         }
         return new Counterexample.Step(
                 !name.isEmpty() ? name : leaf == null ? "Next" : unnamed(leaf),

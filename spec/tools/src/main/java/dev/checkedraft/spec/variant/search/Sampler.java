@@ -74,7 +74,7 @@ final class Sampler {
     @Nullable
     SemanticNode evaluated;
 
-    private final LoadedSpec spec;
+    final LoadedSpec spec;
     private final Random random;
     private final Move move;
     private final boolean isInitial;
@@ -231,8 +231,8 @@ final class Sampler {
         if (set instanceof SetEnumValue listed && listed.elems.size() <= WITNESSES) {
             drawn.addAll(Draws.elements(set));
             Collections.shuffle(drawn, random);
-            move.prefer(choices.size(), drawn, random);
-            return drawn.subList(0, Math.min(count, drawn.size()));
+            List<Value> preferred = move.narrow(choices.size(), drawn, random);
+            return preferred.subList(0, Math.min(count, preferred.size()));
         }
         if (set instanceof IntervalValue range && range.low <= range.high && random.nextBoolean()) {
             // Most slices of a log are rejected or change nothing. A low start and a high count give one that has an

@@ -38,10 +38,10 @@ final class Shrinker {
             if (next != null && fails.test(next)) {
                 return next;
             } else if (next != null && next.canContinue()) {
-                for (Value message : old.sent) {
+                for (Envelope message : old.sent) {
                     next.sent.stream()
                             .filter(other -> receiver(other).equals(receiver(message)))
-                            .forEach(other -> replaced.put(message, other));
+                            .forEach(other -> replaced.put(message.message(), other.message()));
                 }
                 at = next;
             }
@@ -49,7 +49,7 @@ final class Shrinker {
         return run;
     }
 
-    private static String receiver(Value message) {
-        return Guide.receiver(message).toString();
+    private static String receiver(Envelope message) {
+        return String.valueOf(message.to());
     }
 }

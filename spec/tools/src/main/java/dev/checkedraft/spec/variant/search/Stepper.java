@@ -205,7 +205,7 @@ final class Stepper {
 
     /** Adds the new records in a set or bag, and returns whether it has changed. It avoids sorting a set that only grows. */
     @SuppressWarnings("ReferenceEquality") // as above
-    private static boolean noteSent(Value old, Value now, List<Value> sent) {
+    private static boolean noteSent(Value old, Value now, List<Envelope> sent) {
         List<Value> before = contents(old);
         List<Value> after = contents(now);
         int same = 0;
@@ -214,8 +214,8 @@ final class Stepper {
         }
         Value others = new SetEnumValue(before.subList(same, before.size()).toArray(Value[]::new), false);
         for (Value message : after.subList(same, after.size())) {
-            if (message instanceof RecordValue && !Move.isIn(message, others)) {
-                sent.add(message);
+            if (message instanceof RecordValue fields && !Move.isIn(message, others)) {
+                sent.add(Envelope.of(fields));
             }
         }
         return (now instanceof SetEnumValue && same == before.size()) ? after.size() > same : differ(old, now);

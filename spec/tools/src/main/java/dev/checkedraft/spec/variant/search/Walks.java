@@ -6,6 +6,7 @@ import dev.checkedraft.spec.variant.VariantText;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -19,16 +20,19 @@ final class Walks {
     private static final int LENGTH = 25;
 
     /** The proof's lemmas compare all pairs of messages, so they are checked only at the end of a short run. */
-    private static final int LONGEST_FOR_PROOF = 50;
+    private static final int LONGEST_FOR_PROOF = 70;
 
-    /** Lemmas cost more than steps, and fail much sooner than safety, so only one walk in so many checks them. */
-    private static final int LEMMA_INTERVAL = 5;
+    /** Lemmas cost more than steps, and fail much sooner than safety, so only one walk in so many checks them all. */
+    private static final int LEMMA_INTERVAL = 8;
 
     /** A spec whose steps take more CPU time than this gets fewer of them. A short search is allowed the time of a full one. */
     private static final long NANOS_PER_STEP = 140_000;
 
     /** The share of the walks for each number of servers; 4 for any other. */
     private static final Map<Integer, Integer> SHARES = Map.of(1, 1, 2, 1, 3, 16, 5, 8);
+
+    /** Small clusters have few shapes, so the walks prefer large ones after this many steps. */
+    private static final int EARLY_STEPS = 40_000;
 
     final LoadedSpec spec;
     final VariantText text;
@@ -37,7 +41,6 @@ final class Walks {
     final Constants constants;
     final Stepper stepper;
     final Findings findings;
-    final Archive archive;
     final List<Disjunct> disjuncts = new ArrayList<>();
 
     /** The numbers of servers that have an initial state, each as often as its share says. */
@@ -45,6 +48,11 @@ final class Walks {
 
     int steps;
     int longestRun;
+
+    /** The most entries that a run of several servers has committed. */
+    int mostCommitted;
+
+    private final Map<Integer, Archive> archives = new HashMap<>();
     private final Random random;
 
     Walks(LoadedSpec spec, VariantText text, long seed) {
@@ -56,7 +64,6 @@ final class Walks {
         constants = Constants.choose(spec, random);
         stepper = new Stepper(spec, random, theorems.unchecked);
         findings = new Findings(theorems);
-        archive = new Archive(spec);
     }
 
     void search(int limit, IntConsumer progress) {
@@ -71,19 +78,27 @@ final class Walks {
         disjuncts.addAll(Disjunct.WHOLE.split(
                 stepper.raft.next(),
                 stepper.networks.stream().map(UniqueString::toString).toList()));
-        long deadline = cpuTime() + NANOS_PER_STEP * Math.max(limit, VariantCheck.STEPS);
-        for (int walk = 0; steps < limit && !findings.isFinal() && cpuTime() < deadline; walk++) {
-            int size = Draws.any(sizes, random);
-            Run known = random.nextInt(6) == 0 ? null : archive.pick(size, random);
+        long started = cpuTime();
+        for (int walk = 0; steps < allowed(limit) && !findings.isFinal() && hasTime(started, limit); walk++) {
+            int size = Draws.cheapest(sizes, steps < EARLY_STEPS ? 1 : 2, servers -> -servers, random);
+            Archive archive = archives.computeIfAbsent(size, first -> new Archive());
+            Run known = random.nextInt(10) == 0 ? null : archive.pick(random);
             Run from =
                     known != null ? known : start(Draws.any(constants.settings.getOrDefault(size, List.of()), random));
             if (from != null) {
-                // A few long walks reach what takes many steps that change no log.
-                int length = random.nextInt(64) == 0 ? 6 * LENGTH : LENGTH;
-                walk(from, Math.min(limit, steps + length), walk % LEMMA_INTERVAL == 0);
+                walk(from, archive, allowed(limit), walk % LEMMA_INTERVAL == 0);
             }
             progress.accept(steps);
         }
+    }
+
+    /** A failed lemma makes a violation likely, so the search then goes on for half as long again. */
+    private long allowed(long usual) {
+        return findings.violated.isEmpty() ? usual : usual + usual / 2;
+    }
+
+    private boolean hasTime(long started, int limit) {
+        return cpuTime() - started < allowed(NANOS_PER_STEP * Math.max(limit, VariantCheck.STEPS));
     }
 
     private static long cpuTime() {
@@ -99,24 +114,37 @@ final class Walks {
         return run;
     }
 
-    private void walk(Run from, int limit, boolean withLemmas) {
+    private void walk(Run from, Archive archive, long limit, boolean withLemmas) {
         constants.use(from.setting);
-        Guide guide = new Guide(stepper, disjuncts, from.setting.servers, random);
+        Guide guide = new Guide(stepper, disjuncts, archive.lateMessages, from.setting.servers, random);
         Run run = from;
-        while (steps < limit && !findings.isFinal()) {
+        // Most violations need only short logs, so a walk ends once a log has grown a little. A few long walks reach
+        // the rest.
+        boolean isLong = random.nextInt(64) == 0;
+        int length = isLong ? 6 * LENGTH : LENGTH;
+        int growth = isLong ? length : (int) Draws.oneOf(random, 0, 0, 1, 1, 2, length);
+        int mostEntries = Math.max(2, from.outline().longestLog() + growth);
+        long end = Math.min(limit, steps + length);
+        while (steps < end && !findings.isFinal() && run.outline().longestLog() <= mostEntries) {
             steps++;
             Run longer = guide.extend(run);
             if (longer != null) {
-                findings.check(longer, withLemmas);
+                List<Property> failed = findings.check(longer, withLemmas);
                 if (longer.canContinue()) {
                     run = longer;
                     archive.add(run);
+                    failed.forEach(lemma -> archive.addFailure(lemma, longer));
+                    if (run.setting.servers.size() > 1) {
+                        mostCommitted = Math.max(mostCommitted, run.outline().commits);
+                    }
                     longestRun = Math.max(longestRun, run.length);
                 }
             }
         }
         if (run.length <= LONGEST_FOR_PROOF) {
-            findings.checkProof(run);
+            for (Property lemma : findings.checkProof(run, withLemmas)) {
+                archive.addFailure(lemma, findings.onset(run, lemma));
+            }
         }
     }
 }

@@ -1,0 +1,44 @@
+package dev.checkedraft.spec.variant.search;
+
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.Value;
+
+/**
+ * What the walks can tell about a message of any type.
+ *
+ * @param kind a hash of its strings and Booleans, such as its type
+ * @param term -1 if it has none
+ * @param index its highest number that is not a term; -1 if it has none
+ */
+record Envelope(
+        Value message,
+        int kind,
+        @Nullable Value from,
+        @Nullable Value to,
+        int term,
+        int index) {
+    static Envelope of(RecordValue message) {
+        int kind = 0;
+        int term = -1;
+        int index = -1;
+        for (int k = 0; k < message.names.length; k++) {
+            String name = message.names[k].toString();
+            if (message.values[k] instanceof StringValue text) {
+                kind += text.val.toString().hashCode();
+            } else if (message.values[k] instanceof BoolValue flag && flag.val) {
+                kind += name.hashCode();
+            } else if (message.values[k] instanceof IntValue number) {
+                if (name.equals("term")) {
+                    term = number.val;
+                } else if (!name.endsWith("Term")) {
+                    index = Math.max(index, number.val);
+                }
+            }
+        }
+        return new Envelope(message, kind, Outline.field(message, "from"), Outline.field(message, "to"), term, index);
+    }
+}

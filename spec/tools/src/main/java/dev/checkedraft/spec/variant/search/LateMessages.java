@@ -1,0 +1,58 @@
+package dev.checkedraft.spec.variant.search;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Function;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Delivers delayed and duplicated messages. A random one is usually ignored, so it prefers rarely tried situations. */
+final class LateMessages {
+    private static final int ATTEMPTS = 3;
+
+    /** A delivery that changes no server counts as this many tries. */
+    private static final int IGNORED = 8;
+
+    /** Up to this many tries, a walk also continues after a delivery that only sends a response. */
+    private static final int FEW_TRIES = 3 * IGNORED;
+
+    private final Map<Situation, Integer> tries = new HashMap<>();
+    private final Set<Situation> effective = new HashSet<>();
+
+    /** Whether a message in this situation has changed a server. */
+    boolean hadEffect(Situation situation) {
+        return effective.contains(situation);
+    }
+
+    /** The run after the delivery of a message of any age, usually one that changes a server; null if none is found. */
+    @Nullable
+    Run deliver(Run run, Function<Envelope, @Nullable Run> delivery, Random random) {
+        Map<Situation, List<Envelope>> messages = new LinkedHashMap<>();
+        for (Envelope message : run.allSent()) {
+            messages.computeIfAbsent(Situation.of(message, run.outline()), first -> new ArrayList<>())
+                    .add(message);
+        }
+        List<Map.Entry<Situation, List<Envelope>>> rarest = messages.entrySet().stream()
+                .sorted(Comparator.comparingInt(group -> tries.getOrDefault(group.getKey(), 0)))
+                .limit(ATTEMPTS)
+                .toList();
+        for (Map.Entry<Situation, List<Envelope>> group : rarest) {
+            Run longer = delivery.apply(Draws.any(group.getValue(), random));
+            boolean hasEffect = longer != null && (longer.changesServers || !longer.canContinue());
+            int count = tries.merge(group.getKey(), hasEffect ? 1 : IGNORED, Integer::sum);
+            if (hasEffect) {
+                effective.add(group.getKey());
+            }
+            if (hasEffect || (longer != null && count <= FEW_TRIES)) {
+                return longer;
+            }
+        }
+        return null;
+    }
+}

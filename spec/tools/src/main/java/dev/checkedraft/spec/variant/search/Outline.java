@@ -1,0 +1,152 @@
+package dev.checkedraft.spec.variant.search;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** The roles, terms and logs at the end of a run. It only steers the walks, so whatever it cannot read counts as empty. */
+final class Outline {
+    private static final UniqueString LOG = UniqueString.uniqueStringOf("log");
+    private static final UniqueString ROLE = UniqueString.uniqueStringOf("role");
+    private static final UniqueString CURRENT_TERM = UniqueString.uniqueStringOf("currentTerm");
+
+    /**
+     * One server's state.
+     *
+     * @param log the terms of its entries
+     * @param isBehind whether it lacks a committed entry
+     */
+    record Server(String role, int term, List<Integer> log, boolean isBehind) {
+        boolean leads() {
+            return role.equals("Leader");
+        }
+
+        int lastTerm() {
+            return log.isEmpty() ? 0 : log.get(log.size() - 1);
+        }
+
+        boolean isAsUpToDateAs(Server other) {
+            return lastTerm() == other.lastTerm() ? log.size() >= other.log.size() : lastTerm() > other.lastTerm();
+        }
+
+        boolean conflictsWith(Server other) {
+            int last = Math.min(log.size(), other.log.size()) - 1;
+            return last >= 0 && !log.get(last).equals(other.log.get(last));
+        }
+    }
+
+    private static final Server UNKNOWN = new Server("", 0, List.of(), false);
+
+    final int commits;
+    private final List<Value> names;
+    private final List<Server> servers = new ArrayList<>();
+
+    Outline(Run run, UniqueString committed) {
+        names = run.setting.servers;
+        List<Value> history = values(run.state.lookup(committed));
+        commits = history.size();
+        int committedTerm = commits == 0 ? 0 : number(field(field(history.get(commits - 1), "entry"), "term"));
+        for (int k = 0; k < names.size(); k++) {
+            List<Integer> log = new ArrayList<>();
+            for (Value entry : values(ofServer(run, LOG, k))) {
+                log.add(number(field(entry, "term")));
+            }
+            servers.add(new Server(
+                    ofServer(run, ROLE, k) instanceof StringValue role ? role.val.toString() : "",
+                    number(ofServer(run, CURRENT_TERM, k)),
+                    log,
+                    commits > log.size() || (commits > 0 && log.get(commits - 1) != committedTerm)));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals fails for values of different types
+    Server server(@Nullable Value name) {
+        for (int k = 0; k < names.size(); k++) {
+            if (names.get(k) == name) {
+                return servers.get(k);
+            }
+        }
+        return UNKNOWN;
+    }
+
+    /** Whether the logs and the number of committed entries are the same. */
+    boolean hasSameLogs(Outline other) {
+        return commits == other.commits
+                && IntStream.range(0, servers.size())
+                        .allMatch(k -> servers.get(k).log.equals(other.servers.get(k).log));
+    }
+
+    int longestLog() {
+        return servers.stream().mapToInt(server -> server.log.size()).max().orElse(0);
+    }
+
+    boolean hasConflict() {
+        return servers.stream().anyMatch(server -> servers.stream().anyMatch(server::conflictsWith));
+    }
+
+    boolean hasLeader() {
+        return servers.stream().anyMatch(Server::leads);
+    }
+
+    /** Whether a server could win an election by the paper's rules. */
+    boolean canWin(Server candidate) {
+        return 2 * servers.stream().filter(candidate::isAsUpToDateAs).count() > servers.size();
+    }
+
+    /** Whether an election could lose a committed entry. */
+    boolean isAtRisk() {
+        return servers.stream().anyMatch(server -> server.isBehind && canWin(server));
+    }
+
+    /** Who leads, how much is committed, and how the terms in the logs are ordered, whatever the servers' names. */
+    String shape() {
+        List<Integer> terms = servers.stream()
+                .flatMap(server -> server.log.stream())
+                .distinct()
+                .sorted()
+                .toList();
+        List<String> logs = new ArrayList<>();
+        for (Server server : servers) {
+            logs.add((server.leads() ? "L" : "")
+                    + server.log.stream().map(terms::indexOf).toList());
+        }
+        Collections.sort(logs);
+        return commits + " of " + logs;
+    }
+
+    /** A record's field; null if the value has no such field. */
+    static @Nullable Value field(@Nullable Value value, String name) {
+        if (value instanceof RecordValue fields) {
+            for (int k = 0; k < fields.names.length; k++) {
+                if (fields.names[k].toString().equals(name)) {
+                    return fields.values[k];
+                }
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Value ofServer(Run run, UniqueString variable, int position) {
+        List<Value> all = values(run.state.lookup(variable));
+        return position < all.size() ? all.get(position) : null;
+    }
+
+    private static List<Value> values(@Nullable Object value) {
+        return value instanceof TupleValue sequence
+                ? List.of(sequence.elems)
+                : value instanceof FcnRcdValue function ? List.of(function.values) : List.of();
+    }
+
+    private static int number(@Nullable Value value) {
+        return value instanceof IntValue number ? number.val : 0;
+    }
+}
