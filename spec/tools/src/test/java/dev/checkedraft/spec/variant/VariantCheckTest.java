@@ -77,6 +77,13 @@ class VariantCheckTest {
         assertTrue(Objects.requireNonNull(verdict.run()).steps().size() < 20, verdict.toString());
     }
 
+    @Test
+    void walksASpecThatDefinesItsServers() throws IOException {
+        edit("CONSTANTS\n    Server,", "Server == {\"a\", \"b\", \"c\"}\nCONSTANTS\n");
+        addAction(FORGET, "Forget(i)");
+        assertVerdict(Kind.VIOLATED, "ElectionSafety is violated");
+    }
+
     private void assertFullSearchRefutes(String text) throws IOException {
         // The higher limit keeps a slow machine from ending the search early.
         VariantVerdict verdict = VariantCheck.run(spec, WalkedSpec.RAFT, 1, 3 * VariantCheck.STEPS, steps -> {});

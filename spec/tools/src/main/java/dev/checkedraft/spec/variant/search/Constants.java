@@ -77,7 +77,10 @@ final class Constants {
             for (int size = 1; size <= (constants.settings.isEmpty() ? MOST_SERVERS : USUAL_SERVERS); size++) {
                 constants.addSettings(size, guesses);
             }
-            if (!constants.settings.isEmpty()) {
+            if (constants.settings.containsKey(0)) {
+                throw new IllegalArgumentException(
+                        "Raft.tla: expected a constant or definition Server with at least one server");
+            } else if (!constants.settings.isEmpty()) {
                 return constants;
             }
         }
@@ -166,6 +169,7 @@ final class Constants {
                 }
                 setting.shown.put(constant.getName().toString(), TlcConversion.from(value));
             }
+            spec.find("Server").ifPresent(defined -> setting.servers.addAll(Draws.elements(spec.constant(defined))));
             for (SemanticNode assumption : assumptions) {
                 rejection = Nodes.place(assumption);
                 if (!LoadedSpec.isTrue(spec.constant(assumption))) {

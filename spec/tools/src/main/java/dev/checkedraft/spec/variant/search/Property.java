@@ -58,7 +58,7 @@ final class Property {
     /**
      * Whether to evaluate it after the last step.
      *
-     * @param isThorough false to skip lemmas, corollaries, and steps that change nothing that it mentions
+     * @param isThorough false to skip lemmas, and steps that change nothing that it mentions
      */
     boolean isDue(Run run, boolean isThorough) {
         if (isOfProof) {
@@ -66,7 +66,7 @@ final class Property {
         }
         return isThorough
                 ? run.length == 0 || isAboutSteps() || reads.intersects(run.changed)
-                : !isLemma && !ShippedNames.COROLLARIES.contains(name) && reads.intersects(run.changed);
+                : !isLemma && reads.intersects(run.changed);
     }
 
     private boolean isAboutSteps() {
