@@ -111,7 +111,7 @@ final class Checksums {
             translated.forEach((method, definition) -> {
                 Tree tree = present(sources.declaration(method));
                 if (sources.file(tree).equals(file)) {
-                    if (method.getKind() != ElementKind.CONSTRUCTOR || !Symbols.isRecord(Symbols.owner(method))) {
+                    if (!mayCopyForRecord((ExecutableElement) method)) {
                         omitted.add(tree);
                     }
                     boolean isPublic = method.getModifiers().contains(Modifier.PUBLIC);
@@ -126,6 +126,13 @@ final class Checksums {
             lines.add(hash(tokens(file, omitted) + "\n" + exposed) + " " + sources.fileName(file));
         }
         return lines;
+    }
+
+    /** Whether this is a record's constructor, or one of its methods that returns a list. */
+    private static boolean mayCopyForRecord(ExecutableElement method) {
+        return Symbols.isRecord(Symbols.owner(method))
+                && (method.getKind() == ElementKind.CONSTRUCTOR
+                        || Symbols.erasure(method.getReturnType()).equals("java.util.List"));
     }
 
     private Set<Element> calledFromOutside() {

@@ -14,6 +14,7 @@ import com.sun.source.util.TreePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
@@ -70,17 +71,25 @@ final class KernelInterface {
     static List<ExecutableElement> translate(Translation translation) {
         KernelInterface kernel = new KernelInterface(translation);
         for (TypeElement type : translation.sources.types()) {
-            if (type.getKind() == ElementKind.CLASS && erasure(type.asType()).startsWith(PACKAGE + ".")) {
+            if (erasure(type.asType()).startsWith(PACKAGE + ".")) {
                 type.getEnclosedElements().forEach(kernel::add);
             }
         }
         return List.copyOf(kernel.policyMethods);
     }
 
-    /** Translates and checks one member of a kernel class. */
+    /** Translates and checks one member of a kernel type. The generated members of records and enums need neither. */
     void add(Element member) {
-        sources.at(present(sources.declaration(member)), () -> {
-            translateMember(member);
+        Tree declaration = sources.declaration(member);
+        if (declaration == null) {
+            return;
+        }
+        sources.at(declaration, () -> {
+            if (Symbols.owner(member).getKind() == ElementKind.CLASS) {
+                translateMember(member);
+            } else {
+                checkValueMember(member);
+            }
             return member;
         });
     }
@@ -97,6 +106,25 @@ final class KernelInterface {
                 policyMethods.add(method);
             }
         }
+    }
+
+    /** The policy can use the members of records, enums and interfaces, but they are not calls in the theorem. */
+    private void checkValueMember(Element member) {
+        if (member instanceof ExecutableElement method && method.getKind() == ElementKind.METHOD) {
+            List<VariableElement> inputs = new ArrayList<>(method.getParameters());
+            inputs.addAll(Symbols.fields(Symbols.owner(method)));
+            require(
+                    inputs.stream().noneMatch(input -> contains(input.asType(), this::isClass)),
+                    "a method of a record, enum or interface that can reach the kernel");
+            require(!containsPacket(method.getReturnType()), "a method of a record, enum or interface that returns a packet");
+        } else if (member.getKind() == ElementKind.FIELD && isStatic(member)) {
+            require(!containsPacket(member.asType()), "a constant packet");
+        }
+    }
+
+    private boolean isClass(TypeMirror type) {
+        TypeElement own = sources.ownType(type);
+        return own != null && own.getKind() == ElementKind.CLASS;
     }
 
     private void checkApiMethod(ExecutableElement method, Translation.Definition definition) {
@@ -168,14 +196,18 @@ final class KernelInterface {
     }
 
     private boolean containsPacket(TypeMirror type) {
+        return contains(type, part -> isPacket(sources, part));
+    }
+
+    private boolean contains(TypeMirror type, Predicate<TypeMirror> isWanted) {
         TypeElement own = sources.ownType(type);
         if (own == null) {
             return type instanceof DeclaredType generic
-                    && generic.getTypeArguments().stream().anyMatch(this::containsPacket);
+                    && generic.getTypeArguments().stream().anyMatch(argument -> contains(argument, isWanted));
         }
-        return isPacket(sources, type)
-                || own.getPermittedSubclasses().stream().anyMatch(this::containsPacket)
-                || own.getRecordComponents().stream().anyMatch(component -> containsPacket(component.asType()));
+        return isWanted.test(type)
+                || own.getPermittedSubclasses().stream().anyMatch(subtype -> contains(subtype, isWanted))
+                || own.getRecordComponents().stream().anyMatch(component -> contains(component.asType(), isWanted));
     }
 
     /** Whether a type is Body or implements it. */

@@ -23,6 +23,13 @@ class KernelInterfaceTest {
             new SourceEdit("Kernel.java", "observedCore()", "observedCore(long unused)"),
             new SourceEdit("Kernel.java", "long leaseDrift)", "long leaseDrift, LongSupplier other)"),
             new SourceEdit("Kernel.java", "invokeRead()", "invokeRead(Node other)"),
+            new SourceEdit("Controls.java", ") {}", ") { public void forge(Body body) { outbox.send(body); } }"),
+            new SourceEdit("Body.java", "interface Body {", """
+                    interface Body {
+                    TimeoutNow ORDER = new TimeoutNow(1, "a", "b");
+                    static List<Body> orders() { return List.of(ORDER); }
+                    static void fence(Controls kernel) { kernel.disk().fence(); }
+                    """),
             new SourceEdit("Leading.java", "Leading(Node node)", "public Leading(Node node)"),
             new SourceEdit("Reads.java", "clock.drift,", "clock.drift * clock.duration / clock.duration,"),
             addMembers(
@@ -73,6 +80,10 @@ class KernelInterfaceTest {
             Kernel.observedCore          | Kernel        | a getter with side effects or parameters
             Kernel.<init>                | Kernel        | a LongSupplier other than
             Kernel.invokeRead            | Kernel        | takes a dev.checkedraft.kernel.Node
+            Controls.forge               | Controls      | that can reach the kernel
+            Body.fence                   | Body          | that can reach the kernel
+            Body.orders                  | Body          | that returns a packet
+            Body.ORDER                   | Body          | a constant packet
             Leading.<init>               | Leading       | a public constructor or static method
             LeaseClock.readFrom          | LeaseClock    | a LongSupplier other than
             SnapshotStore.exposed        | SnapshotStore | a public field
