@@ -59,7 +59,8 @@ class PolicyBoundaryTest {
 
     private static Set<String> usersOf(String pattern) {
         return CLASSES.stream()
-                .filter(type -> type.uses().stream().anyMatch(Pattern.compile(pattern).asMatchPredicate()))
+                .filter(type ->
+                        type.uses().stream().anyMatch(Pattern.compile(pattern).asMatchPredicate()))
                 .map(ClassUses::topLevelName)
                 .collect(Collectors.toSet());
     }
@@ -76,7 +77,9 @@ class PolicyBoundaryTest {
 
     @Test
     void onlyTheKernelTouchesTheCore() {
-        assertEquals(Set.of(), usersOf("core/(RaftNode|RaftState|Guard|Journal|ServerCalls|Compaction|Reconfiguration)\\..*"));
+        assertEquals(
+                Set.of(),
+                usersOf("core/(RaftNode|RaftState|Guard|Journal|ServerCalls|Compaction|Reconfiguration)\\..*"));
         assertEquals(Set.of("RaftServer"), usersOf("kernel/Kernel\\.observedCore"));
     }
 

@@ -247,7 +247,9 @@ class PreconditionsTest {
         leader();
         long request = kernel.invokeWrite("x");
         controls.writes().append(request, 0);
-        assertRejected("a request must be accepted or answered only once", () -> controls.requests().refuse(request, Reason.BUSY, null));
+        assertRejected(
+                "a request must be accepted or answered only once",
+                () -> controls.requests().refuse(request, Reason.BUSY, null));
     }
 
     @Test

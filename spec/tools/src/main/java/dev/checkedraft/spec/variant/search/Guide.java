@@ -124,7 +124,11 @@ final class Guide {
             Value message = disjunct.receiver() != null && random.nextBoolean() ? recent(run) : null;
             Run longer = stepper.step(run, new Move(disjunct, message, connected, List.of()));
             // Most old messages are only rejected.
-            if (longer != null && (disjunct.receiver() == null || longer.changesServers || !longer.canContinue() || random.nextInt(4) == 0)) {
+            if (longer != null
+                    && (disjunct.receiver() == null
+                            || longer.changesServers
+                            || !longer.canContinue()
+                            || random.nextInt(4) == 0)) {
                 planBroadcast(longer);
                 return longer;
             } else if (!connected.isEmpty()) {

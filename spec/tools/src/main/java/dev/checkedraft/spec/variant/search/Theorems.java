@@ -63,7 +63,8 @@ final class Theorems {
                     "the THEOREM in " + ShippedNames.PROOF + ".tla",
                     "that module does not fit this variant: move the theorem to RaftProperties.tla");
         }
-        all.properties.sort(Comparator.comparing((Property property) -> property.isLemma).thenComparing(property -> ShippedNames.COROLLARIES.contains(property.name)));
+        all.properties.sort(Comparator.comparing((Property property) -> property.isLemma)
+                .thenComparing(property -> ShippedNames.COROLLARIES.contains(property.name)));
         TlcBounds.replaceNat(
                 all.properties.stream()
                         .map(property -> (ExprNode) property.formula)

@@ -116,7 +116,9 @@ final class KernelInterface {
             require(
                     inputs.stream().noneMatch(input -> contains(input.asType(), this::isClass)),
                     "a method of a record, enum or interface that can reach the kernel");
-            require(!containsPacket(method.getReturnType()), "a method of a record, enum or interface that returns a packet");
+            require(
+                    !containsPacket(method.getReturnType()),
+                    "a method of a record, enum or interface that returns a packet");
         } else if (member.getKind() == ElementKind.FIELD && isStatic(member)) {
             require(!containsPacket(member.asType()), "a constant packet");
         }
