@@ -20,8 +20,18 @@ grind_pattern size_nonneg => size l
 theorem forall_mem_snoc {p : α → Prop} (old : ∀ y ∈ l, p y) (new : p x) : ∀ y ∈ l ++ [x], p y :=
   List.forall_mem_append.2 ⟨old, List.forall_mem_singleton.2 new⟩
 
+theorem contains_iff {l : List Str} {x} : contains l x = true ↔ x ∈ l :=
+  @decide_eq_true_iff _ (_)
+
+theorem mem_of_mem_parts {c d} (mem : x ∈ part l a b ++ part l c d) : x ∈ l := by
+  rcases List.mem_append.1 mem with h | h <;> exact List.mem_of_mem_take (List.mem_of_mem_drop h)
+
 section
 variable [Inhabited α]
+
+theorem eq_singleton (one : size l = 1) : [nth l 0] = l := by
+  obtain ⟨_, rfl⟩ := List.length_eq_one_iff.1 (Int.ofNat_inj.1 one)
+  rfl
 
 theorem nth_eq {n : Nat} (inside : n < l.length) : nth l n = l[n] := by simp [nth, inside]
 
@@ -131,3 +141,9 @@ variable {s : Store α} {r r' : Ref}
 @[simp] theorem cells_set : (s.set r x).cells r' = if r' = r then x else s.cells r' := rfl
 @[simp] theorem cells_push : (s.push x).cells r = if r = s.next then x else s.cells r := rfl
 @[simp] theorem next_push : (s.push x).next = s.next + 1 := rfl
+
+theorem forall_put {map : Str → Option α} {key v} {P : Str → α → Prop} {store : Store _} {ref}
+    (old : ∀ x a, map x = some a → P x a) (new : P key v) :
+    ∀ x a, (store.set ref (put map key v)).cells ref x = some a → P x a := by
+  simp only [cells_set, if_true, put]
+  grind

@@ -78,12 +78,27 @@ def useLemma (tools : Tools) (goal : MVarId) (name : Name) (m E Q h : Expr) :
     id.setType (← instantiateMVars (← id.getType))
     return (← id.introN guarantees).2
 
+theorem wp_some (pass σ α E Q h) (o : Option α) (a) (is : o = some a) (post : Q a h) :
+    @wp pass σ α (nonNull o) E Q h := is ▸ wp_pure a post
+
+/-- The value of an option, if this path has already named it. -/
+def valueOf (option : Expr) : MetaM (Option (Expr × Expr)) := do
+  if let mkApp2 (.const ``Option.some _) _ a := option then return some (a, ← mkEqRefl option)
+  (← getLCtx).findDeclRevM? fun decl => do
+    let some (_, left, mkApp2 (.const ``Option.some _) _ a) := (← instantiateMVars decl.type).eq?
+      | return none
+    return if left == option then some (a, decl.toExpr) else none
+
 /-- Executes one operation. Returns `none` at a loop, a `match` or the end of a path. -/
 def step (tools : Tools) (goal : MVarId) (target : Expr) : MetaM (Option (List MVarId)) := do
   let_expr wp pass σ α m E Q h := target | return none
   let m ← whnfCore m
   let args := m.getAppArgs
   let some name := m.getAppFn.constName? | return none
+  if name == ``nonNull then
+    if let some (a, is) ← valueOf (← tools.normalize args[2]!) then
+      let rule := mkAppN (mkConst ``wp_some) #[pass, σ, α, E, Q, h, args[2]!, a, is]
+      return some [← reduceTo goal rule (Q.beta #[a, h])]
   for suffix in tools.suffixes do
     if (← getEnv).contains (name ++ suffix) then
       return some (← useLemma tools goal (name ++ suffix) m E Q h)

@@ -92,20 +92,27 @@ abbrev Iteration (Q I : α → σ → Prop) (step : ForInStep α) (h : σ) : Pro
   | .done vars => Q vars h
   | .yield vars => I vars h
 
+/-- A `while` loop with invariant `I`. -/
+theorem wp_while {vars : α} {body : Unit → α → M σ (ForInStep α)} (I : α → σ → Prop)
+    (init : I vars h) (step : ∀ vars h, I vars h → wp pass (body () vars) E (Iteration Q I) h) :
+    wp pass (forIn Loop.mk vars body) E Q h := by
+  show wp pass (loop _ (2 ^ 64) vars) E Q h
+  generalize 2 ^ 64 = fuel
+  induction fuel generalizing vars h with
+  | zero => trivial
+  | succ _ rest =>
+    refine wp_bind _ _ ((step vars h init).mono ?_)
+    rintro (vars | vars) _ after
+    · exact after
+    · exact rest after
+
 /-- A counting loop with invariant `I`, which changes the heap only when it exits. -/
 theorem wp_loop {vars : α} {body : Unit → α → M σ (ForInStep α)} (I : α → Prop) (init : I vars)
     (step : ∀ vars, I vars →
       wp pass (body () vars) E (Iteration Q fun vars h' => h' = h ∧ I vars) h) :
-    wp pass (forIn Loop.mk vars body) E Q h := by
-  show wp pass (loop _ (2 ^ 64) vars) E Q h
-  generalize 2 ^ 64 = fuel
-  induction fuel generalizing vars with
-  | zero => trivial
-  | succ _ rest =>
-    refine wp_bind _ _ ((step vars init).mono ?_)
-    rintro (vars | vars) _ after
-    · exact after
-    · exact after.1 ▸ rest after.2
+    wp pass (forIn Loop.mk vars body) E Q h :=
+  wp_while (fun vars h' => h' = h ∧ I vars) ⟨rfl, init⟩ fun vars _ ⟨same, holds⟩ =>
+    same.symm ▸ step vars holds
 
 variable {list : List β} {vars : α} {body : β → α → M σ (ForInStep α)}
 

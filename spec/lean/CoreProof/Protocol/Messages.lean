@@ -1,4 +1,4 @@
-import CoreProof.Protocol.Logs
+import CoreProof.Protocol.Configurations
 /-!
 # What a packet says about the world
 
@@ -14,10 +14,6 @@ structure LeaderLog (w : World) (term : Int) (source : Log) (commit : Int) : Pro
   led : w.Led term
   agree : Agree source (w.termLog term) (Len source)
   commit : w.Committed term source commit
-
-def SliceOf (source : Log) (m : AppendEntries) : Prop :=
-  Segment source m.prevLogIndex m.entries ∧ m.prevLogTerm = termOf source m.prevLogIndex ∧
-    0 ≤ m.prevLogIndex ∧ m.prevLogIndex + size m.entries ≤ Len source
 
 /-- What a message says is true. This is `Tla.Genuine` for Java's messages. -/
 def Genuine (w : World) : Message → Prop

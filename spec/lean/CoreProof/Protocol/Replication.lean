@@ -135,11 +135,12 @@ theorem replaceLog (follows : role = "Follower") (leader : LeaderLog w term sour
       (Int.le_refl _) (Int.le_refl _) }
 
 /-- A follower acknowledges a prefix of the leader's log, and learns how much of it is committed. -/
-theorem acknowledge {peer} (leader : LeaderLog w term source leaderCommit)
+theorem acknowledge {m : AppendEntriesResponse} (leader : LeaderLog w term source leaderCommit)
     (agree : Agree log source index)
-    (_ : max delivered' commit' ≤ max (max delivered commit) (min leaderCommit index)) :
+    (_ : max delivered' commit' ≤ max (max delivered commit) (min leaderCommit index))
+    (fields : m.term = term ∧ m.from = me ∧ m.matchIndex = index) :
     Reaches w me delivered' term vote role votes progress log commit'
-      (outbox ++ [.ofAppendEntriesResponse ⟨term, me, peer, true, index⟩]) := by
+      (outbox ++ [.ofAppendEntriesResponse m]) := by
   refine before.step fun w₁ known inv grows le knows _ => ?_
   obtain ⟨led, whole, told⟩ := leader.grows before.1 grows
   have now : w₁.term (idOf me) = term := knows.term
@@ -156,22 +157,25 @@ theorem acknowledge {peer} (leader : LeaderLog w term source leaderCommit)
       matchAcked := by simp
       commitNat := Int.le_trans knows.commitNat (Int.le_max_left ..)
       commitCert := moves.grows.committed inv committed }
-  · exact forall_mem_snoc facts.outbox fun _ => .inr ⟨now.symm, rfl, Int.le_refl _⟩
+  · exact forall_mem_snoc facts.outbox fun _ =>
+      .inr ⟨fields.1.trans now.symm, congrArg idOf fields.2.1, Int.le_of_eq fields.2.2⟩
 
 /-- A successful AppendEntries or snapshot: adopt the term, store what is missing, acknowledge. -/
-theorem handleAppendEntries {peer matchIndex} (leader : LeaderLog w leaderTerm source leaderCommit)
+theorem handleAppendEntries {m : AppendEntriesResponse}
+    (leader : LeaderLog w leaderTerm source leaderCommit)
     (agree : Agree log' source index)
     (stored : log' = log ∨ (Len log' = index ∧ ¬ Agree log source index))
     (sameVote : term' = term → vote' = vote)
-    (numbers : term' = leaderTerm ∧ term ≤ leaderTerm ∧ matchIndex = index ∧
-      max delivered' commit' ≤ max (max delivered commit) (min leaderCommit index)) :
+    (numbers : term' = leaderTerm ∧ term ≤ leaderTerm ∧ m.matchIndex = index ∧
+      max delivered' commit' ≤ max (max delivered commit) (min leaderCommit index))
+    (fields : m.term = term' ∧ m.from = me := by exact ⟨rfl, rfl⟩) :
     Reaches w me delivered' term' vote' "Follower" votes' progress' log' commit'
-      (outbox ++ [.ofAppendEntriesResponse ⟨term', me, peer, true, matchIndex⟩]) := by
-  obtain ⟨rfl, current, rfl, learned⟩ := numbers
+      (outbox ++ [.ofAppendEntriesResponse m]) := by
+  obtain ⟨rfl, current, matched, learned⟩ := numbers
   have follows : Reaches w me delivered term' vote' "Follower" votes' progress' log commit outbox :=
     before.passive ⟨current, sameVote, .inl rfl, Int.le_max_right ..⟩ (by simp) (by simp)
       fun _ => .inl
-  refine acknowledge ?_ leader agree learned
+  refine acknowledge ?_ leader agree learned ⟨fields.1, fields.2, matched⟩
   rcases stored with rfl | ⟨rfl, lacks⟩
   · exact follows
   · exact follows.replaceLog rfl leader agree lacks

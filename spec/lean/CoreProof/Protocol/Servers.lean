@@ -1,4 +1,5 @@
 import CoreProof.Protocol.Messages
+import CoreProof.Shared.Role
 /-!
 # A server's variables, and how they relate to the world
 
@@ -7,10 +8,6 @@ of Raft's rules does so.
 -/
 namespace Java
 open Jdk Tla World
-
-def matchOf : Option Progress → Int
-  | some progress => progress.matchIndex
-  | none => 0
 
 variable [Setup] {w w' : World} {me : Str} {delivered delivered' term term' commit commit' : Int}
   {vote vote' : Option Str} {role role' : String} {votes votes' : List Str} {log log' : Log}

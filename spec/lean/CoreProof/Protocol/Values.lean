@@ -1,6 +1,7 @@
 import Trusted.Core.Claim
 import Proof.Simulation
-import CoreProof.Logic.Collections
+import CoreProof.Shared.Logs
+import CoreProof.Shared.Majorities
 /-!
 # Java's servers, entries and voters as values of the Raft proof
 
@@ -8,28 +9,6 @@ The Raft proof holds for any `Constants` and `Quorums`. This file supplies both.
 -/
 namespace Java
 open Jdk Tla
-
-/-- What the constructor guarantees. -/
-def Voters.Valid (voters : Voters) : Prop := voters.sets ≠ [] ∧ ∀ set ∈ voters.sets, set.Nodup
-
-/-- The servers with property `p` are a quorum: a majority of each set. -/
-def Voters.Majority (voters : Voters) (p : Str → Bool) : Prop :=
-  ∀ set ∈ voters.sets, set.length < 2 * set.countP p
-
-/-- Each quorum of `a` shares a server with each quorum of `b`. -/
-def Voters.Overlap (a b : Voters) : Prop := ∀ p q, a.Majority p → b.Majority q → ∃ x, p x ∧ q x
-
-theorem Voters.Majority.mono {voters : Voters} {p q : Str → Bool} (majority : voters.Majority p)
-    (more : ∀ x, p x → q x) : voters.Majority q := fun set mem =>
-  Nat.lt_of_lt_of_le (majority set mem)
-    (Nat.mul_le_mul_left 2 (List.countP_mono_left fun x _ => more x))
-
-theorem Voters.Valid.overlap {voters : Voters} (valid : voters.Valid) : voters.Overlap voters := by
-  intro p q inP inQ
-  obtain ⟨set, mem⟩ := List.exists_mem_of_ne_nil _ valid.1
-  have := inP set mem
-  have := inQ set mem
-  exact count_meet (l := set) (by omega)
 
 /-- The servers that take part in a run, and the initial voters. -/
 class Setup where
@@ -67,10 +46,15 @@ def votersOf : ValueId → Option Voters
 theorem votersOf_plain {v : ValueId} (plain : v ∈ Value ∨ v = NoOp) : votersOf v = none := by
   rcases plain with ⟨_, rfl⟩ | rfl <;> rfl
 
-noncomputable def toSpec (e : Entry) : LogEntry := ⟨e.term, .inr (e.value, e.voters)⟩
-
-@[simp] theorem toSpec_term {e} : (toSpec e).term = e.term := rfl
-@[simp] theorem toSpec_voters {e} : votersOf (toSpec e).value = e.voters := rfl
+noncomputable instance : Encoding where
+  toSpec e := ⟨e.term, .inr (e.value, e.voters)⟩
+  Encodable _ := True
+  HasVoters v voters := votersOf v = some voters
+  NoVoters v := votersOf v = none
+  initial := .inr ([], some Setup.initial)
+  term := rfl
+  hasVoters _ := id
+  noVoters := id
 
 theorem toSpec_inj : ∀ {a b}, toSpec a = toSpec b → a = b := by
   rintro ⟨⟩ ⟨⟩ ⟨⟩

@@ -48,10 +48,6 @@ theorem InputChecks_checkAppendEntries.safe {Q} (rep : HasLog% h log)
   · skip_loop
     execute <;> first | exact post | exact ⟨rfl, trivial⟩ | exact invalid fun _ => by omega
 
-theorem InputChecks_checkAcknowledgement.safe {Q m} (rep : HasLog% h log) (invalid : E h)
-    (post : Q () h) : Safe (InputChecks_checkAcknowledgement self m) E Q h := by
-  execute <;> assumption
-
 /-! ## Storing entries -/
 
 /-- The message is a slice of `source`, and has passed a sound consistency check. -/
@@ -87,6 +83,7 @@ theorem Raft_storeMissing.safe {Q} (rep : HasLog% h log)
   · refine ⟨rfl, fun source ⟨⟨segment, _, _⟩, _, sound⟩ => ?_⟩
     refine (sound (m.prevLogIndex + 1 + k) (by omega) ?_).mono
     rwa [← segment.termAt _ k]
+  · exact fun _ _ _ => trivial
   next log' _ _ positive spliced rep' =>
     refine changed _ _ _ _ rep' (by omega) ⟨positive, spliced.agree⟩ fun source consistent => ?_
     have agree := agree source consistent
@@ -99,7 +96,7 @@ theorem Raft_storeMissing.safe {Q} (rep : HasLog% h log)
     refine ⟨⟨by omega, by omega, fun i _ _ => ?_⟩, by omega, fun hadAll => ?_⟩
     · by_cases i ≤ m.prevLogIndex + k
       · rw [← spliced.agree.same i ‹_›, agree.same i ‹_›]
-      · rw [spliced.segment.at i (i - m.prevLogIndex - k - 1),
-          rest.at i (i - m.prevLogIndex - k - 1)]
+      · rw [(spliced.segment.at i (i - m.prevLogIndex - k - 1)).1,
+          (rest.at i (i - m.prevLogIndex - k - 1)).1]
     · have := hadAll.left
       exact ‹¬ HasTerm ..› (.inr ⟨by omega, (termOf_agree hadAll).trans (segment.termAt _ k).symm⟩)

@@ -18,8 +18,9 @@ set_option hygiene false
 macro "begin_handler" : tactic =>
   `(tactic| rintro h log _ rep ⟨rfl, nodeId, rfl, apart⟩ saved before)
 
-/-- Closes a path that throws, and reduces any other to its `Reaches` goal. -/
+/-- Closes a trivial goal or a path that throws, and reduces any other to its `Reaches` goal. -/
 macro "end_path" : tactic => `(tactic| first
+  | exact True.intro
   | show _ ∨ _
     first | exact .inl rfl | exact .inr ⟨‹_›, _, rfl⟩
   | apply Handled.intro
@@ -114,8 +115,9 @@ theorem handleAppendEntries {m} (genuine : Genuine w (.ofAppendEntries m)) :
     | rename ∀ source, Consistent _ _ _ source → _ => stored
       have stored := stored source ⟨slice, ‹_›, before.logMatching leader (Int.le_max_right ..) ‹_›⟩
       first
-        | exact before.handleAppendEntries leader stored (.inl rfl) ‹_› (by omega)
-        | exact before.handleAppendEntries leader stored.1 (.inr stored.2) ‹_› (by omega)
+        | exact before.handleAppendEntries leader stored (.inl rfl) ‹_› (by dsimp only; omega)
+        | exact before.handleAppendEntries leader stored.1 (.inr stored.2) ‹_›
+            (by dsimp only; omega)
     | passive_step
 
 theorem handleAppendEntriesResponse {m} (genuine : Genuine w (.ofAppendEntriesResponse m)) :
@@ -148,11 +150,12 @@ theorem install {m} (genuine : Packet.Genuine w (.snapshot m)) :
     have agree := before.logMatching leader (Int.le_max_right ..) ‹_› _ range.2
       (snapshot.term ▸ ‹HasTerm log ..›)
     execute <;> first | omega | contradiction | end_path
-    exact before.handleAppendEntries leader agree (.inl rfl) ‹_› (by rw [size_nil]; omega)
-  next installed =>
+    exact before.handleAppendEntries leader agree (.inl rfl) ‹_› (by dsimp only [size_nil]; omega)
+  · rename ∀ log', SnapshotOf log' _ → _ => installed
     rename ¬ Contradicts .. => checked
     rename ¬ HasTerm .. => lacks
     obtain ⟨log', agree, len, -⟩ := exists_spliced source m.snapshot.index [] range
+      fun _ _ _ => trivial
     have len : Len log' = m.snapshot.index := by simpa using len
     have rep' := installed log' (snapshot.agree agree) (.inr ⟨lacks, len⟩)
     have has : HasTerm log' m.snapshot.index m.snapshot.index m.snapshot.term :=

@@ -1,27 +1,8 @@
 import CoreProof.Protocol.Servers
-import CoreProof.Safety.Log
+import CoreProof.Shared.Log
 /-! # A node's invariant between calls, and what a handler and a whole call must establish -/
 namespace Java
 open Jdk Tla
-
-/-- The spec's name of a role. -/
-def label : Role → String
-  | .ofFollower _ => "Follower"
-  | .ofCandidate _ => "Candidate"
-  | .ofLeader _ => "Leader"
-
-@[simp] theorem label_follower {x} : label (.ofFollower x) = "Follower" := rfl
-@[simp] theorem label_candidate {x} : label (.ofCandidate x) = "Candidate" := rfl
-@[simp] theorem label_leader {x} : label (.ofLeader x) = "Leader" := rfl
-@[simp] theorem as_leader {x} : Role.asLeader (.ofLeader x) = x := rfl
-@[simp] theorem as_candidate {x} : Role.asCandidate (.ofCandidate x) = x := rfl
-
-@[simp] theorem is_leader {role : Role} : role.isLeader = decide (label role = "Leader") := by
-  cases role <;> simp [Role.isLeader]
-
-@[simp] theorem is_candidate {role : Role} :
-    role.isCandidate = decide (label role = "Candidate") := by
-  cases role <;> simp [Role.isCandidate]
 
 /-- The node knows its ID and what it has delivered. A candidate's two vote sets are not aliases. -/
 def WellFormed (me : Str) (delivered : Int) (h : Heap) : Prop :=

@@ -1,31 +1,11 @@
 import CoreProof.Protocol.Replication
 import CoreProof.Safety.Frames
-import CoreProof.Safety.Log
-import CoreProof.Safety.Voters
+import CoreProof.Shared.Log
+import CoreProof.Shared.Voters
 /-! # How a leader in `Raft.java` starts its term, commits and sends -/
 namespace Java
 open Jdk Tla
-variable {E : Heap → Prop} {h : Heap} {self : Unit} {leader : Leader}
-
-/-- A new leader has no acknowledgements. -/
-theorem Leader_of.safe {Q peers last}
-    (post : ∀ (maps : Store (Str → Option Progress)) ref, (∀ x, matchOf (maps.cells ref x) = 0) →
-      Q ⟨ref⟩ { h with mapsProgress := maps }) :
-    Safe (Leader_of peers last) E Q h := by
-  execute
-  refine wp_each_writing (fun maps => { h with mapsProgress := maps })
-    (fun maps => ∀ x, matchOf (maps.cells h.mapsProgress.next x) = 0)
-    ⟨_, rfl, by simp [matchOf]⟩ (fun _ _ _ _ zero => ?_) fun _ _ zero => ?_
-  · execute
-    refine ⟨_, rfl, fun x => ?_⟩
-    simp only [cells_set, if_true, put]
-    split
-    · rfl
-    · exact zero x
-  · execute
-    exact post _ _ zero
-
-variable [Setup] {log : Log}
+variable [Setup] {log : Log} {E : Heap → Prop} {h : Heap} {self : Unit} {leader : Leader}
 
 theorem Raft_advanceCommitIndex.safe {Q} (rep : HasLog% h log)
     (post : ∀ commit,

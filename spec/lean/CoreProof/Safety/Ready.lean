@@ -58,7 +58,7 @@ theorem Segment.decided {term known prev entries} (segment : Segment log prev en
   obtain ⟨k, inside, rfl⟩ := List.mem_mapIdx.1 mem
   have : size entries = entries.length := rfl
   refine ⟨term, log, committed.shorter (by omega), by omega, ?_⟩
-  exact nth_eq inside ▸ segment.at (first + k) k
+  exact nth_eq inside ▸ (segment.at (first + k) k).1
 
 /-! ## The whole `Ready` -/
 

@@ -24,7 +24,7 @@ class LeanProofTest {
     void namesTheModulesThatHaveALeanProof() {
         CommandRun run = raft("prove", "--lean", "--module", "Reads");
         assertEquals(2, run.exit());
-        assertTrue(run.err().contains("one of Raft, Cluster"), run.err());
+        assertTrue(run.err().contains("one of Raft, Cluster, RaftCode, RaftServer"), run.err());
     }
 
     @Test

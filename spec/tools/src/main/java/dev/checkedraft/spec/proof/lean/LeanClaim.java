@@ -27,6 +27,11 @@ public interface LeanClaim {
     /** The untrusted module in which the theorem {@code proof} has the claim as its type. */
     String proofModule();
 
+    /** The folders of other proofs from which that module imports lemmas. */
+    default List<String> importedProofs() {
+        return List.of("Proof");
+    }
+
     /**
      * Generates the statement.
      *

@@ -3,10 +3,14 @@ package dev.checkedraft.spec.proof.lean.core;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.code.CoreSources;
 import dev.checkedraft.spec.proof.lean.LeanClaim;
+import dev.checkedraft.spec.proof.lean.SpecClaim;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The claim that the server's safety kernel is linearizable, as {@code Trusted/Server/Claim.lean} states it. */
@@ -27,17 +31,35 @@ public final class ServerClaim implements LeanClaim {
     }
 
     @Override
-    public @Nullable String whyUnchecked(Path spec) {
-        return CoreSources.hasJavac() ? null : CoreSources.NO_JAVAC;
+    public List<String> importedProofs() {
+        return List.of("Proof", "ClusterProof", "CoreProof");
     }
 
-    /** Translates the core and the kernel that are packaged with this program. */
+    @Override
+    public @Nullable String whyUnchecked(Path spec) throws IOException {
+        if (!CoreSources.hasJavac()) {
+            return CoreSources.NO_JAVAC;
+        }
+        Path lean = spec.resolve("lean");
+        boolean isOlder = Files.isDirectory(lean)
+                && Stream.of("ServerProof.lean", "ServerProof", "Trusted/Server")
+                        .noneMatch(name -> Files.exists(lean.resolve(name)));
+        return isOlder
+                ? "the spec folder is from a version without lean/ServerProof.lean"
+                : SpecClaim.CLUSTER.whyUnchecked(spec);
+    }
+
+    /**
+     * Translates the core and the kernel that are packaged with this program. It also prints Cluster.tla, for the
+     * lemmas of its proof. The claim does not import that, so an edited spec cannot weaken it.
+     */
     @Override
     public Statement state(Path spec, Path proofs) throws IOException {
         Translation java = CoreClaim.translate(SpecFiles.extractCore(), SpecFiles.extractKernel());
         new Checksums(java, Checksums.Scope.CORE).verify();
-        Map<String, String> printed = addKernel(java);
+        Map<String, String> printed = new HashMap<>(addKernel(java));
         new Checksums(java, Checksums.Scope.KERNEL).verify();
+        printed.putAll(SpecClaim.CLUSTER.state(spec, proofs).printed());
         return new Statement(
                 printed,
                 "Trusted.Server.Claim",
@@ -46,7 +68,7 @@ public final class ServerClaim implements LeanClaim {
                         "Trusted/Server/Claim.lean: for " + java.definitions().size()
                                 + " translated methods of the built-in safety kernel and core",
                         "  reads and writes are linearizable, however timers and flow control call the kernel",
-                        "  no snapshot that recovery needs is deleted",
+                        "  no snapshot that recovery or a restore needs is deleted",
                         "  assumes: callers follow the contract of Output, lease clocks stay within their drift bound,",
                         "    and the core's numbers stay within Trusted/Core/Bounds.lean, where RaftCode excludes overflow",
                         "  not covered: the API layer, the policy's allowlist, encoding, recovery, answers to membership changes",

@@ -1,4 +1,4 @@
-import CoreProof.Protocol.Values
+import CoreProof.Shared.Majorities
 import CoreProof.Logic.Execute
 /-! # `Voters.java` and `Quorum.java` compute majorities -/
 namespace Java

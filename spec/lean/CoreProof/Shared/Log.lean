@@ -1,9 +1,9 @@
-import CoreProof.Protocol.Logs
+import CoreProof.Shared.Logs
 import CoreProof.Logic.Execute
 /-! # The methods of `Log.java` read and change the log that its fields represent -/
 namespace Java
 open Jdk Tla
-variable [Setup] {E : Heap → Prop} {h : Heap} {log : Log} {self : Unit}
+variable [Constants] [Encoding] {E : Heap → Prop} {h : Heap} {log : Log} {self : Unit}
 
 /-- The heap represents the log. As a macro, it stays the same term when other fields change. -/
 macro "HasLog% " h:term:max log:term:max : term =>
@@ -22,7 +22,7 @@ theorem Log_lastConfiguration.safe {Q after upTo otherwise}
   -- There is no membership entry above the loop's index.
   refine wp_loop (fun (_, index) => index ≤ upTo ∧
       ∀ log, Segment log h.Log.snapshot.index h.Log.entries →
-        ∀ i, index < i → i ≤ upTo → votersOf (log i).value = none)
+        ∀ i, index < i → i ≤ upTo → NoVoters (log i).value)
     ⟨Int.le_refl _, by intros; omega⟩ ?_
   rintro ⟨_, index⟩ ⟨le, plain⟩
   execute
@@ -31,11 +31,11 @@ theorem Log_lastConfiguration.safe {Q after upTo otherwise}
     exact inForce.move (by omega) fun i _ => plain log segment i (by omega)
   · refine post _ fun log segment _ _ => ?_
     refine (InForce.here (i := index) ?_).move ⟨Int.le_refl _, le⟩ (plain log segment)
-    rwa [segment.at index (index - h.Log.snapshot.index - 1)]
+    exact (segment.at index (index - h.Log.snapshot.index - 1)).hasVoters ‹_›
   · refine ⟨rfl, by omega, fun log segment i _ _ => ?_⟩
     by_cases index < i
     · exact plain log segment i ‹_› ‹_›
-    · rwa [segment.at i (index - h.Log.snapshot.index - 1)]
+    · exact (segment.at i (index - h.Log.snapshot.index - 1)).noVoters ‹_›
 
 theorem Log_configurationAt.safe {Q index}
     (post : ∀ config : Configuration,
@@ -69,7 +69,7 @@ theorem Log_appendAll.safe {Q more}
     exact stores.len ▸ found log stores.segment inForce.move (by omega)
 
 /-- This precedes `Log_lastIndex.safe`, because it calls `lastIndex` in the middle of a change. -/
-theorem Log_append.safe {Q entry} (rep : HasLog% h log)
+theorem Log_append.safe {Q} {entry : Entry} (rep : HasLog% h log) (encodable : Encodable entry)
     (post : ∀ log' entries config,
       Spliced log (Len log) [entry] log' → Represents log' h.Log.snapshot entries config →
       Q () { h with Log.entries := entries, Log.configuration := config }) :
@@ -77,12 +77,13 @@ theorem Log_append.safe {Q entry} (rep : HasLog% h log)
   have := rep.bounds
   have := rep.voters.le
   obtain ⟨log', spliced⟩ := exists_spliced log (Len log) [entry] (by omega)
+    fun k _ (_ : k < 1) => by rwa [show k = 0 by omega]
   have len : Len log' = Len log + 1 := spliced.len
   execute <;> refine post log' _ _ spliced ⟨rep.extend spliced, ?_⟩
   · rw [← (rep.extend spliced).len, len]
-    exact .here (i := Len log + 1) (by rwa [spliced.lastEntry])
+    exact .here (i := Len log + 1) (spliced.lastEntry.hasVoters ‹_›)
   · refine (rep.voters.agree spliced.agree).move (by omega) fun i _ _ => ?_
-    rwa [show i = Len log + 1 by omega, spliced.lastEntry]
+    exact (show Len log + 1 = i by omega) ▸ spliced.lastEntry.noVoters ‹_›
 
 /-! ## Queries -/
 
@@ -144,15 +145,22 @@ theorem Log_snapshotAt.safe {Q index} (rep : HasLog% h log)
   · omega
   · exact inForce.move ⟨inForce.le, Int.le_refl _⟩
 
+/-- This check only reads the log. -/
+theorem InputChecks_checkAcknowledgement.safe {Q m} (rep : HasLog% h log) (invalid : E h)
+    (post : Q () h) : Safe (InputChecks_checkAcknowledgement self m) E Q h := by
+  execute <;> assumption
+
 /-! ## Truncation and compaction -/
 
 theorem Log_replaceFrom.safe {Q first more} (rep : HasLog% h log)
+    (encodable : ∀ k, 0 ≤ k → k < size more → Encodable (nth more k))
     (post : ∀ log' entries config, 0 < first →
       Spliced log (first - 1) more log' → Represents log' h.Log.snapshot entries config →
       Q () { h with Log.entries := entries, Log.configuration := config }) :
     Safe (Log_replaceFrom self first more) E Q h := by
   have := rep.bounds
   execute
+  · exact encodable 0 (by omega) (by omega)
   next spliced rep' =>
     -- The fast path appends a single entry.
     refine post _ _ _ (by omega) ?_ rep'
@@ -160,7 +168,7 @@ theorem Log_replaceFrom.safe {Q first more} (rep : HasLog% h log)
     rwa [show first - 1 = Len log by omega]
   all_goals
     rename_i truncated _ appended
-    obtain ⟨log', spliced⟩ := exists_spliced log (first - 1) more (by omega)
+    obtain ⟨log', spliced⟩ := exists_spliced log (first - 1) more (by omega) encodable
     have empty : part h.Log.entries (size h.Log.entries) (size h.Log.entries) = [] := by simp [part]
     rw [empty, List.append_nil] at truncated appended ⊢
     have inForce := truncated log _ rep.snapshot rep.segment.part rep.voters (by omega)

@@ -1,15 +1,44 @@
-import CoreProof.Protocol.Values
+import Printed.Core
+import Proof.Logs
+import CoreProof.Logic.Collections
 /-!
 # How a snapshot and a list of entries represent a log
 
 `log` is always a log of the spec: it starts at index 1, and includes the compacted entries.
 -/
 namespace Java
-open Jdk Tla World
-variable [Setup]
+open Jdk Tla
+set_option linter.unusedSectionVars false
+variable [Constants]
 
 noncomputable def termOf (log : Log) (index : Int) : Int :=
   if index = 0 then 0 else (log index).term
+
+/-- How Java's entries map to the spec's. The proofs of the core and the server each have one. -/
+class Encoding where
+  toSpec : Entry → LogEntry
+  Encodable : Entry → Prop
+  /-- The value is that of a membership entry with these voters. -/
+  HasVoters : ValueId → Voters → Prop
+  NoVoters : ValueId → Prop
+  /-- The initial configuration. -/
+  initial : ValueId
+  term : ∀ {e}, (toSpec e).term = e.term
+  hasVoters : ∀ {e voters}, Encodable e → e.voters = some voters → HasVoters (toSpec e).value voters
+  noVoters : ∀ {e}, e.voters = none → NoVoters (toSpec e).value
+export Encoding (toSpec Encodable HasVoters NoVoters)
+variable [Encoding]
+
+/-- The spec's entry `x` stands for Java's entry `e`. -/
+def Encodes (x : LogEntry) (e : Entry) : Prop := x = toSpec e ∧ Encodable e
+
+theorem Encodes.term {x e} (h : Encodes x e) : x.term = e.term := h.1 ▸ Encoding.term
+
+theorem Encodes.hasVoters {x e voters} (h : Encodes x e) (is : e.voters = some voters) :
+    HasVoters x.value voters := h.1 ▸ Encoding.hasVoters h.2 is
+
+theorem Encodes.noVoters {x e} (h : Encodes x e) (is : e.voters = none) : NoVoters x.value :=
+  h.1 ▸ Encoding.noVoters is
 
 /-- The result of `Log.hasTerm`, which takes all entries before the snapshot at `base` to match. -/
 def HasTerm (log : Log) (base index term : Int) : Prop :=
@@ -17,13 +46,18 @@ def HasTerm (log : Log) (base index term : Int) : Prop :=
 
 /-- The entries follow index `prev` in the log. -/
 def Segment (log : Log) (prev : Int) (entries : List Entry) : Prop :=
-  ∀ k, 0 ≤ k → k < size entries → log (prev + k + 1) = toSpec (nth entries k)
+  ∀ k, 0 ≤ k → k < size entries → Encodes (log (prev + k + 1)) (nth entries k)
+
+/-- The message carries a part of the log `source`. -/
+def SliceOf (source : Log) (m : AppendEntries) : Prop :=
+  Segment source m.prevLogIndex m.entries ∧ m.prevLogTerm = termOf source m.prevLogIndex ∧
+    0 ≤ m.prevLogIndex ∧ m.prevLogIndex + size m.entries ≤ Len source
 
 /-- These voters are in force at all indexes from `first` to `last`. -/
 def InForce (log : Log) (first last : Int) (voters : Voters) : Prop :=
   ∃ origin, 0 ≤ origin ∧ origin ≤ first ∧ first ≤ last ∧
-    votersOf (configAt log origin) = some voters ∧
-    ∀ i, origin < i → i ≤ last → votersOf (log i).value = none
+    HasVoters (if origin = 0 then Encoding.initial else (log origin).value) voters ∧
+    ∀ i, origin < i → i ≤ last → NoVoters (log i).value
 
 structure SnapshotOf (log : Log) (s : Snapshot) : Prop where
   index : 0 ≤ s.index ∧ s.index ≤ Len log
@@ -48,7 +82,7 @@ structure Spliced (log : Log) (prev : Int) (entries : List Entry) (log' : Log) :
   segment : Segment log' prev entries
 
 variable {log log' : Log} {prev prev' first first' last last' term n i a b : Int}
-  {entries more : List Entry} {voters : Voters} {s : Snapshot} {e : Entry} {w : World}
+  {entries more : List Entry} {voters : Voters} {s : Snapshot} {e : Entry}
 
 theorem termOf_agree (agree : Agree log log' n) (_ : 0 ≤ i ∧ i ≤ n := by omega) :
     termOf log i = termOf log' i := by
@@ -61,17 +95,17 @@ theorem termOf_agree (agree : Agree log log' n) (_ : 0 ≤ i ∧ i ≤ n := by o
 
 theorem Segment.at (segment : Segment log prev entries) (i k)
     (range : 0 ≤ k ∧ k < size entries ∧ i = prev + k + 1 := by omega) :
-    log i = toSpec (nth entries k) :=
+    Encodes (log i) (nth entries k) :=
   range.2.2 ▸ segment k range.1 range.2.1
 
 theorem Segment.termAt (segment : Segment log prev entries) (i k)
     (_ : 0 ≤ prev ∧ 0 ≤ k ∧ k < size entries ∧ i = prev + k + 1 := by omega) :
     (nth entries k).term = termOf log i := by
-  rw [termOf, if_neg (by omega), segment.at i k, toSpec_term]
+  rw [termOf, if_neg (by omega), (segment.at i k).term]
 
 theorem Segment.nil : Segment log prev [] := fun _ _ (_ : _ < (0 : Int)) => by omega
 
-theorem Segment.one (is : log (prev + 1) = toSpec e) : Segment log prev [e] := by
+theorem Segment.one (is : Encodes (log (prev + 1)) e) : Segment log prev [e] := by
   intro k _ (_ : _ < (1 : Int))
   obtain rfl : k = 0 := by omega
   rwa [Int.add_zero]
@@ -99,21 +133,21 @@ theorem Segment.append (left : Segment log prev entries) (right : Segment log pr
 
 theorem Segment.agree (segment : Segment log prev entries) (agree : Agree log log' n)
     (_ : 0 ≤ prev ∧ prev + size entries ≤ n := by omega) : Segment log' prev entries :=
-  fun k low high => (agree.same _ (by omega)).symm.trans (segment k low high)
+  fun k low high => agree.same (prev + k + 1) (by omega) ▸ segment k low high
 
 /-! ## The voters in force -/
 
 theorem InForce.le : InForce log first last voters → first ≤ last
   | ⟨_, _, _, le, _⟩ => le
 
-theorem InForce.here (is : votersOf (log i).value = some voters) (_ : 0 < i := by omega) :
+theorem InForce.here (is : HasVoters (log i).value voters) (_ : 0 < i := by omega) :
     InForce log i i voters :=
-  ⟨i, by omega, by omega, by omega, by rwa [configAt, if_neg (by omega)], by intros; omega⟩
+  ⟨i, by omega, by omega, by omega, by rwa [if_neg (by omega)], by intros; omega⟩
 
 /-- The range may shrink, or grow over entries that are not membership changes. -/
 theorem InForce.move (inForce : InForce log first last voters)
     (range : first ≤ first' ∧ first' ≤ last' := by omega)
-    (plain : ∀ i, last < i → i ≤ last' → votersOf (log i).value = none := by intros; omega) :
+    (plain : ∀ i, last < i → i ≤ last' → NoVoters (log i).value := by intros; omega) :
     InForce log first' last' voters :=
   let ⟨origin, nonneg, _, _, is, old⟩ := inForce
   ⟨origin, nonneg, by omega, range.2, is, fun i low high =>
@@ -122,43 +156,17 @@ theorem InForce.move (inForce : InForce log first last voters)
 theorem InForce.agree (inForce : InForce log first last voters) (agree : Agree log log' last) :
     InForce log' first last voters := by
   obtain ⟨origin, nonneg, before, le, is, plain⟩ := inForce
-  refine ⟨origin, nonneg, before, le, by rwa [agree.configAt nonneg], fun i low high => ?_⟩
+  refine ⟨origin, nonneg, before, le, ?_, fun i low high => ?_⟩
+  · split
+    · rwa [if_pos ‹_›] at is
+    · rwa [if_neg ‹_›, agree.same origin (by omega)] at is
   rw [← agree.same i (by omega)]
   exact plain i low high
 
-/-- The voters at the end of a server's log are the Raft proof's last configuration. -/
-theorem InForce.config (inForce : InForce log first (Len log) voters) (inv : w.Inv)
-    (fits : w.Fits log term) :
-    voters.Valid ∧ ∃ origin, Last log (Len log) origin ∧ origin ≤ first ∧
-      votersOf (configAt log origin) = some voters := by
-  obtain ⟨origin, nonneg, before, _, is, plain⟩ := inForce
-  have later (i) (low : origin < i) (high) : ¬ IsConfig (log i).value :=
-    fun ⟨_, is, _⟩ => by cases is.symm.trans (plain i low high)
-  by_cases zero : origin = 0
-  · refine ⟨?_, origin, ⟨nonneg, by omega, .inl zero, later⟩, before, is⟩
-    subst zero
-    cases is
-    exact Setup.valid
-  -- The entry comes from a leader's log, in which all voters are valid.
-  have has : Has log _ origin := ⟨by omega, by omega, rfl⟩
-  have value := inv.values ((Fits.agree fits has).has has)
-  rw [← (Fits.agree fits has).same origin (by omega)] at value
-  have entry : votersOf (log origin).value = some voters := by rwa [configAt, if_neg zero] at is
-  have config := value.resolve_right fun plain => by cases entry.symm.trans (votersOf_plain plain)
-  refine ⟨?_, origin, ⟨nonneg, by omega, .inr config, later⟩, before, is⟩
-  obtain ⟨_, same, valid⟩ := config
-  cases entry.symm.trans same
-  exact valid
-
-theorem InForce.decides {p servers} (inForce : InForce log first (Len log) voters) (inv : w.Inv)
-    (fits : w.Fits log term) (majority : voters.Majority p) (all : ∀ x, p x → servers (idOf x)) :
-    Decides log (Len log) servers :=
-  let ⟨_, origin, last, _, is⟩ := inForce.config inv fits
-  ⟨origin, last, _, _, is, majority, all⟩
-
 /-! ## Replacing a suffix -/
 
-theorem exists_spliced (log prev entries) (range : 0 ≤ prev ∧ prev ≤ Len log) :
+theorem exists_spliced (log prev entries) (range : 0 ≤ prev ∧ prev ≤ Len log)
+    (encodable : ∀ k, 0 ≤ k → k < size entries → Encodable (nth entries k)) :
     ∃ log', Spliced log prev entries log' := by
   have := size_nonneg entries
   refine ⟨.of (prev + size entries) fun i =>
@@ -168,8 +176,9 @@ theorem exists_spliced (log prev entries) (range : 0 ≤ prev ∧ prev ≤ Len l
   · rw [len_of]
     omega
   · rw [at_of (by omega) (by omega), if_neg (by omega), show prev + k + 1 - prev - 1 = k by omega]
+    exact ⟨rfl, encodable k ‹_› ‹_›⟩
 
-theorem Spliced.lastEntry (spliced : Spliced log prev [e] log') : log' (prev + 1) = toSpec e :=
+theorem Spliced.lastEntry (spliced : Spliced log prev [e] log') : Encodes (log' (prev + 1)) e :=
   spliced.segment.at _ 0 (by simp)
 
 theorem Spliced.eq_append (spliced : Spliced log (Len log) [e] log') :
@@ -179,7 +188,7 @@ theorem Spliced.eq_append (spliced : Spliced log (Len log) [e] log') :
   rw [at_append ‹_› (by omega)]
   split
   · exact (spliced.agree.same k ‹_›).symm
-  · rw [show k = Len log + 1 by omega, spliced.lastEntry]
+  · rw [show k = Len log + 1 by omega, spliced.lastEntry.1]
 
 theorem SnapshotOf.agree (snapshot : SnapshotOf log s) (agree : Agree log log' n)
     (_ : s.index ≤ n := by omega) : SnapshotOf log' s :=

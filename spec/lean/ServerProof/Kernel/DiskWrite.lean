@@ -1,0 +1,79 @@
+import ServerProof.Kernel.Node
+/-! # `DiskWrite.java`: the writes add up to the server's state -/
+namespace Java
+open Jdk Tla Tla.Cluster
+variable {E : Heap → Prop} {h : Heap} {self : Unit}
+variable [Setup] {e : Caller} {k first : Local} {time : Int}
+
+/-- The whole state `d` represents the image. -/
+structure ImageOf (me : Str) (lostDisks : Int) (d : DiskWrite) (image : Image) : Prop where
+  header : image = ⟨d.number, d.change.hardState.currentTerm, d.change.hardState.votedFor.map idOf,
+    d.promise, image.log, d.snapshot.stored me⟩
+  hasRejoined : d.hasRejoined = false → lostDisks = 0
+  log : ∃ s, d.change.prefix = some s ∧ d.change.log.from = s.index + 1 ∧ s.index ≤ d.snapshot.index ∧
+    Stores image.log s d.change.log.entries
+
+theorem SnapshotOf.initial {log} : SnapshotOf log ⟨0, 0, Setup.initial⟩ :=
+  ⟨⟨Int.le_refl _, len_nonneg _⟩, rfl, 0, Int.le_refl _, Int.le_refl _, Int.le_refl _,
+    ⟨Setup.valid, rfl⟩, by dsimp only; omega⟩
+
+theorem ImageOf.empty {me lost number promise flag} (is : flag = false → lost = 0) :
+    ImageOf me lost (emptyDisk number promise flag) { number, promise } :=
+  ⟨rfl, is, _, rfl, rfl, Int.le_refl _, .initial, rfl, .nil⟩
+
+theorem Journal_take.safe {Q index whole header} (S : KernelInv e h k) (async : header = true)
+    (post : ∀ s last entries, SnapshotOf k.log s → Segment k.log last entries →
+      s.index = index ∧ e.base ≤ index ∧ index ≤ last ∧ (last = index ∨ last = h.Journal.unchanged) ∧
+        last + size entries = Len k.log →
+      Q ⟨⟨h.Raft.currentTerm, h.Raft.votedFor⟩, some s, ⟨last + 1, entries⟩⟩
+        { h with Journal := ⟨s, Len k.log, false, false⟩ }) :
+    Runs (Journal_take self index whole header) Q h := by
+  have rep := S.rep
+  obtain ⟨agree, old, _⟩ := S.journal
+  subst async
+  execute
+  all_goals
+    refine post _ _ _ ?_ (Segment.shift ‹_›) (by (try dsimp only); omega)
+    first | exact ‹_ → SnapshotOf _ _› (by omega) | exact old.agree agree
+
+theorem Kernel_takeWrite.keeps (S : KernelInv e h k) {whole} (order : k.durable ≤ k.latest.number) :
+    Runs (Kernel_takeWrite self whole) (fun write h' => write = none ∧ h' = h ∨
+      ∃ w k', write = some w ∧ k.latest.number ≤ k.durable ∧ Rules (idOf e.me) time k k' ∧
+      HasFile e.files w.snapshot.name ∧
+      ∀ d, ImageOf e.me e.lostDisks d e.latest → d.change.log.from - 1 = e.base →
+        ImageOf e.me e.lostDisks (d.add w) k.image ∧
+        KernelInv { e with
+          latest := k.image, latestSnapshot := w.snapshot
+          base := (d.add w).change.log.from - 1 } h' k') h := by
+  have rep := S.rep
+  have async := S.async
+  have := S.compacted
+  execute <;> try with_reducible exact .inl ⟨rfl, rfl⟩
+  all_goals
+    rename_i s last entries snapshot segment facts
+    have idle : k.latest.number ≤ k.durable := by heap
+    refine .inr ⟨_, _, rfl, idle, (Rules.refl.disk .dirty).disk (.issue ⟨rfl, idle, S.member ‹_›⟩),
+      S.snapshotFile, fun d image _ => ⟨?_, ?_⟩⟩
+    · obtain ⟨old, -, _, -, stores⟩ := image.log
+      refine ⟨by simp [DiskWrite.add, Local.image, S.gate, S.term, S.vote, S.promise, S.snapshot],
+        S.caller.2.2.2.2.1 ▸ S.hasRejoined, s, rfl, rfl, show _ ≤ h.Disk.snapshot.index by omega, ?_⟩
+      show Stores k.log s (part d.change.log.entries (s.index + 1 - _) (last + 1 - _) ++ entries)
+      by_cases whole : last = s.index
+      · subst whole
+        rw [show part _ _ _ = [] by simp [part]]
+        exact ⟨snapshot, by simp; omega, segment⟩
+      have := stores.bounds
+      have := S.journal.1.left
+      have := size_part (l := d.change.log.entries) (a := s.index + 1 - d.change.log.from)
+        (b := last + 1 - d.change.log.from) (by omega) (by omega) (by omega)
+      exact ⟨snapshot, by rw [size_append]; omega,
+        (Segment.agree stores.segment.part S.journal.1).append segment⟩
+    · exact { S with
+        caller := ⟨S.caller.1, rfl, S.caller.2.2⟩
+        journal := ⟨.whole, snapshot, (Int.add_sub_cancel ..).symm⟩
+        stored := ⟨rfl, .inr (S.stored.2.1.elim (·.trans (S.stored.2.2 ‹_›)) id), fun _ => by
+          have := S.gate
+          dsimp only at *
+          omega⟩
+        gate := ⟨congrArg (· + 1) S.gate.1, rfl, S.gate.2.2⟩
+        gated := ⟨nofun, S.gated.2.1, by have := S.gated.2.2; rwa [if_pos ‹_›] at this⟩ }

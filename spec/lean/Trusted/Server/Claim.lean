@@ -1,0 +1,83 @@
+import Trusted.Server.Cluster
+/-! # What Lean proves about the safety kernel of the Java server -/
+namespace Java
+open Jdk
+
+/-- What clients see is linearizable, and no run leaves the part of Java that is translated. -/
+def ServerIsLinearizable : Prop :=
+  ∀ [Setup] (c : Cluster), c.Reachable → Tla.Linearizable c.trace.history ∧ c.stuck = false
+
+/-- What a method would return if it were called now. -/
+def Cluster.result [Setup] {α : Type} (c : Cluster) (id : Str) (method : M α) : Option α :=
+  (c.servers id).kernel.bind fun heap => method.run' { heap with clock := c.clock id }
+
+/-- The snapshot that a disk names exists, and so does any that the next `Effects` restore. -/
+def NeededSnapshotsExist : Prop :=
+  ∀ [Setup] (c : Cluster), c.Reachable → ∀ id ∈ Setup.names,
+    (∀ name ∈ (c.servers id).disk.snapshot.name, name ∈ (c.servers id).files) ∧
+    ∀ effects ∈ c.result id (Kernel_takeEffects ()), ∀ restore ∈ effects.restore,
+      restore.name ∈ (c.servers id).files
+
+/-! ## A kernel that always throws would satisfy all of the above, so this one must also work -/
+
+section
+variable [Setup]
+
+/-- An event on one server. -/
+structure Transition where
+  before : Cluster
+  id : Str
+  event : Event
+
+def Transition.after (t : Transition) : Cluster := t.before.step t.id t.event
+
+/-- Some run has such a transition, after which the server is up: its call has not thrown. -/
+def Occurs (property : Transition → Bool) : Prop := ∃ t : Transition,
+  t.before.Reachable ∧ t.id ∈ Setup.names ∧ t.before.allows t.id t.event ∧
+  t.event.BoundsDrift t.id ∧ (t.after.servers t.id).kernel.isSome ∧ property t
+
+/-- The transition queues a successful answer to a read, or to the write of this command. -/
+def Transition.completes (t : Transition) (command : Option Str) : Bool :=
+  (t.before.result t.id (Kernel_takeEffects ())).any (·.replies = []) &&
+  (t.after.result t.id (Kernel_takeEffects ())).any fun effects => effects.replies.any fun r =>
+    r.outcome = .DONE && ((t.after.servers t.id).requests r.request).any (·.command = command)
+
+def Transition.changesSnapshot (t : Transition) : Bool :=
+  t.before.result t.id (Disk_snapshot ()) ≠ t.after.result t.id (Disk_snapshot ())
+
+/-- What a cluster with the voters a, b and c can do. The commands are x and z. -/
+def features : List (Transition → Bool) :=
+  let (b, c, x, z) : Str × Str × Str × Str := ([98], [99], [120], [122])
+  [ -- A lease read, and a ReadIndex read.
+    fun t => (t.event matches .policy (.Reads_tryLease ..)) && t.completes none,
+    fun t => (t.event matches .policy .Reads_completeOldest) && t.completes none,
+    -- A server that has lost its disk rejoins, leads and commits a write.
+    fun t => (t.event matches .policy .Writes_completeCommitted) && t.completes z &&
+      (t.before.servers t.id).lostDisks = 1,
+    -- The removal of voter a commits.
+    fun t => (t.event matches .takeEffects) && (t.before.result t.id (Kernel_takeEffects ())).any
+      (·.entries.any (·.voters = some ⟨[[b, c]]⟩)),
+    -- Snapshots are taken, installed in both ways, and deleted.
+    fun t => (t.event matches .compact ..) && t.changesSnapshot,
+    fun t => (t.event matches .policy (.Following_install ..)) && t.changesSnapshot,
+    fun t => (t.event matches .policy (.Following_useSnapshot ..)) && t.changesSnapshot,
+    fun t => (t.event matches .deleteSnapshot _) &&
+      (t.before.servers t.id).files ≠ (t.after.servers t.id).files,
+    -- Clients get responses to a write, two reads, a refused write, another write and a read.
+    fun t => (t.event matches .serve _) && t.after.trace.filterMap (·.getRight?.map (·.result)) =
+      [some [x], some [x], some [x], none, some [x, z], some [x, z]] ]
+end
+
+/-- The constructor of an event, and that of its call or operation. -/
+def Event.kind : Event → Nat × Nat
+  | event@(.policy call) => (event.ctorIdx, call.ctorIdx)
+  | event@(.invoke operation) => (event.ctorIdx, operation.ctorIdx)
+  | event => (event.ctorIdx, 0)
+
+/-- Every kind of event succeeds, including each of the policy's methods, and each feature works. -/
+def ServerIsNotVacuous : Prop := ∃ _ : Setup,
+  Setup.initial = ⟨[[[97], [98], [99]]]⟩ ∧
+  (∀ event : Event, Occurs (·.event.kind == event.kind)) ∧
+  ∀ feature ∈ features, Occurs feature
+
+def ServerClaim : Prop := ServerIsLinearizable ∧ NeededSnapshotsExist ∧ ServerIsNotVacuous
