@@ -1,6 +1,7 @@
 package dev.checkedraft.server;
 
 import dev.checkedraft.core.InvalidInputException;
+import java.io.UncheckedIOException;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -38,7 +39,10 @@ final class FailStop {
         return e instanceof RuntimeException other && !(e instanceof IllegalArgumentException) ? other : stopped(e);
     }
 
-    private IllegalStateException stopped(Throwable cause) {
+    private RuntimeException stopped(Throwable cause) {
+        if (cause instanceof UncheckedIOException traceFailure) {
+            return traceFailure; // ServerTracer.traceTo promises that the server keeps throwing this.
+        }
         return new IllegalStateException(
                 id + " has stopped, and must be restarted from its durable state, after " + cause, cause);
     }
