@@ -185,11 +185,14 @@ theorem Raft_handleAppendEntries.rulesFrom {m log source} (rep : HasLog% h log)
       Stepped e.me time k k.undecided (Responds e.me m.term) h) h := by
   obtain ⟨noMessages, saved⟩ := idle
   execute <;> rw [noMessages, id]
-  · obtain ⟨S, member⟩ := stale ‹_›
+  all_goals try
+    rename m.term < _ => older
+    obtain ⟨S, member⟩ := stale older
     begin_handler
     exact .intro (S.steps member time) counted ⟨_, rfl, rfl, rfl, nofun⟩
   all_goals obtain ⟨sent, _, T⟩ := current ‹_› ‹_›
-  · rename_i has stores _ _
+  · rename HasTerm .. => has
+    rename ∀ (_ : Str) (_ : Int) (_ : Local), _ => stores
     have := slice.2.2
     have := size_nonneg m.entries
     exact .intro ((stores T sent base saved).accept sent (has.imp_left (by omega)) (by
