@@ -35,5 +35,16 @@ theorem neededSnapshotsExist : NeededSnapshotsExist := by
   split at returned <;> cases returned
   next ran => exact spec.returned ran ▸ (H.kernel h up).restoreFile
 
+theorem requestIdsAreFresh : RequestIdsAreFresh := by
+  intro _ c reachable id known operation request returned
+  obtain ⟨_, C⟩ := reachable.invariant
+  obtain ⟨h, up, returned⟩ := Option.bind_eq_some_iff.1 returned
+  have spec : Runs operation.run (fun request _ => h.Requests.lastId < request)
+      { h with clock := c.clock id } := by
+    cases operation <;> execute <;> omega
+  unfold EStateM.run' at returned
+  split at returned <;> cases returned
+  next ran => exact ((C.servers id known).kernel h up).unused _ (spec.returned ran)
+
 theorem proof : Java.ServerClaim :=
-  ⟨@serverIsLinearizable, @neededSnapshotsExist, Witness.notVacuous⟩
+  ⟨@serverIsLinearizable, @neededSnapshotsExist, @requestIdsAreFresh, Witness.notVacuous⟩

@@ -101,6 +101,7 @@ structure FieldsInv (e : Caller) (h : Heap) (k : Local) : Prop where
     q.kind ≠ .ADMIN ∧ (q.kind ≠ .WRITE → x.command = none ∧ k.known (.read x.id))
   fresh : ∀ q ∈ h.Requests.undecided, q.kind = .WRITE →
     ∃ n, e.requests q.id = some ⟨n, q.value⟩ ∧ k.undecided n q.value
+  unused : ∀ r, h.Requests.lastId < r → e.requests r = none
   unique : ∀ r r' x y, e.requests r = some x → e.requests r' = some y → x.id = y.id → r = r'
   writes : ∀ p ∈ h.Writes.pending, About e.requests h.Requests.lastId p.request fun x =>
     x.command ≠ none ∧ k.known (.wrote x.id p.term p.index)

@@ -45,6 +45,8 @@ theorem KernelInv.invoke (S : KernelInv e h k) (kind value) (x : Option (Invocat
       fun is => (write is).imp fun _ => .imp_left (if_pos rfl).trans
     distinct := List.pairwise_append.2 ⟨S.distinct, by simp,
       fun q mem => List.forall_mem_singleton.2 (old (S.undecided q mem).1)⟩
+    unused := fun r (above : h.Requests.lastId + 1 < r) =>
+      (if_neg (by omega)).trans (S.unused r (by omega))
     unique := by have := S.unique; clear keep old read write; dsimp only; grind }
 
 /-! ## Public methods -/

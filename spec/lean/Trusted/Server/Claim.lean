@@ -18,6 +18,11 @@ def NeededSnapshotsExist : Prop :=
     ∀ effects ∈ c.result id (Kernel_takeEffects ()), ∀ restore ∈ effects.restore,
       restore.name ∈ (c.servers id).files
 
+/-- No request gets the number of an earlier read or write, whose answer the history would then miss. -/
+def RequestIdsAreFresh : Prop :=
+  ∀ [Setup] (c : Cluster), c.Reachable → ∀ id ∈ Setup.names, ∀ operation : Operation,
+    ∀ request ∈ c.result id operation.run, (c.servers id).requests request = none
+
 /-! ## A kernel that always throws would satisfy all of the above, so this one must also work -/
 
 section
@@ -58,11 +63,15 @@ def features : List (Transition → Bool) :=
     fun t => (t.event matches .takeEffects) && (t.before.result t.id (Kernel_takeEffects ())).any
       (·.entries.any (·.voters = some ⟨[[b, c]]⟩)),
     -- Snapshots are taken, installed in both ways, and deleted.
-    fun t => (t.event matches .compact ..) && t.changesSnapshot,
+    fun t => (t.event matches .compact ..) && t.changesSnapshot &&
+      (t.after.result t.id (Disk_snapshot ())).any (·.name = some x),
     fun t => (t.event matches .policy (.Following_install ..)) && t.changesSnapshot,
     fun t => (t.event matches .policy (.Following_useSnapshot ..)) && t.changesSnapshot,
     fun t => (t.event matches .deleteSnapshot _) &&
       (t.before.servers t.id).files ≠ (t.after.servers t.id).files,
+    -- A restart restores a snapshot from the disk.
+    fun t => (t.event matches .takeEffects) && (t.before.result t.id (Kernel_takeEffects ())).any
+      (·.restore.any (·.leader = none)),
     -- Clients get responses to a write, two reads, a refused write, another write and a read.
     fun t => (t.event matches .serve _) && t.after.trace.filterMap (·.getRight?.map (·.result)) =
       [some [x], some [x], some [x], none, some [x, z], some [x, z]] ]
@@ -80,4 +89,5 @@ def ServerIsNotVacuous : Prop := ∃ _ : Setup,
   (∀ event : Event, Occurs (·.event.kind == event.kind)) ∧
   ∀ feature ∈ features, Occurs feature
 
-def ServerClaim : Prop := ServerIsLinearizable ∧ NeededSnapshotsExist ∧ ServerIsNotVacuous
+def ServerClaim : Prop :=
+  ServerIsLinearizable ∧ NeededSnapshotsExist ∧ RequestIdsAreFresh ∧ ServerIsNotVacuous
