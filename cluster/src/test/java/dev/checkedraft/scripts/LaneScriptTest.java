@@ -84,13 +84,16 @@ class LaneScriptTest {
                 "spec/tools/src/test/resources/" + PROOF + "code/edited-cores.json | code",
                 "spec/proof/RaftCode.json | code",
                 "spec/Forwarding.tla | models,reductions,mutants",
-                "spec/Guard.tla | models,reductions,mutants lean Cluster",
-                "spec/Raft.tla | models,reductions,mutants lean Raft lean Cluster",
+                "spec/Guard.tla | models,reductions,mutants lean Cluster lean RaftServer",
+                "spec/Raft.tla | models,reductions,mutants lean Raft lean Cluster lean RaftServer",
                 "spec/RaftMembershipProperties.tla | models,reductions,mutants lean Raft",
-                "spec/lean/Proof/Moves.lean | lean Raft lean Cluster lean RaftCode",
-                "impl/core/src/main/java/dev/checkedraft/core/Raft.java | lean RaftCode",
-                PROVER + "lean/Printer.java | lean Raft lean Cluster lean RaftCode",
-                PROVER + "syntax/Nodes.java | prover lean Raft lean Cluster lean RaftCode",
+                "spec/lean/Proof/Moves.lean | lean Raft lean Cluster lean RaftCode lean RaftServer",
+                "impl/core/src/main/java/dev/checkedraft/core/Raft.java | lean RaftCode lean RaftServer",
+                PROVER + "lean/Printer.java | lean Raft lean Cluster lean RaftCode lean RaftServer",
+                PROVER + "syntax/Nodes.java | prover lean Raft lean Cluster lean RaftCode lean RaftServer",
+                "impl/core/src/main/java/dev/checkedraft/kernel/Disk.java | lean RaftServer",
+                "impl/core/src/main/java/dev/checkedraft/server/Elections.java | ''",
+                "spec/lean/Trusted/Server/Claim.lean | lean RaftServer",
                 "docs/PROOF.md | ''"
             })
     void changeStartsItsParts(String file, String parts) throws IOException, InterruptedException {
