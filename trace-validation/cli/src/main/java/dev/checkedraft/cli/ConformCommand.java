@@ -235,14 +235,14 @@ final class ConformCommand implements Callable<Integer> {
         public Pipe launch(String node) throws IOException {
             return PortProcess.start(command, new PortProcess.Watcher() {
                 @Override
-                public void wrote(String line) {
+                public void onStderr(String line) {
                     if (printsStderr) {
                         System.err.println(node + ": " + line);
                     }
                 }
 
                 @Override
-                public void isSilent(long seconds) {
+                public void onSlowStart(long seconds) {
                     if (!warned.getAndSet(true)) {
                         System.err.println("conform: " + node + " has not answered its first input for " + seconds
                                 + " s: the machine may be busy, or the process may not flush its output"
@@ -394,7 +394,7 @@ final class ConformCommand implements Callable<Integer> {
         }
         for (Decision decision : schedule.decisions()) {
             Decision input = decision instanceof CrashDuring crash ? crash.input() : decision;
-            Extra extra = input instanceof ForPorts forPorts ? ClusterRun.neededFor(forPorts) : null;
+            Extra extra = input instanceof ForPorts forPorts ? ClusterRun.requiredOption(forPorts) : null;
             if (extra != null
                     && !options.extras().contains(extra)
                     && !schedule.setup().options().contains(extra.label())) {

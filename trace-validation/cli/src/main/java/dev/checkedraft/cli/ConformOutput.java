@@ -131,7 +131,7 @@ record ConformOutput(
             schedule.save(
                     file,
                     headline,
-                    steps.stream().map(StepRecord.Line::ownMessage).toList());
+                    steps.stream().map(StepRecord.Line::nativeMessage).toList());
             return true;
         } catch (IOException e) {
             System.err.println("raft: the schedule could not be saved: " + e.getMessage());

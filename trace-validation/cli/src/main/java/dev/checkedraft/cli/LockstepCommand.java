@@ -1,14 +1,14 @@
 package dev.checkedraft.cli;
 
 import dev.checkedraft.lockstep.DifferenceText;
-import dev.checkedraft.lockstep.LifeFile;
 import dev.checkedraft.lockstep.Lockstep;
 import dev.checkedraft.lockstep.MixedClusters;
 import dev.checkedraft.lockstep.PortDifference;
 import dev.checkedraft.lockstep.ServerPort;
+import dev.checkedraft.lockstep.TestCaseFile;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
-import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.lockstep.scenario.TestCase;
 import dev.checkedraft.lockstep.scenario.Violation;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.report.AtomicFile;
@@ -85,7 +85,7 @@ final class LockstepCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         checkUsage();
-        Life given = replay == null ? null : LifeFile.read(replay);
+        TestCase given = replay == null ? null : TestCaseFile.read(replay);
         if (given == null) {
             AtomicFile.check(save);
         }
@@ -154,28 +154,29 @@ final class LockstepCommand implements Callable<Integer> {
 
     private int report(ServerPort port, PortDifference first, Set<Feature> features) throws IOException {
         long end = System.nanoTime() + SHORTENING.toNanos();
-        PortDifference shortest = first.shortened(port, features, () -> System.nanoTime() - end > 0);
+        PortDifference shortest = first.shrink(port, features, () -> System.nanoTime() - end > 0);
         print(DifferenceText.of(shortest));
         print(DifferenceText.consequences(shortest, port, features));
         port.close();
-        if (first.varies(port)) {
+        if (first.isNondeterministic(port)) {
             System.out.println(
                     "The port is nondeterministic: new processes answer the same inputs differently. Look for"
                             + " iteration over a hash map, uninitialized memory, and randomness that does not come from the seed.");
-        } else if (!shortest.breaksProtocol() && PortDifference.find(port, shortest.life()) == null) {
+        } else if (!shortest.breaksProtocol() && PortDifference.find(port, shortest.testCase()) == null) {
             System.out.println("A fresh process handles these inputs correctly, so the port either keeps state from an"
                     + " earlier open, such as the clock, or is nondeterministic.");
         }
-        AtomicFile.writeString(save, LifeFile.text(shortest.life()));
+        AtomicFile.writeString(save, TestCaseFile.text(shortest.testCase()));
         System.out.println("To reproduce it: " + ShellCommand.raft() + " lockstep --replay "
                 + ShellCommand.quoted(save.toString()) + portArguments());
         return exitCode(shortest.failure());
     }
 
-    private static int replay(ServerPort port, Life life, Set<Feature> features) {
-        PortDifference difference = PortDifference.find(port, life);
+    private static int replay(ServerPort port, TestCase testCase, Set<Feature> features) {
+        PortDifference difference = PortDifference.find(port, testCase);
         if (difference == null) {
-            System.out.println("The port agrees with the Java server on " + Plurals.of(life.size(), "inputs") + ".");
+            System.out.println(
+                    "The port agrees with the Java server on " + Plurals.of(testCase.size(), "inputs") + ".");
             return ExitCode.OK;
         }
         print(DifferenceText.of(difference));

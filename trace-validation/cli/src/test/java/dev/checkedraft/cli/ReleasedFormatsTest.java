@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.PortingKit;
-import dev.checkedraft.lockstep.LifeFile;
+import dev.checkedraft.lockstep.TestCaseFile;
 import dev.checkedraft.replay.Evidence;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -227,7 +227,7 @@ class ReleasedFormatsTest {
         Path file = FIRST_VERSION.resolve(name);
         assertIterableEquals(
                 Files.readAllLines(file),
-                LifeFile.text(LifeFile.read(file)).lines().toList());
+                TestCaseFile.text(TestCaseFile.read(file)).lines().toList());
     }
 
     /** The test kit's released program {@code Saves} wrote these, with restarts, snapshots and membership changes. */

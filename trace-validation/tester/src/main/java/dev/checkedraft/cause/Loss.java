@@ -2,7 +2,7 @@ package dev.checkedraft.cause;
 
 import dev.checkedraft.drive.RunHistory;
 import dev.checkedraft.drive.RunHistory.Applied;
-import dev.checkedraft.drive.RunHistory.Moment;
+import dev.checkedraft.drive.RunHistory.NodeEvent;
 import dev.checkedraft.schedule.Decision;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A value that one state machine has applied, and another has not.
+ * A lost value: one state machine applied it, and another skipped or replaced it.
  *
- * @param node the server that has first applied it
+ * @param node the server that applied it first
  * @param step the step in which it did
  */
 public record Loss(Applied value, int node, int step) {
@@ -23,26 +23,26 @@ public record Loss(Applied value, int node, int step) {
 
     /** Finds the value that is lost in a step; null if the applied values show none. */
     public static @Nullable Loss find(RunHistory history, int step) {
-        NavigableMap<Long, Loss> first = new TreeMap<>();
-        Map<Integer, Long> last = new HashMap<>();
+        NavigableMap<Long, Loss> firstApplied = new TreeMap<>();
+        Map<Integer, Long> lastIndexes = new HashMap<>();
         Loss skipped = null;
-        for (Moment moment : history.upTo(step)) {
-            if (moment.decision instanceof Decision.Restart) {
-                last.remove(moment.node);
+        for (NodeEvent nodeEvent : history.upTo(step)) {
+            if (nodeEvent.decision instanceof Decision.Restart) {
+                lastIndexes.remove(nodeEvent.node);
             }
-            for (Applied value : moment.applied) {
-                Loss own = new Loss(value, moment.node, moment.step());
-                Loss other = first.putIfAbsent(value.index(), own);
-                long before = Math.min(last.getOrDefault(moment.node, 0L), value.index());
-                last.put(moment.node, value.index());
-                if (moment.step() < step) {
+            for (Applied value : nodeEvent.applied) {
+                Loss current = new Loss(value, nodeEvent.node, nodeEvent.step());
+                Loss other = firstApplied.putIfAbsent(value.index(), current);
+                long before = Math.min(lastIndexes.getOrDefault(nodeEvent.node, 0L), value.index());
+                lastIndexes.put(nodeEvent.node, value.index());
+                if (nodeEvent.step() < step) {
                     continue;
                 } else if (other != null && !other.value.value().equals(value.value())) {
-                    return other.value.isSkipped() ? own : other;
+                    return other.value.isSkipped() ? current : other;
                 }
-                for (Loss left :
-                        first.subMap(before, false, value.index(), false).values()) {
-                    skipped = left.value.value().isEmpty() ? skipped : left;
+                for (Loss missed :
+                        firstApplied.subMap(before, false, value.index(), false).values()) {
+                    skipped = missed.value.value().isEmpty() ? skipped : missed;
                 }
             }
         }

@@ -12,9 +12,9 @@ import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A server's log at one moment.
+ * An immutable copy of a server's log at one point in a run.
  *
- * @param snapshotEnd before this index, the entries are unknown; of the one at it, only the term is known
+ * @param snapshotEnd the snapshot's last index. Only that entry's term is known, and earlier entries are unknown
  */
 record ObservedLog(List<Entry> entries, long snapshotEnd) {
     static final ObservedLog EMPTY = new ObservedLog(List.of(), 0);
@@ -32,17 +32,17 @@ record ObservedLog(List<Entry> entries, long snapshotEnd) {
         return entries.size();
     }
 
-    /** Whether the log has an entry at an index, whose term is known. */
+    /** Whether the log has an entry with a known term at this index. */
     boolean knows(long index) {
         return index >= Math.max(1, snapshotEnd) && index <= last();
     }
 
-    /** 0 outside of the log. */
+    /** Returns 0 for an index outside the log. */
     long termAt(long index) {
         return index < 1 || index > last() ? 0 : entries.get((int) index - 1).term();
     }
 
-    /** Whether it has another entry at an index than one of this term. */
+    /** Whether the entry at this index has a different term. */
     boolean conflicts(long index, long term) {
         return knows(index) && termAt(index) != term;
     }
@@ -56,24 +56,24 @@ record ObservedLog(List<Entry> entries, long snapshotEnd) {
         return knows(index) && !entries.get((int) index - 1).value().isEmpty();
     }
 
-    /** Null unless the entry at an index is a change of the voters. */
+    /** The configuration at an index; null if that is not a configuration entry. */
     @Nullable
     Voters votersAt(long index) {
         return index < 1 || index > last() ? null : entries.get((int) index - 1).voters();
     }
 
-    /** The index of the last change of the voters; 0 if there is none. */
-    long lastChange() {
+    /** The index of the last configuration entry; 0 if there is none. */
+    long lastConfigurationIndex() {
         return lastIndex(index -> votersAt(index) != null);
     }
 
-    /** The index of the last change to these voters; 0 if there is none. */
+    /** The index of the last entry with this configuration; 0 if there is none. */
     long indexOf(Voters voters) {
         return lastIndex(index -> Objects.equals(voters, votersAt(index)));
     }
 
-    private long lastIndex(LongPredicate fits) {
-        return LongStream.rangeClosed(1, last()).filter(fits).max().orElse(0);
+    private long lastIndex(LongPredicate matches) {
+        return LongStream.rangeClosed(1, last()).filter(matches).max().orElse(0);
     }
 
     /** For example, {@code v1@2 at index 3}. */
@@ -84,7 +84,7 @@ record ObservedLog(List<Entry> entries, long snapshotEnd) {
         return entry + " at index " + index;
     }
 
-    /** Completes "its log". */
+    /** A phrase to follow "its log", such as "ends at index 3". */
     String describeAt(long index) {
         return knows(index) ? "has " + describe(index) : "ends at index " + last();
     }

@@ -1,5 +1,6 @@
 /**
- * Explains a loss or a broken rule: finds in the history of its run the step at which a server first failed the lost value.
- * Nothing here decides a verdict. Internal: see API.md.
+ * Root-cause analysis: finds the step that caused data loss or a safety violation. It never affects a verdict.
+ *
+ * <p>Internal: see API.md.
  */
 package dev.checkedraft.cause;

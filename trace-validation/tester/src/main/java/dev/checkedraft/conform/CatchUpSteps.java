@@ -13,8 +13,8 @@ import dev.checkedraft.sim.search.Rng;
 import java.util.List;
 
 /**
- * A run under steady load, in which a node is isolated and then catches up. A server that compacts its log by itself
- * needs this many commits before it transfers a snapshot.
+ * Generates steady load while a node is isolated and then catches up. An implementation that compacts its log
+ * automatically needs this many commits to trigger a snapshot transfer.
  */
 final class CatchUpSteps implements Scheduler {
     private static final int OUTAGES = 2;

@@ -9,15 +9,15 @@ import dev.checkedraft.schedule.Decision.Deliver;
 import java.util.List;
 
 /**
- * A run driven by ticks alone. At first, no messages arrive, so that every node's timeouts elapse undisturbed. Then
- * all faults end, and the cluster must elect a leader and keep it.
+ * Generates a timer-driven run. At first no messages are delivered, so that every node's election timeout fires
+ * undisturbed. Then the network heals, and the cluster must elect a leader and keep it.
  */
 final class ClockSteps implements Scheduler {
     @Override
     public void decide(ClusterRun run) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
-        int longest = run.setup().maxElectionTimeout();
-        for (int tick = 0; tick < 3 * longest; tick++) {
+        int maxTimeout = run.setup().maxElectionTimeout();
+        for (int tick = 0; tick < 3 * maxTimeout; tick++) {
             progress.tickAll();
         }
         if (run.level == Level.ELECTION) {
@@ -25,12 +25,12 @@ final class ClockSteps implements Scheduler {
         }
         List<NetworkMessage> all = run.messages();
         run.recover();
-        int arrived = all.size();
-        for (int tick = 0; tick < 2 * longest; tick++) {
+        int delivered = all.size();
+        for (int tick = 0; tick < 2 * maxTimeout; tick++) {
             progress.tickAll();
-            for (; arrived < all.size(); arrived++) {
-                if (all.get(arrived).isInFlight()) {
-                    run.step(new Deliver(all.get(arrived).ref()));
+            for (; delivered < all.size(); delivered++) {
+                if (all.get(delivered).isInFlight()) {
+                    run.step(new Deliver(all.get(delivered).ref()));
                 }
             }
         }

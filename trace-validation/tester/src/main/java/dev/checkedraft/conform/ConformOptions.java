@@ -22,11 +22,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param steps the number of steps per run
  * @param patience the maximum time for a process to answer an input
  * @param workers the number of concurrent runs
- * @param shrinking the effort to shorten a schedule, and to search for harm. It is counted as 10,000 inputs a second, not
- *     by the clock
+ * @param shrinking the budget for shrinking and for the violation search, at a nominal 10,000 inputs per second
  * @param extras the optional features to test
- * @param strict whether to check an existing implementation against Raft.tla instead of the more permissive
- *     AnyRaft.tla
+ * @param strict whether to check an existing implementation against Raft.tla instead of the more permissive AnyRaft.tla
  * @param known the names of failures that do not count; null to end the test at the first failure
  * @param failOn the mildest grade of a finding that fails the test
  */
@@ -44,7 +42,7 @@ public record ConformOptions(
         boolean strict,
         @Nullable Set<String> known,
         Grade failOn) {
-    private static final int MOST_WORKERS = 4;
+    private static final int MAX_WORKERS = 4;
 
     /** 500 runs of 200 steps on clusters of mixed sizes, with crashes, and 5 seconds for each answer. */
     public static final ConformOptions DEFAULT = new ConformOptions(
@@ -55,7 +53,7 @@ public record ConformOptions(
             Level.ALL,
             200,
             Duration.ofSeconds(5),
-            Math.min(MOST_WORKERS, Runtime.getRuntime().availableProcessors()),
+            Math.min(MAX_WORKERS, Runtime.getRuntime().availableProcessors()),
             Duration.ofSeconds(30));
 
     /** Creates options without optional features. */
@@ -152,7 +150,7 @@ public record ConformOptions(
         }
     }
 
-    /** Checks that a failure may have this name: that of a divergence, a property or a kind of failure. */
+    /** Checks that this is the name of a divergence, a property or a failure kind. */
     private static void checkName(String name) {
         boolean exists = name.matches("[A-Z]\\w+")
                 || Arrays.stream(Failure.Kind.values())
@@ -164,38 +162,38 @@ public record ConformOptions(
         }
     }
 
-    /** These options with another cluster size; 0 for a mix. */
+    /** Returns a copy with this cluster size; 0 for a mix. */
     public ConformOptions withNodes(int newNodes) {
         return new ConformOptions(
                 newNodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
-    /** These options with another seed. */
+    /** Returns a copy with this seed. */
     public ConformOptions withSeed(long newSeed) {
         return new ConformOptions(
                 nodes, newSeed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
-    /** These options with another number of runs, and of steps per run. */
+    /** Returns a copy with this number of runs, and of steps per run. */
     public ConformOptions withRuns(int newRuns, int newSteps) {
         return new ConformOptions(
                 nodes, seed, newRuns, limit, level, newSteps, patience, workers, shrinking, extras, strict, known,
                 failOn);
     }
 
-    /** These options with a time limit. */
+    /** Returns a copy with a time limit. */
     public ConformOptions withLimit(@Nullable Duration newLimit) {
         return new ConformOptions(
                 nodes, seed, runs, newLimit, level, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
-    /** These options with another level. */
+    /** Returns a copy with this level. */
     public ConformOptions withLevel(Level newLevel) {
         return new ConformOptions(
                 nodes, seed, runs, limit, newLevel, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
-    /** These options with other times to wait for an answer and to shorten a schedule. */
+    /** Returns a copy with this response timeout and shrinking budget. */
     public ConformOptions withPatience(Duration newPatience, Duration newShrinking) {
         return new ConformOptions(
                 nodes,
@@ -213,31 +211,31 @@ public record ConformOptions(
                 failOn);
     }
 
-    /** These options with another number of concurrent runs. */
+    /** Returns a copy with this number of concurrent runs. */
     public ConformOptions withWorkers(int newWorkers) {
         return new ConformOptions(
                 nodes, seed, runs, limit, level, steps, patience, newWorkers, shrinking, extras, strict, known, failOn);
     }
 
-    /** These options with other optional features. */
+    /** Returns a copy with these optional features. */
     public ConformOptions withExtras(Set<Extra> newExtras) {
         return new ConformOptions(
                 nodes, seed, runs, limit, level, steps, patience, workers, shrinking, newExtras, strict, known, failOn);
     }
 
-    /** These options with existing implementations checked against Raft.tla, if true, or AnyRaft.tla. */
+    /** Returns a copy that checks existing implementations against Raft.tla if true, or else AnyRaft.tla. */
     public ConformOptions withStrict(boolean newStrict) {
         return new ConformOptions(
                 nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, newStrict, known, failOn);
     }
 
-    /** These options with a test that goes on after failures. Those with these names do not count. */
+    /** Returns a copy that continues after findings, and accepts those with these names. */
     public ConformOptions withKnown(Set<String> names) {
         return new ConformOptions(
                 nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, names, failOn);
     }
 
-    /** These options with a test that only fails at findings of this grade, or a worse one. Others are still reported. */
+    /** Returns a copy that fails only on findings of this grade or worse. Milder ones are still reported. */
     public ConformOptions withFailOn(Grade grade) {
         return new ConformOptions(
                 nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known, grade);

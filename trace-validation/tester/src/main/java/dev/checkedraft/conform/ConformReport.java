@@ -50,16 +50,16 @@ public record ConformReport(
         List<Integer> eventSteps) {
     /** Where a report shows a finding. */
     public enum Place {
-        /** It is the reason for the verdict. */
+        /** As the headline. */
         FIRST,
-        /** It is shown among the details of that reason. */
+        /** Among the headline finding's details. */
         WITHIN_FIRST,
-        /** It is shown after that, with its own schedule. */
+        /** Separately, with its own schedule. */
         APART
     }
 
     /**
-     * Something that is wrong with the implementation, with a schedule that shows it.
+     * A defect in the implementation, with a schedule that reproduces it.
      *
      * @param name the name for {@link ConformOptions#withKnown}
      * @param run the number of the run in which it was found, or after which a search found it; 0 for a replay
@@ -85,7 +85,7 @@ public record ConformReport(
             listing = List.copyOf(listing);
         }
 
-        /** Creates a finding that is shown apart. */
+        /** Creates a finding that is shown separately. */
         public Finding(
                 Grade grade,
                 String name,
@@ -102,7 +102,7 @@ public record ConformReport(
         return steps.stream().map(step -> new StepRecord.Line(step, false, "")).toList();
     }
 
-    /** Creates a report from texts alone. A finding with whose text that of the report ends is the reason for the verdict. */
+    /** Creates a report from plain text. The headline finding is the one whose text ends the report's text. */
     public ConformReport(
             Verdict verdict,
             int run,
@@ -297,11 +297,11 @@ public record ConformReport(
         return lines;
     }
 
-    /** The most ticks in a row that are listed although nothing happens. */
+    /** Longer sequences of idle ticks are folded into one line. */
     private static final int MAX_IDLE_TICKS = 3;
 
-    /** An exchange of at most so many steps is folded if it is repeated more often than this. */
-    private static final int MAX_EXCHANGE = 12;
+    /** A cycle of up to this many steps is folded if it repeats more than {@link #MAX_REPETITIONS} times. */
+    private static final int MAX_CYCLE_LENGTH = 12;
 
     private static final int MAX_REPETITIONS = 3;
 
@@ -317,7 +317,7 @@ public record ConformReport(
                     : steps.get(k).text();
             lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, step));
             k = folds ? end - 1 : k;
-            for (int length = 1; length <= Math.min(k + 1, MAX_EXCHANGE) && !folds; length++) {
+            for (int length = 1; length <= Math.min(k + 1, MAX_CYCLE_LENGTH) && !folds; length++) {
                 int times = repetitions(steps, k + 1, length);
                 folds = times > MAX_REPETITIONS;
                 if (folds) {
@@ -334,7 +334,7 @@ public record ConformReport(
         }
     }
 
-    /** How often the steps from a position on repeat the exchange of this length before it. */
+    /** How often the {@code length} steps before {@code from} repeat after it. */
     private static int repetitions(List<StepRecord.Line> steps, int from, int length) {
         int end = from;
         while (end < steps.size() && steps.get(end).equals(steps.get(end - length))) {

@@ -24,7 +24,7 @@ import java.util.Map;
  */
 final class CrashRuns {
     /** One run in this many is repeated, since each repetition costs about as much as the run. */
-    private static final int EVERY = 4;
+    private static final int SAMPLE_INTERVAL = 4;
 
     /** Without states, only a crash can reveal a wrong write order, and runs are cheap. So there are more crashes. */
     private static final int CRASHES_WITHOUT_STATES = 4;
@@ -34,26 +34,26 @@ final class CrashRuns {
 
     private CrashRuns() {}
 
-    /** The further runs, up to the first with a finding that is not known. They depend only on the plan's seed. */
+    /** Executes the crash runs, up to the first with an unknown finding. They depend only on the plan's seed. */
     static List<RunResult> after(RunResult passed, RandomRun plan, TestCluster cluster) throws InterruptedException {
         Rng rng = new Rng(~plan.seed() - 1);
-        // As in RandomRun.withoutStory, a single server crashes only if the options ask for that size.
-        boolean isAlone = passed.setup().nodes() == 1 && plan.options().nodes() == 0;
-        if (cluster.isExact() || plan.options().level() != Level.ALL || isAlone || rng.below(EVERY) > 0) {
+        // As in RandomRun, a single-node cluster crashes only if the user asked for that size.
+        boolean isSingleNode = passed.setup().nodes() == 1 && plan.options().nodes() == 0;
+        if (cluster.isPort() || plan.options().level() != Level.ALL || isSingleNode || rng.below(SAMPLE_INTERVAL) > 0) {
             return List.of();
         }
         List<RunResult> results = new ArrayList<>();
         boolean lacksStates = passed.counts().lacksStates;
         RunResult last = passed;
         if (lacksStates && passed.failure() == null && passed.setup().nodes() > 2 && rng.chance(0.5)) {
-            last = cluster.playStory(passed.setup(), new CatchUpSteps(plan.seed()));
+            last = cluster.executeScenario(passed.setup(), new CatchUpSteps(plan.seed()));
             results.add(last);
         }
         List<List<Scheduler>> kinds = byKind(last, rng.chance(0.5));
         int crashes = Math.min(kinds.size(), lacksStates ? CRASHES_WITHOUT_STATES : 1);
         for (int k = 0; k < crashes && last.failure() == null; k++) {
             List<Scheduler> similar = kinds.remove(rng.below(kinds.size()));
-            last = cluster.playStory(passed.setup(), similar.get(rng.below(similar.size())));
+            last = cluster.executeScenario(passed.setup(), similar.get(rng.below(similar.size())));
             results.add(last);
         }
         return results;
@@ -75,13 +75,13 @@ final class CrashRuns {
 
     /** @param crashesAll whether the whole cluster loses power, so that no peer's memory can repair the node */
     private static void crashAndRecover(ClusterRun run, List<Item> prefix, Item crash, boolean crashesAll) {
-        prefix.forEach(run::carryOut);
-        run.carryOut(crash);
+        prefix.forEach(run::execute);
+        run.execute(crash);
         if (crashesAll) {
             failOverTo(crash.decision().node(), run);
         }
         run.recover();
-        // Some damage shows only when a second restart reads what was written after the first.
+        // Some corruption shows only when a second restart reads what was written after the first.
         run.step(new Crash(crash.decision().node()));
         run.recover();
     }

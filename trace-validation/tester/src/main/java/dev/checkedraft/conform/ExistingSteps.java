@@ -24,12 +24,12 @@ import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.search.Rng;
 
 /**
- * Random steps for an existing Raft implementation. Uses the same {@linkplain Plan plans} as tests of the core, and
- * adds crashes between any two actions of a server, proposals to followers, and inputs for options.
+ * Generates random steps for an existing implementation. It extends the simulator's {@linkplain Plan plans} with
+ * crashes between any two effects, proposals to followers, and inputs for optional features.
  */
 final class ExistingSteps implements Scheduler {
-    /** Few inputs lead to more actions than this. */
-    private static final int MOST_DEEDS = 7;
+    /** Few inputs have more effects than this. */
+    private static final int MAX_EFFECTS = 7;
 
     private final Plan plan;
     private final Rng rng;
@@ -53,16 +53,16 @@ final class ExistingSteps implements Scheduler {
             return decision instanceof CrashDuring crash ? adapt(crash.input(), run) : new Tick(decision.node());
         }
         if (run.hasOption(Extra.READS) && rng.chance(0.2)) {
-            readWhereCommitsAreMissing(run);
+            readFromStaleNodes(run);
         }
         if (decision instanceof CrashDuring crash) {
             Decision input = adapt(crash.input(), run);
-            return input instanceof Decision.Input its && !(its instanceof Send)
-                    ? new CrashWithin(its, rng.below(MOST_DEEDS), rng.oneOf(0, 0, 1, 2))
+            return input instanceof Decision.Input interrupted && !(interrupted instanceof Send)
+                    ? new CrashWithin(interrupted, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2))
                     : new Crash(crash.node());
         } else if (crashes && decision instanceof Deliver deliver && isSnapshot(deliver, run) && rng.chance(0.3)) {
             // Installing a snapshot takes several writes, and snapshots are too rare for other crashes to hit them.
-            return new CrashWithin(deliver, rng.below(MOST_DEEDS), rng.oneOf(0, 0, 1, 2));
+            return new CrashWithin(deliver, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2));
         } else if (run.hasOption(Extra.SNAPSHOTS) && endsOutage(decision)) {
             // Servers that were partitioned or down now need entries that the leaders no longer have.
             run.leaders().forEach(leader -> run.step(new Compact(leader)));
@@ -91,8 +91,8 @@ final class ExistingSteps implements Scheduler {
         return run.leads(node) || (run.isUp(node) && run.setup().options().contains(PortCapabilities.FOLLOWER_READS));
     }
 
-    /** Sends reads to deposed leaders and lagging followers, which must not answer them as they are. */
-    private void readWhereCommitsAreMissing(ClusterRun run) {
+    /** Sends reads to deposed leaders and lagging followers, which must not serve them from stale state. */
+    private void readFromStaleNodes(ClusterRun run) {
         long committed = 0;
         for (int node = 1; node <= run.setup().nodes(); node++) {
             committed = Math.max(committed, run.commitIndex(node));

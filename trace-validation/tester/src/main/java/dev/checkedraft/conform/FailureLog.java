@@ -18,18 +18,18 @@ final class FailureLog {
     private final Acceptance acceptance;
 
     /** For each name and grade, the first run that has such a finding, and the number of runs. */
-    private final Map<String, Found> found = new TreeMap<>();
-    /** If the test goes on after its first finding, the first loss of each {@linkplain Account#kind kind}. */
+    private final Map<String, Occurrences> found = new TreeMap<>();
+    /** With {@code --go-on}, the first data loss for each {@linkplain Diagnosis#bugKey bug}. */
     private final Map<String, FailedRun> losses = new TreeMap<>();
     /** The test ends after this run. */
     private int lastRun = Integer.MAX_VALUE;
 
     /**
-     * A finding.
+     * A finding together with the run that shows it.
      *
-     * @param run the number of its run; 0 for a replay
-     * @param result that run, or a shorter one with such a finding
-     * @param notes what the report should say about how that was found
+     * @param run the run number; 0 for a replay
+     * @param result that run, possibly shrunk
+     * @param notes remarks for the report on how it was found
      */
     record FailedRun(int run, Failure failure, RunResult result, List<String> notes) {
         static final Comparator<FailedRun> WORST_FIRST = Comparator.comparing(FailedRun::failure, Failure.WORST_FIRST)
@@ -40,11 +40,11 @@ final class FailureLog {
             this(run, failure, result, List.of());
         }
 
-        /** Whether another finding has the same name and grade, and in a loss also the same kind of cause. */
-        boolean isOfSameBug(FailedRun other) {
+        /** Whether another finding has the same name and grade and, for data loss, the same kind of root cause. */
+        boolean isSameBug(FailedRun other) {
             return failure.isSameFinding(other.failure)
                     && (!failure.isAtLeast(Grade.LOSES_DATA)
-                            || new Account(this).kind().equals(new Account(other).kind()));
+                            || new Diagnosis(this).bugKey().equals(new Diagnosis(other).bugKey()));
         }
 
         FailedRun withNote(String note) {
@@ -54,9 +54,9 @@ final class FailureLog {
         }
     }
 
-    private record Found(FailedRun first, int count) {
-        Found plus(Found other) {
-            return new Found(other.first.run < first.run ? other.first : first, count + other.count);
+    private record Occurrences(FailedRun first, int count) {
+        Occurrences plus(Occurrences other) {
+            return new Occurrences(other.first.run < first.run ? other.first : first, count + other.count);
         }
     }
 
@@ -67,16 +67,16 @@ final class FailureLog {
 
     synchronized void add(int run, RunResult result) {
         List<Failure> failures = new ArrayList<>(result.findings().all());
-        Failure ofTwoRuns = result.failure();
-        if (ofTwoRuns != null && !failures.contains(ofTwoRuns)) {
-            failures.add(ofTwoRuns);
+        Failure overall = result.failure();
+        if (overall != null && !failures.contains(overall)) {
+            failures.add(overall);
         }
         for (Failure failure : failures) {
             FailedRun failed = new FailedRun(run, failure, result.upTo(failure));
             String key = failure.name() + (isUndecidedRun(failure) ? " run" : " " + failure.grade());
-            found.merge(key, new Found(failed, 1), Found::plus);
+            found.merge(key, new Occurrences(failed, 1), Occurrences::plus);
             if (options.known() != null && failure.isAtLeast(Grade.LOSES_DATA)) {
-                losses.merge(new Account(failed).kind(), failed, (old, now) -> now.run < old.run ? now : old);
+                losses.merge(new Diagnosis(failed).bugKey(), failed, (old, now) -> now.run < old.run ? now : old);
             }
             if (endsTest(failure)) {
                 lastRun = Math.min(lastRun, run);
@@ -84,7 +84,7 @@ final class FailureLog {
         }
     }
 
-    /** The worst finding of the first run that has one with a grade, if that comes before this run; null otherwise. */
+    /** The worst graded finding of the earliest failing run before this one; null if there is none. */
     synchronized @Nullable FailedRun firstBefore(int run) {
         return findings().stream()
                 .filter(failed -> failed.run < run && failed.failure.grade() != null)
@@ -99,21 +99,21 @@ final class FailureLog {
 
     private boolean endsTest(Failure failure) {
 
-        boolean cannotGoOn = failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED;
+        boolean isFatal = failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED;
         // An accepted finding never ends the test, which would then pass without its other runs.
-        return acceptance.fails(failure) && !isUndecidedRun(failure) && (cannotGoOn || options.known() == null);
+        return acceptance.fails(failure) && !isUndecidedRun(failure) && (isFatal || options.known() == null);
     }
 
     private boolean isKnown(Failure failure) {
         return failure.isAmong(acceptance.known());
     }
 
-    /** Whether only this run is undecided, so that others may still decide. */
+    /** Whether the failure leaves only its own run undecided. */
     private static boolean isUndecidedRun(Failure failure) {
         return failure.kind() == Failure.Kind.UNDECIDED && failure.step() > 0;
     }
 
-    /** Whether the test need not carry out this run. */
+    /** Whether this run can be skipped. */
     synchronized boolean endsBefore(int run) {
         return run > lastRun;
     }
@@ -123,20 +123,20 @@ final class FailureLog {
         return lastRun < Integer.MAX_VALUE;
     }
 
-    /** The first finding of each name and grade and the first loss of each kind, unless known, the worst first. */
+    /** The unknown findings, worst first: the earliest per name and grade, and the earliest data loss per bug. */
     synchronized List<FailedRun> findings() {
-        List<FailedRun> firsts = found.values().stream().map(Found::first).toList();
+        List<FailedRun> firsts = found.values().stream().map(Occurrences::first).toList();
         Stream<FailedRun> furtherLosses = losses.values().stream()
                 .filter(loss -> firsts.stream()
                         .noneMatch(first -> first.run == loss.run && first.failure.equals(loss.failure)));
-        // Which runs after the last one were begun depends on the threads.
+        // Runs after the last one are ignored, since thread timing decides which of them started.
         return Stream.concat(firsts.stream(), furtherLosses)
                 .filter(failed -> failed.run <= lastRun && !isKnown(failed.failure))
                 .sorted(FailedRun.WORST_FIRST)
                 .toList();
     }
 
-    /** The findings, and before them those of some further runs that have a worse grade. */
+    /** The findings, preceded by any worse safety violations in these additional runs. */
     synchronized List<FailedRun> findingsWithWorst(List<RunResult> further) {
         List<FailedRun> all = new ArrayList<>(findings());
         int run = all.isEmpty() ? 0 : all.get(0).run;
@@ -152,7 +152,7 @@ final class FailureLog {
         return all;
     }
 
-    /** Names the findings of a single run that are known. */
+    /** The report lines for a single run's known findings. */
     synchronized List<String> knownLines() {
         return found.values().stream()
                 .map(runs -> runs.first.failure)
@@ -161,11 +161,11 @@ final class FailureLog {
                 .toList();
     }
 
-    /** Counts the runs of each finding, if the test goes on after the first, and the undecided runs. */
+    /** The report lines that count undecided runs and, if the test continues after findings, each finding's runs. */
     synchronized List<String> lines() {
         List<String> lines = new ArrayList<>();
         List<String> undecided = new ArrayList<>();
-        for (Found runs : found.values()) {
+        for (Occurrences runs : found.values()) {
             Failure failure = runs.first.failure;
             if (isUndecidedRun(failure)) {
                 undecided.add(runs.count + (runs.count == 1 ? " run was" : " runs were")

@@ -18,9 +18,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A run driven by ticks alone, with prompt messages, in which an unfinished change of members overlaps with another
- * event: a read, a partition that lasts longer than an election timeout, or a new leader that replaces the change by
- * other entries or a snapshot.
+ * Generates a timer-driven run in which a pending membership change overlaps another event: a read, a partition longer
+ * than an election timeout, or a new leader that overwrites the change with entries or a snapshot.
  */
 final class OverlappingChangeSteps implements Scheduler {
     private static final int ROUNDS = 3;
@@ -38,22 +37,22 @@ final class OverlappingChangeSteps implements Scheduler {
         boolean replaces =
                 run.hasOption(Extra.SNAPSHOTS) || !(run.hasOption(Extra.READS) || run.hasOption(Extra.CHECK_QUORUM));
         for (int k = 0; k < ROUNDS; k++) {
-            pass(run, progress, 2);
+            runTimeouts(run, progress, 2);
             // Make all nodes voters, so that many changes are possible.
             makeAllVoters(run, progress);
             makeAllVoters(run, progress);
             int leader = progress.leader();
             if (leader > 0 && replaces && run.setup().nodes() > 1 && rng.chance(0.5)) {
-                replaceChange(run, progress, leader);
+                overwriteChange(run, progress, leader);
             } else if (leader > 0) {
-                change(run, leader);
+                changeMembership(run, leader);
                 overlap(run, progress, leader);
             }
             run.recover();
         }
     }
 
-    /** Asks for all nodes as voters. With joint consensus, this takes two calls. */
+    /** Requests that all nodes become voters. With joint consensus, this takes two calls. */
     private static void makeAllVoters(ClusterRun run, ProgressCheck progress) {
         int all = (1 << run.setup().nodes()) - 1;
         if (progress.leader() > 0) {
@@ -69,7 +68,7 @@ final class OverlappingChangeSteps implements Scheduler {
             run.step(new Read(leader));
         } else {
             run.step(new Partition(rng.chance(0.5) ? List.of(leader) : List.of(leader, randomNode(run))));
-            pass(run, progress, 2);
+            runTimeouts(run, progress, 2);
         }
     }
 
@@ -78,7 +77,7 @@ final class OverlappingChangeSteps implements Scheduler {
      * change its voters, and compacts its log if it can. The old leader then receives the new leader's entries or
      * snapshot, and starts an election, for which it must use the voters in them, not those of its own lost entry.
      */
-    private void replaceChange(ClusterRun run, ProgressCheck progress, int leader) {
+    private void overwriteChange(ClusterRun run, ProgressCheck progress, int leader) {
         int nodes = run.setup().nodes();
         int removed = 1 + (leader + rng.below(nodes - 1)) % nodes;
         List<Integer> voters = IntStream.rangeClosed(1, nodes)
@@ -91,22 +90,22 @@ final class OverlappingChangeSteps implements Scheduler {
             run.step(new Propose(leader, "lost" + k));
         }
         run.step(new ChangeVoters(leader, voters));
-        pass(run, progress, 2);
+        runTimeouts(run, progress, 2);
         int next = run.leaders().stream()
                 .filter(node -> node != leader)
                 .findFirst()
                 .orElse(0);
         if (next > 0) {
             if (hasSnapshots || rng.chance(0.5)) {
-                change(run, next);
-                pass(run, progress, 1);
+                changeMembership(run, next);
+                runTimeouts(run, progress, 1);
             }
             run.step(new Compact(next));
         }
         // Otherwise the old leader could receive the entries, and would need no snapshot.
         List.copyOf(run.links().inFlight()).forEach(packet -> run.step(new Drop(packet.ref())));
         run.step(new HealAll());
-        pass(run, progress, 1);
+        runTimeouts(run, progress, 1);
         if (hasSnapshots || rng.chance(0.5)) {
             run.step(new Partition(List.of(leader, voters.get(rng.below(voters.size())))));
         }
@@ -114,8 +113,8 @@ final class OverlappingChangeSteps implements Scheduler {
         progress.rounds(2);
     }
 
-    /** Asks for random voters, often only one or two. Quorums of the old and the new voters then differ most. */
-    private void change(ClusterRun run, int leader) {
+    /** Requests a random configuration, often of one or two voters, whose quorums differ most from the old ones. */
+    private void changeMembership(ClusterRun run, int leader) {
         int all = (1 << run.setup().nodes()) - 1;
         int few = 1 << (leader - 1) | 1 << (randomNode(run) - 1);
         int voters = rng.chance(0.5) ? few : 1 + rng.below(all);
@@ -126,8 +125,8 @@ final class OverlappingChangeSteps implements Scheduler {
         return 1 + rng.below(run.setup().nodes());
     }
 
-    /** Runs for this many times the longest election timeout. */
-    private static void pass(ClusterRun run, ProgressCheck progress, int times) {
+    /** Runs for this many maximum election timeouts. */
+    private static void runTimeouts(ClusterRun run, ProgressCheck progress, int times) {
         progress.rounds(times * run.setup().maxElectionTimeout() + 5);
     }
 }

@@ -17,9 +17,8 @@ import dev.checkedraft.sim.search.Rng;
 import java.util.List;
 
 /**
- * A run driven by ticks alone, with prompt messages and partitions. A partition isolates a node, cuts only the links to
- * the leader while the others still hear from it, or leaves only these links. After a while, all links work again, and
- * the leader transfers its leadership.
+ * Generates a timer-driven run with partitions. Each one isolates a node, cuts the links to the leader, or cuts all
+ * other links. After the partition heals, the leader transfers leadership.
  */
 final class PartitionSteps implements Scheduler {
     private final Rng rng;
@@ -27,7 +26,7 @@ final class PartitionSteps implements Scheduler {
 
     private final boolean losesMessages;
 
-    /** @param losesMessages whether messages may be lost that wait at a cut link, so that a follower needs a snapshot */
+    /** @param losesMessages whether to drop the messages held by a partition, so that a follower needs a snapshot */
     PartitionSteps(long seed, int rounds, boolean losesMessages) {
         this.rounds = rounds;
         this.losesMessages = losesMessages;
@@ -38,19 +37,19 @@ final class PartitionSteps implements Scheduler {
     public void decide(ClusterRun run) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
         // Enough time to elect a leader, or to notice that there is none.
-        int phase = 2 * run.setup().maxElectionTimeout() + 5;
+        int settleTicks = 2 * run.setup().maxElectionTimeout() + 5;
         for (int k = 1; k <= rounds; k++) {
-            progress.rounds(phase);
+            progress.rounds(settleTicks);
             if (run.hasOption(Extra.PRE_VOTE) && progress.leader() > 0) {
-                runAhead(run, progress.leader());
+                advanceFollowerClock(run, progress.leader());
             }
             int before = progress.leader();
-            cut(run, before);
+            partition(run, before);
             if (before > 0) {
                 // If this fails, the leader must continue to accept proposals.
                 run.step(transfer(before, run));
             }
-            progress.rounds(phase + rng.below(run.setup().minElectionTimeout()));
+            progress.rounds(settleTicks + rng.below(run.setup().minElectionTimeout()));
             useOptions(run, progress, k);
             if (losesMessages && k % 2 == 0) {
                 List.copyOf(run.links().inFlight()).forEach(message -> run.step(new Drop(message.ref())));
@@ -65,11 +64,8 @@ final class PartitionSteps implements Scheduler {
         run.recover();
     }
 
-    /**
-     * Lets the clock of a follower run ahead, so that it asks for PreVotes with the whole log of a leader that is alive.
-     * The leader and the other followers must refuse them.
-     */
-    private void runAhead(ClusterRun run, int leader) {
+    /** Makes an up-to-date follower time out under a live leader. All other nodes must reject its PreVotes. */
+    private void advanceFollowerClock(ClusterRun run, int leader) {
         int nodes = run.setup().nodes();
         int follower = 1 + (leader + rng.below(Math.max(1, nodes - 1))) % nodes;
         if (follower != leader) {
@@ -91,21 +87,21 @@ final class PartitionSteps implements Scheduler {
         leaders.forEach(leader -> run.step(new Compact(leader)));
     }
 
-    /** A transfer to any node. This may be the leader itself, which must refuse it. */
+    /** A transfer to any node. This may be the leader itself, which must reject it. */
     private Transfer transfer(int leader, ClusterRun run) {
         return new Transfer(leader, 1 + rng.below(run.setup().nodes()));
     }
 
-    private void cut(ClusterRun run, int leader) {
+    private void partition(ClusterRun run, int leader) {
         int nodes = run.setup().nodes();
         if (leader == 0 || rng.chance(0.5)) {
             run.step(new Partition(List.of(1 + rng.below(nodes))));
             return;
         }
-        boolean isCutOff = rng.chance(0.5);
+        boolean cutsLinksToLeader = rng.chance(0.5);
         for (int from = 1; from <= nodes; from++) {
             for (int to = 1; to <= nodes; to++) {
-                if (from != to && isCutOff == (to == leader)) {
+                if (from != to && cutsLinksToLeader == (to == leader)) {
                     run.step(new Cut(from, to));
                 }
             }

@@ -11,7 +11,7 @@ import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import java.util.List;
 
-/** Carries out one path of a {@link PathCover}. */
+/** Executes one path of a {@link PathCover}, for {@code raft conform --cover}. */
 final class PathSteps implements Scheduler {
     private final List<Move> moves;
     /** The number of messages on the path that were never sent; 0 for a correct port. */
@@ -31,11 +31,11 @@ final class PathSteps implements Scheduler {
         for (Move move : moves) {
             Message message = move.arriving();
             Decision decision = move.decision();
-            NetworkMessage packet = message == null ? null : run.firstMessage(message);
-            if (packet != null) {
-                run.carryOut(new Item(++id, new Deliver(packet.ref())));
+            NetworkMessage sent = message == null ? null : run.firstMessage(message);
+            if (sent != null) {
+                run.execute(new Item(++id, new Deliver(sent.ref())));
             } else if (decision != null) {
-                run.carryOut(new Item(++id, decision));
+                run.execute(new Item(++id, decision));
             } else {
                 missing++;
             }

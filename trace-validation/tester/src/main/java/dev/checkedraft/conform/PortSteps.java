@@ -16,8 +16,8 @@ import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.search.Rng;
 
 /**
- * Random steps for ports. Uses the same {@linkplain Plan plans} as tests of the core, with inputs for options, and
- * unusual values that many ports handle wrongly.
+ * Generates random steps for a port. It extends the simulator's {@linkplain Plan plans} with inputs for optional
+ * features, and with edge-case values that ports often mishandle.
  */
 final class PortSteps implements Scheduler {
     /** One small run in this many has a value of 100 kB. */
@@ -45,7 +45,7 @@ final class PortSteps implements Scheduler {
         run.recover();
     }
 
-    /** Replaces some ticks by an input for an option. A leader must refuse a transfer to itself. */
+    /** Replaces some ticks with inputs for optional features, including invalid transfers to the leader itself. */
     private Decision withOption(Decision decision, ClusterRun run) {
         int node = decision.node();
         if (!(decision instanceof Tick)) {
@@ -72,7 +72,7 @@ final class PortSteps implements Scheduler {
             return new Propose(propose.node(), propose.value() + "+long");
         }
         String suffix = hasUnusualValues && rng.chance(0.5)
-                ? "+" + TestValues.OFTEN.get(rng.below(TestValues.OFTEN.size()))
+                ? "+" + TestValues.FREQUENT_KINDS.get(rng.below(TestValues.FREQUENT_KINDS.size()))
                 : "";
         return new Propose(propose.node(), propose.value() + suffix);
     }

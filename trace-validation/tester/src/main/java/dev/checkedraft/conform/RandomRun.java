@@ -12,29 +12,29 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Chooses the cluster and the kind of steps for a run of a test.
+ * Derives one run's cluster setup and step generator from the seed and the run number.
  *
- * @param number the number of the run, from 1
- * @param isForStory whether it only chooses the cluster of a short {@link Story}
+ * @param number the run number, starting at 1
+ * @param isForScenario whether it only supplies the setup for a {@link Scenario}
  */
-record RandomRun(ConformOptions options, int number, boolean isForStory) {
+record RandomRun(ConformOptions options, int number, boolean isForScenario) {
     RandomRun(ConformOptions options, int number) {
         this(options, number, false);
     }
 
-    /** The first run that is driven by ticks alone. */
-    private static final int FIRST_BY_CLOCK = 2;
+    /** The number of the first timer-driven run. */
+    private static final int FIRST_TIMER_RUN = 2;
 
-    /** So many runs go through the sizes and kinds in turn, so that even a small test has all of them. */
-    private static final int RUNS_IN_TURN = 20;
+    /** The first runs cycle through the cluster sizes and generators, so that even a small test has them all. */
+    private static final int ROUND_ROBIN_RUNS = 20;
 
-    /** What is drawn for a run. */
+    /** The independent random choices of a run. Seeds depend on the order and number of these constants. */
     private enum Aspect {
         SIZE,
         MESSAGE_LIMIT,
         KIND,
-        STORY,
-        SHORT_STORIES,
+        SCENARIO,
+        SHORT_SCENARIOS,
         TERM,
         NAMES,
         OPTIONS,
@@ -44,9 +44,9 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
     }
 
     private static final long HIGH_TERM = (1L << 32) - 2;
-    private static final int HIGH_LOG = 5;
-    /** The first term for ports that speak version 1. No run has enough elections to reach the limit from here. */
-    private static final long HIGH_TERM_IN_1 = Answer.GREATEST_IN_1 - 1_000_000;
+    private static final int HIGH_TERM_LOG_LENGTH = 5;
+    /** The high initial term for protocol version 1. No run has enough elections to reach the limit from here. */
+    private static final long HIGH_TERM_V1 = Answer.GREATEST_IN_1 - 1_000_000;
 
     private static final List<List<String>> UNUSUAL_NAMES = List.of(
             // The alphabetical order differs from that of the nodes.
@@ -59,55 +59,55 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
         return options.seed() * 1_000_003 + number;
     }
 
-    /** Draws a number below a bound, independently for each aspect. The first runs take the numbers in turn. */
+    /** Draws a number below the bound, independently for each aspect. The first runs cycle through the values. */
     @SuppressWarnings("EnumOrdinal") // any distinct numbers will do
     private int draw(Aspect aspect, int bound) {
-        return number <= RUNS_IN_TURN
+        return number <= ROUND_ROBIN_RUNS
                 ? number % bound
                 : new Rng(seed() * Aspect.values().length + aspect.ordinal()).below(bound);
     }
 
-    /** Whether the run has processes of its own. That of a port is also repeated, and every crash kills the process. */
-    boolean isSpecial() {
-        return number % 50 == 1 || number == FIRST_BY_CLOCK;
+    /** Whether the run avoids shared processes. For a port, it is also repeated, and each crash kills a process. */
+    boolean needsOwnProcesses() {
+        return number % 50 == 1 || number == FIRST_TIMER_RUN;
     }
 
-    /** Whether the run of a port starts with a log, in a term that does not fit into 32 bits. */
-    boolean isHigh() {
+    /** Whether a port starts with a non-empty log, in a term that overflows a 32-bit integer. */
+    boolean startsInHighTerm() {
         return draw(Aspect.TERM, 20) == 16;
     }
 
     /**
-     * Whether the run consists of several short stories. Ports get fewer, since the exact check of their steps shows a bug
-     * long before its harm.
+     * Whether the run consists of several short scenarios. Ports get fewer, because strict trace validation exposes
+     * their bugs long before any safety violation.
      */
-    boolean hasShortStories(boolean isPort) {
-        return number > RUNS_IN_TURN
+    boolean hasShortScenarios(boolean isPort) {
+        return number > ROUND_ROBIN_RUNS
                 && options.level() != Level.ELECTION
-                && draw(Aspect.SHORT_STORIES, 100) < (isPort ? 16 : 55);
+                && draw(Aspect.SHORT_SCENARIOS, 100) < (isPort ? 16 : 55);
     }
 
     /** A cluster with the usual names, empty logs, and the requested size or mostly three nodes. */
     Setup setup() {
-        int mixed = new int[] {4, 3, 3, 2, 3, 5, 3, 4, 3, 1}[draw(Aspect.SIZE, 10)];
+        int mixedSize = new int[] {4, 3, 3, 2, 3, 5, 3, 4, 3, 1}[draw(Aspect.SIZE, 10)];
         int maxEntries = new int[] {16, 1, 2, 16}[draw(Aspect.MESSAGE_LIMIT, 4)];
-        return new Setup(options.nodes() > 0 ? options.nodes() : mixed, 10, 20, 3, maxEntries, seed() & 0x7fffffff);
+        return new Setup(options.nodes() > 0 ? options.nodes() : mixedSize, 10, 20, 3, maxEntries, seed() & 0x7fffffff);
     }
 
-    /** A run that is not one of the first. */
-    static RandomRun any(ConformOptions options, Rng rng, boolean isForStory) {
-        return new RandomRun(options, RUNS_IN_TURN + 1 + rng.below(1_000_000), isForStory);
+    /** A random run beyond the round-robin ones. */
+    static RandomRun any(ConformOptions options, Rng rng, boolean isForScenario) {
+        return new RandomRun(options, ROUND_ROBIN_RUNS + 1 + rng.below(1_000_000), isForScenario);
     }
 
-    /** The cluster of this run, changed to a size in which leaders can have different followers. */
-    Setup forStory(Setup setup) {
+    /** Resizes a setup for a scenario, so that successive leaders can use different quorums. */
+    Setup forScenario(Setup setup) {
         Rng rng = new Rng(~seed() + 1);
-        boolean hasMembers = setup.voters() > 0;
-        int mixed = hasMembers ? rng.oneOf(3, 4, 4, 5, 5, 5, 5, 5, 5) : rng.oneOf(3, 3, 3, 3, 3, 3, 4, 5, 5);
-        int size = options.nodes() > 0 ? options.nodes() : mixed;
-        int fewest = Math.min(setup.voters(), Math.min(size, 2));
+        boolean changesMembership = setup.voters() > 0;
+        int mixedSize = changesMembership ? rng.oneOf(3, 4, 4, 5, 5, 5, 5, 5, 5) : rng.oneOf(3, 3, 3, 3, 3, 3, 4, 5, 5);
+        int size = options.nodes() > 0 ? options.nodes() : mixedSize;
+        int minVoters = Math.min(setup.voters(), Math.min(size, 2));
         Setup sized = setup.with(size, rng.oneOf(1, 1, 2, 16, 16, 16, 16));
-        return hasMembers ? sized.voting(Math.max(fewest, size - rng.oneOf(0, 0, 1, 1, 2, 2, 2))) : sized;
+        return changesMembership ? sized.voting(Math.max(minVoters, size - rng.oneOf(0, 0, 1, 1, 2, 2, 2))) : sized;
     }
 
     /** The cluster for a port, sometimes with unusual names or high terms, as far as its protocol allows. */
@@ -117,108 +117,108 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
             setup = setup.named(
                     UNUSUAL_NAMES.get(number / 7 % UNUSUAL_NAMES.size()).subList(0, setup.nodes()));
         }
-        setup = isHigh() ? setup.from(protocol < 2 ? HIGH_TERM_IN_1 : HIGH_TERM, HIGH_LOG) : setup;
+        setup = startsInHighTerm() ? setup.from(protocol < 2 ? HIGH_TERM_V1 : HIGH_TERM, HIGH_TERM_LOG_LENGTH) : setup;
         return options.extras().contains(Extra.MEMBERS) ? setup.voting(setup.nodes() / 2 + 1) : setup;
     }
 
-    /**
-     * The cluster for an existing Raft, with the requested options, or by default a selection. A third of those have
-     * changes of members.
-     */
+    /** The setup for an adapter, with the requested features or a random subset. A third change membership. */
     Setup setup(PortCapabilities capabilities) {
         Setup setup = setup();
-        List<String> can = new ArrayList<>(capabilities.with());
-        boolean mayBeAlone = !can.remove(PortCapabilities.NOT_ALONE);
-        if (!mayBeAlone && options.nodes() == 0 && setup.nodes() == 1) {
+        List<String> supported = new ArrayList<>(capabilities.with());
+        boolean allowsSingleNode = !supported.remove(PortCapabilities.NOT_ALONE);
+        if (!allowsSingleNode && options.nodes() == 0 && setup.nodes() == 1) {
             setup = setup.with(3, setup.maxEntries());
         }
         if (options.strict() && !capabilities.onAppend()) {
             // Raft.tla does not allow these changes. If --members asks for them, the run reports that.
-            can.remove(PortCapabilities.MEMBERS);
+            supported.remove(PortCapabilities.MEMBERS);
         }
-        boolean mayShrinkToOne = can.remove(PortCapabilities.ONE_VOTER);
-        boolean hasLearners = can.remove(PortCapabilities.LEARNERS);
-        boolean followersRead = can.remove(PortCapabilities.FOLLOWER_READS);
-        List<String> with = new ArrayList<>(options.extras().isEmpty() ? can : Extra.names(options.extras()));
+        boolean mayShrinkToOne = supported.remove(PortCapabilities.ONE_VOTER);
+        boolean hasLearners = supported.remove(PortCapabilities.LEARNERS);
+        boolean followersRead = supported.remove(PortCapabilities.FOLLOWER_READS);
+        List<String> enabled = new ArrayList<>(options.extras().isEmpty() ? supported : Extra.names(options.extras()));
         if (options.extras().isEmpty()) {
-            boolean hasMembers = with.remove(PortCapabilities.MEMBERS) && draw(Aspect.MEMBERS, isForStory ? 2 : 3) == 0;
-            // Few runs change members, so most of these have all other options, too.
-            with = hasMembers && !isForStory && draw(Aspect.OPTIONS, 6) % 3 != 2 ? with : select(with);
-            with.addAll(hasMembers ? List.of(PortCapabilities.MEMBERS) : List.of());
+            boolean changesMembership =
+                    enabled.remove(PortCapabilities.MEMBERS) && draw(Aspect.MEMBERS, isForScenario ? 2 : 3) == 0;
+            // Few runs change membership, so most of those enable all other features too.
+            enabled = changesMembership && !isForScenario && draw(Aspect.OPTIONS, 6) % 3 != 2
+                    ? enabled
+                    : selectFeatures(enabled);
+            enabled.addAll(changesMembership ? List.of(PortCapabilities.MEMBERS) : List.of());
         }
-        with.remove(PortCapabilities.SLICES);
-        if (followersRead && with.contains(Extra.READS.label())) {
-            with.add(PortCapabilities.FOLLOWER_READS);
+        enabled.remove(PortCapabilities.SLICES);
+        if (followersRead && enabled.contains(Extra.READS.label())) {
+            enabled.add(PortCapabilities.FOLLOWER_READS);
         }
-        if (with.remove(PortCapabilities.MEMBERS)) {
+        if (enabled.remove(PortCapabilities.MEMBERS)) {
             if (mayShrinkToOne) {
-                with.add(PortCapabilities.ONE_VOTER);
+                enabled.add(PortCapabilities.ONE_VOTER);
             }
             if (hasLearners && draw(Aspect.LEARNERS, 2) == 0) {
-                with.add(PortCapabilities.LEARNERS);
+                enabled.add(PortCapabilities.LEARNERS);
             }
-            // Without slices, since a server cannot create its own entry from a description of voters.
+            // No synthetic messages, since an adapter cannot build a native configuration entry from a description.
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
-            // Most clusters grow from one server. Without --nodes and --with, other runs have a single voter anyway.
-            boolean growsFromOne = mayBeAlone
+            // Real clusters often grow from one server. Without --nodes and --with, single voters are tested anyway.
+            boolean growsFromOne = allowsSingleNode
                     && draw(Aspect.VOTERS, 12) == 11
                     && options.nodes() == 0
                     && options.extras().isEmpty();
-            return setup.doing(with).with(size, setup.maxEntries()).voting(growsFromOne ? 1 : Math.min(3, size));
-        } else if (can.contains(PortCapabilities.SLICES)) {
-            with.add(PortCapabilities.SLICES);
+            return setup.doing(enabled).with(size, setup.maxEntries()).voting(growsFromOne ? 1 : Math.min(3, size));
+        } else if (supported.contains(PortCapabilities.SLICES)) {
+            enabled.add(PortCapabilities.SLICES);
         }
-        return setup.doing(with);
+        return setup.doing(enabled);
     }
 
-    /** Selects all options, none, some, or a single one, since others can hide its bugs. */
-    private List<String> select(List<String> offered) {
+    /** Swarm testing: enables all features, none, some or just one, since one feature can hide another's bugs. */
+    private List<String> selectFeatures(List<String> offered) {
         Rng rng = new Rng(~seed());
-        List<String> with = new ArrayList<>(offered);
-        if (isForStory) {
-            // A story decides itself whether it uses these, but PreVote and CheckQuorum make every election longer.
+        List<String> enabled = new ArrayList<>(offered);
+        if (isForScenario) {
+            // Scenarios use features as needed, but PreVote and CheckQuorum make every election longer.
             Set<String> slow = Set.of(Extra.PRE_VOTE.label(), Extra.CHECK_QUORUM.label());
-            with.removeIf(option -> !rng.chance(slow.contains(option) ? 0.2 : 0.8));
-            return with;
+            enabled.removeIf(option -> !rng.chance(slow.contains(option) ? 0.2 : 0.8));
+            return enabled;
         }
-        String alone = with.isEmpty() ? "" : with.get(number / 6 % with.size());
+        String single = enabled.isEmpty() ? "" : enabled.get(number / 6 % enabled.size());
         switch (draw(Aspect.OPTIONS, 6)) {
-            case 1, 4 -> with.clear();
-            case 2 -> with.removeIf(option -> !option.equals(alone));
-            case 5 -> with.removeIf(option -> rng.chance(0.5));
+            case 1, 4 -> enabled.clear();
+            case 2 -> enabled.removeIf(option -> !option.equals(single));
+            case 5 -> enabled.removeIf(option -> rng.chance(0.5));
             default -> {}
         }
-        return with;
+        return enabled;
     }
 
-    /** @param isPort whether the nodes speak version 1 or 2 of the protocol */
+    /** The step generator for this run. */
     Scheduler steps(Setup setup, boolean isPort) {
         return run -> {
-            // Without the check of steps, a bug only shows by its harm, which a story brings about much sooner.
-            if (hasShortStories(isPort)
-                    || (!run.checker.hasStates() && setup.nodes() > 2 && draw(Aspect.STORY, 5) != 1)) {
-                new Story(run, seed(), false).play();
+            // Without trace validation, a bug shows only as a safety violation, which scenarios reach much sooner.
+            if (hasShortScenarios(isPort)
+                    || (!run.checker.hasStates() && setup.nodes() > 2 && draw(Aspect.SCENARIO, 5) != 1)) {
+                new Scenario(run, seed(), false).play();
                 if (draw(Aspect.KIND, 5) == 2) {
                     run.recover();
                 }
             } else {
-                withoutStory(setup, isPort).decide(run);
+                randomSteps(setup, isPort).decide(run);
             }
         };
     }
 
-    Scheduler withoutStory(Setup setup, boolean isPort) {
-        boolean hasMembers = setup.voters() > 0;
+    Scheduler randomSteps(Setup setup, boolean isPort) {
+        boolean changesMembership = setup.voters() > 0;
         boolean hasOptions = !Set.of(Extra.MEMBERS).containsAll(options.extras());
         int kind = draw(Aspect.KIND, 40);
-        // A server that is alone may report a commit before its disk is ready, which only a crash would make a finding.
-        boolean isAlone = setup.nodes() == 1 && options.nodes() == 0;
-        if (isPort && kind % 20 == FIRST_BY_CLOCK) {
+        // A single node may report a commit before its fsync, so by default it gets no crashes.
+        boolean isSingleNode = setup.nodes() == 1 && options.nodes() == 0;
+        if (isPort && kind % 20 == FIRST_TIMER_RUN) {
             return new ClockSteps();
-        } else if (isPort ? hasOptions && kind % 4 == 3 : !hasMembers && (kind % 10 == 4 || isAlone)) {
+        } else if (isPort ? hasOptions && kind % 4 == 3 : !changesMembership && (kind % 10 == 4 || isSingleNode)) {
             return new PartitionSteps(
                     seed(), isPort ? 4 : 2, !isPort && setup.options().contains(Extra.SNAPSHOTS.label()));
-        } else if (hasMembers && (isPort ? kind % (hasOptions ? 4 : 8) == 1 : kind >= 35)) {
+        } else if (changesMembership && (isPort ? kind % (hasOptions ? 4 : 8) == 1 : kind >= 35)) {
             return new OverlappingChangeSteps(seed());
         }
         return isPort

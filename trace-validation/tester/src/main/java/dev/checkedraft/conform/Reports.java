@@ -1,6 +1,6 @@
 package dev.checkedraft.conform;
 
-import dev.checkedraft.conform.AdapterCheck.Doubt;
+import dev.checkedraft.conform.AdapterCheck.AdapterWarning;
 import dev.checkedraft.conform.ConformReport.Finding;
 import dev.checkedraft.conform.ConformReport.Place;
 import dev.checkedraft.conform.ConformReport.Verdict;
@@ -22,37 +22,39 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Puts the findings of a test into words: what is lost, which step has caused that, and which rule is broken. */
+/** Builds the {@link ConformReport} from a test's findings, with their root causes and any adapter warnings. */
 record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
 
     /**
-     * The report of a test.
+     * Builds a test's report.
      *
-     * @param found the worst first
-     * @param check null if the adapter was not checked with a run of its own
-     * @param passed the report if none of them fails the test
+     * @param found the findings, worst first
+     * @param check the adapter smoke test; null if it was not run
+     * @param passed supplies the report if no finding fails the test
      */
     ConformReport of(List<FailedRun> found, @Nullable AdapterCheck check, Supplier<ConformReport> passed) {
-        List<FailedRun> findings = fails(found) ? found : withLimitedGrades(found);
+        List<FailedRun> findings = fails(found) ? found : withCappedGrades(found);
         FailedRun first = failing(findings);
         if (first != null) {
-            return described(findings, check == null ? AdapterCheck.inRun(first) : check.about(first), passed);
+            return assemble(
+                    findings, check == null ? AdapterCheck.warningInRun(first) : check.warningFor(first), passed);
         }
         // A test that accepts a stall must still say that it may have checked nothing.
-        Doubt doubt = check == null ? null : check.doubt();
-        return described(findings, null, passed).withDetails(doubt == null ? List.of() : List.of(doubt.line()));
+        AdapterWarning warning = check == null ? null : check.warning();
+        return assemble(findings, null, passed).withDetails(warning == null ? List.of() : List.of(warning.line()));
     }
 
-    /** Adds an undecided run for each finding that is accepted only because its grade is limited. */
-    private List<FailedRun> withLimitedGrades(List<FailedRun> accepted) {
+    /** Adds an undecided run for each finding that is accepted only because its grade is capped. */
+    private List<FailedRun> withCappedGrades(List<FailedRun> accepted) {
         List<FailedRun> all = new ArrayList<>(accepted);
         for (FailedRun failed : accepted) {
             Failure failure = failed.failure();
-            if (options.acceptance().failsAt(failure.unlimitedGrade())) {
+            if (options.acceptance().failsAt(failure.uncappedGrade())) {
                 String advice = "This run includes a synthesized message that your leader may never send. To"
                         + " accept that, add --known " + failure.name() + ".";
-                Failure open = new Failure(Failure.Kind.UNDECIDED, failure.step(), failure.text(), List.of(advice));
-                all.add(new FailedRun(failed.run(), open, failed.result()));
+                Failure undecided =
+                        new Failure(Failure.Kind.UNDECIDED, failure.step(), failure.text(), List.of(advice));
+                all.add(new FailedRun(failed.run(), undecided, failed.result()));
             }
         }
         return all;
@@ -69,16 +71,17 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 .orElse(null);
     }
 
-    private ConformReport described(List<FailedRun> findings, @Nullable Doubt doubt, Supplier<ConformReport> passed) {
+    private ConformReport assemble(
+            List<FailedRun> findings, @Nullable AdapterWarning warning, Supplier<ConformReport> passed) {
         FailedRun first = failing(findings);
-        Account account = first == null ? null : new Account(first);
+        Diagnosis diagnosis = first == null ? null : new Diagnosis(first);
         List<Finding> described = new ArrayList<>();
         for (FailedRun failed : findings) {
             Grade grade = failed.failure().grade();
             if (grade != null) {
-                Place place = account == null ? Place.APART : account.placeOf(failed);
+                Place place = diagnosis == null ? Place.APART : diagnosis.placeOf(failed);
                 described.add(describe(
-                        account != null && place == Place.FIRST ? account : new Account(failed), grade, place));
+                        diagnosis != null && place == Place.FIRST ? diagnosis : new Diagnosis(failed), grade, place));
             }
         }
         if (!described.isEmpty()) {
@@ -87,13 +90,13 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         if (!notes.on(Occasion.ALWAYS).isEmpty()) {
             totals.omitAdvice();
         }
-        ConformReport report = account == null ? passed.get() : failed(account, doubt);
+        ConformReport report = diagnosis == null ? passed.get() : failed(diagnosis, warning);
         List<String> details = new ArrayList<>(report.details());
         details.addAll(notes.on(Occasion.ALWAYS));
         return report.with(details, described, report.listing(), report.eventSteps());
     }
 
-    /** The report of a test that could not be carried out. */
+    /** The report of a test that could not run. */
     ConformReport undecided(String why) {
         return new ConformReport(
                 Verdict.UNDECIDED,
@@ -106,8 +109,8 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 totals.totals());
     }
 
-    private ConformReport failed(Account account, @Nullable Doubt doubt) {
-        FailedRun failed = account.failed;
+    private ConformReport failed(Diagnosis diagnosis, @Nullable AdapterWarning warning) {
+        FailedRun failed = diagnosis.failed;
         Failure failure = failed.failure();
         RunResult result = failed.result();
         Verdict verdict = switch (failure.kind()) {
@@ -122,22 +125,24 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         };
         String headline = headline(failed);
         List<String> details = new ArrayList<>();
-        List<String> ownAdvice = notes.on(Occasion.BASICS);
-        boolean isLossFirst = account.explainsLoss() && doubt != null && !doubt.isOfDisk();
-        if (doubt != null && failure.grade() == null) {
-            headline = (ownAdvice.isEmpty() ? Doubt.TITLE : "") + headline;
+        List<String> adapterAdvice = notes.on(Occasion.BASICS);
+        boolean isLossFirst = diagnosis.explainsLoss() && warning != null && !warning.concernsDisk();
+        if (warning != null && failure.grade() == null) {
+            headline = (adapterAdvice.isEmpty() ? AdapterWarning.TITLE : "") + headline;
             details.addAll(
-                    doubt.advice().isEmpty() ? List.of() : List.of("likely: " + doubt.fact() + ". " + doubt.advice()));
-        } else if (doubt != null && ownAdvice.isEmpty() && !isLossFirst) {
-            details.add(doubt.advice());
+                    warning.advice().isEmpty()
+                            ? List.of()
+                            : List.of("likely: " + warning.fact() + ". " + warning.advice()));
+        } else if (warning != null && adapterAdvice.isEmpty() && !isLossFirst) {
+            details.add(warning.advice());
             details.add("If the adapter is right, this is a finding: " + headline);
-            headline = Doubt.TITLE + doubt.fact();
+            headline = AdapterWarning.TITLE + warning.fact();
         }
-        details.addAll(details(account));
-        if (doubt != null && failure.grade() != null) {
-            ownAdvice.forEach(advice -> details.add("basics: " + doubt.fact() + ". " + advice));
-            details.addAll(ownAdvice.isEmpty() && isLossFirst ? List.of(doubt.line()) : List.of());
-        } else if (failure.grade() == Grade.UNSAFE && ownAdvice.isEmpty() && header(result) != null) {
+        details.addAll(details(diagnosis));
+        if (warning != null && failure.grade() != null) {
+            adapterAdvice.forEach(advice -> details.add("basics: " + warning.fact() + ". " + advice));
+            details.addAll(adapterAdvice.isEmpty() && isLossFirst ? List.of(warning.line()) : List.of());
+        } else if (failure.grade() == Grade.UNSAFE && adapterAdvice.isEmpty() && header(result) != null) {
             details.add("This grade relies on the adapter's descriptions of messages and writes.");
         }
         if (failure.grade() != null && header(result) != null) {
@@ -188,14 +193,14 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         return withSteps(report, result);
     }
 
-    private Finding describe(Account account, Grade grade, Place place) {
-        FailedRun failed = account.failed;
+    private Finding describe(Diagnosis diagnosis, Grade grade, Place place) {
+        FailedRun failed = diagnosis.failed;
         return new Finding(
                 grade,
                 failed.failure().name(),
                 failed.run(),
                 headline(failed),
-                details(account),
+                details(diagnosis),
                 failed.result().stepTexts(),
                 schedule(failed.result()),
                 failed.result().lines(),
@@ -208,15 +213,15 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         String nodes = Plurals.of(failed.result().setup().nodes(), "nodes");
         String run =
                 failed.run() == 0 ? "" : "seed " + options.seed() + ", run " + failed.run() + ", with " + nodes + ", ";
-        return (grade == null ? "" : grade.label() + ": ") + run + Account.at(failure.step()) + ": " + failure.text();
+        return (grade == null ? "" : grade.label() + ": ") + run + Diagnosis.at(failure.step()) + ": " + failure.text();
     }
 
-    private List<String> details(Account account) {
-        FailedRun failed = account.failed;
+    private List<String> details(Diagnosis diagnosis) {
+        FailedRun failed = diagnosis.failed;
         Failure failure = failed.failure();
-        List<String> details = new ArrayList<>(account.lines());
+        List<String> details = new ArrayList<>(diagnosis.lines());
         if (failure.grade() != null) {
-            details.addAll(UnusualFaults.of(failed.result(), failure.step(), notes));
+            details.addAll(FaultNotes.of(failed.result(), failure.step(), notes));
         }
         details.addAll(failed.notes());
         if (failure.kind() == Failure.Kind.SLOW) {
@@ -239,10 +244,10 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
 
     /** Lists the nodes' names where they are not n1, n2 and so on. */
     private static List<String> names(Setup setup) {
-        List<String> ours = NodeIds.names(setup.nodes());
-        return setup.names().equals(ours)
+        List<String> defaults = NodeIds.names(setup.nodes());
+        return setup.names().equals(defaults)
                 ? List.of()
-                : List.of("In this run, the nodes " + String.join(", ", ours) + " were named "
+                : List.of("In this run, the nodes " + String.join(", ", defaults) + " were named "
                         + String.join(", ", setup.names()) + ".");
     }
 }

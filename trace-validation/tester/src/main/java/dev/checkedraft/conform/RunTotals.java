@@ -28,15 +28,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Collects totals over all runs. Thread-safe. */
 final class RunTotals {
     /** The report names branches that were never taken if there are at most this many. */
-    private static final int FEW = 3;
-    /** The report names this many differences from Raft.tla. */
-    private static final int MOST_CHOICES = 6;
+    private static final int MAX_UNTAKEN_BRANCHES = 3;
+    /** The report lists at most this many differences from Raft.tla. */
+    private static final int MAX_CHOICES = 6;
 
     private final ConformOptions options;
     private final long start = System.nanoTime();
     private final RunCounts counts = new RunCounts();
     private final TimeoutStatistics timeouts = new TimeoutStatistics();
-    /** For each option of an existing Raft, the number of runs that enabled it. */
+    /** For each option of an existing implementation, the number of runs that enabled it. */
     private final Map<String, Integer> optionRuns = new TreeMap<>();
 
     private boolean hasFindings = false;
@@ -92,7 +92,7 @@ final class RunTotals {
 
     /** Describes a failure that only shows in all runs together; null if there is none. */
     synchronized @Nullable String wrong() {
-        return options.acceptance().failsAt(Grade.DEVIATES) ? timeouts.wrong() : null;
+        return options.acceptance().failsAt(Grade.DEVIATES) ? timeouts.problem() : null;
     }
 
     double seconds() {
@@ -132,16 +132,16 @@ final class RunTotals {
                 "%s of %,d steps%s, seed %d, in %.1f s",
                 Plurals.of(runs, "runs"), options.steps(), level, options.seed(), seconds());
         String wrong = wrong();
-        String never = String.join(", no ", neverOccurred());
+        String missing = String.join(", no ", neverOccurred());
         if (wrong != null) {
             return report(
                     ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: deviates: " + wrong + "; in " + tried);
         }
-        return never.isEmpty()
+        return missing.isEmpty()
                 ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + tried)
                 : report(
                         ConformReport.Verdict.UNDECIDED,
-                        "undecided: no failure in " + tried + ", but there was no " + never);
+                        "undecided: no failure in " + tried + ", but there was no " + missing);
     }
 
     /** The report of {@link Conformance#cover} if no path failed. */
@@ -167,30 +167,30 @@ final class RunTotals {
         return String.format(Locale.ROOT, pattern, values);
     }
 
-    /** The actions and uses of options that should occur in every test, but did not. */
+    /** The actions and feature uses that every test should exercise, but this one did not. */
     private List<String> neverOccurred() {
         if (counts.lacksStates) {
             return counts.applied == 0 ? List.of("applied value") : List.of();
         }
-        List<Action> due = new ArrayList<>(List.of(Action.START_ELECTION));
-        // An existing Raft may use other actions of AnyRaft.tla for its messages.
+        List<Action> expected = new ArrayList<>(List.of(Action.START_ELECTION));
+        // An existing implementation may use other actions of AnyRaft.tla for its messages.
         boolean hasMessages = options.nodes() != 1 && !isExisting();
         if (hasMessages) {
-            due.addAll(List.of(Action.HANDLE_REQUEST_VOTE, Action.HANDLE_REQUEST_VOTE_RESPONSE));
+            expected.addAll(List.of(Action.HANDLE_REQUEST_VOTE, Action.HANDLE_REQUEST_VOTE_RESPONSE));
         }
         if (options.level() != Level.ELECTION) {
-            due.add(Action.PROPOSE);
+            expected.add(Action.PROPOSE);
             if (hasMessages) {
-                due.addAll(List.of(
+                expected.addAll(List.of(
                         Action.SEND_APPEND_ENTRIES,
                         Action.HANDLE_APPEND_ENTRIES,
                         Action.HANDLE_APPEND_ENTRIES_RESPONSE));
             }
         }
-        due.removeIf(action -> evidence.byAction().getOrDefault(TraceAction.of(action), 0L) > 0);
+        expected.removeIf(action -> evidence.byAction().getOrDefault(TraceAction.of(action), 0L) > 0);
         Stream<Extra> unused =
                 requestedOptions().filter(extra -> !isExisting() && !counts.optionUses.containsKey(extra));
-        return Stream.concat(due.stream().map(Action::label), unused.map(RunTotals::useOf))
+        return Stream.concat(expected.stream().map(Action::label), unused.map(RunTotals::useOf))
                 .toList();
     }
 
@@ -210,7 +210,7 @@ final class RunTotals {
         };
     }
 
-    /** What the runs have tested, and what they have not. */
+    /** The coverage lines: what the runs did and did not test. */
     private List<String> evidence() {
         if (counts.lacksStates) {
             return Stream.of(List.of(faults()), counts.checked.lines(), unchecked(), untestedFeatures())
@@ -238,7 +238,7 @@ final class RunTotals {
                 evidence.choices().entrySet().stream()
                         .sorted((a, b) ->
                                 Long.compare(b.getValue().count(), a.getValue().count()))
-                        .limit(MOST_CHOICES)
+                        .limit(MAX_CHOICES)
                         .map(choice -> choice.getKey() + " ("
                                 + Plurals.of(choice.getValue().count(), "times") + ")"));
         lines.add(faults());
@@ -252,7 +252,7 @@ final class RunTotals {
                     ", ",
                     optionRuns.entrySet().stream()
                             .map(option -> option.getKey() + " in " + Plurals.of(option.getValue(), "runs")));
-            // Runs with changes of members never compare matchIndex.
+            // Runs with membership changes never compare matchIndex.
             boolean hasFixedVoters = optionRuns.getOrDefault(PortCapabilities.MEMBERS, 0) < runs;
             add(
                     lines,
@@ -269,13 +269,13 @@ final class RunTotals {
                         + PortCapabilities.SLICES + "\" and runs without membership changes");
             }
         } else {
-            addEvidenceOfPort(lines, spec);
+            addPortEvidence(lines, spec);
         }
         lines.addAll(untestedFeatures());
         return lines;
     }
 
-    /** A line with the features that no run had; empty if there are none. Slices have a line of their own. */
+    /** A line listing the features that no run enabled, if any. Slices are reported separately. */
     private List<String> untestedFeatures() {
         List<String> untested = new ArrayList<>(isExisting() ? PortCapabilities.NAMES : Extra.NAMES);
         untested.removeAll(isExisting() ? optionRuns.keySet() : Extra.names(options.extras()));
@@ -294,15 +294,15 @@ final class RunTotals {
                 counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times"));
     }
 
-    /** What the accepted findings of a test have kept it from checking. */
+    /** A line counting the runs in which an accepted finding ended trace validation, if any. */
     synchronized List<String> uncheckedSteps() {
-        return counts.partlyReplayed == 0
+        return counts.partlyValidated == 0
                 ? List.of()
-                : List.of("not checked: individual steps after a finding, in " + format("%,d", counts.partlyReplayed)
+                : List.of("not checked: individual steps after a finding, in " + format("%,d", counts.partlyValidated)
                         + " of " + Plurals.of(runs, "runs"));
     }
 
-    /** What could not be checked because the servers report too little, and what more descriptions would add. */
+    /** The checks that were skipped because the adapter reports too little, and how to enable them. */
     synchronized List<String> unchecked() {
         List<String> lines = new ArrayList<>();
         // A recovery commits a client's value.
@@ -325,13 +325,13 @@ final class RunTotals {
         return lines;
     }
 
-    private void addEvidenceOfPort(List<String> lines, String spec) {
-        List<Branch> never = evidence.neverTaken();
+    private void addPortEvidence(List<String> lines, String spec) {
+        List<Branch> missing = evidence.neverTaken();
         int all = evidence.branches().size();
-        lines.add("branches of " + spec + " taken: " + (all - never.size()) + " of " + all
-                + (never.isEmpty() || never.size() > FEW
+        lines.add("branches of " + spec + " taken: " + (all - missing.size()) + " of " + all
+                + (missing.isEmpty() || missing.size() > MAX_UNTAKEN_BRANCHES
                         ? ""
-                        : never.stream()
+                        : missing.stream()
                                 .map(branch -> branch.operator() + " at " + branch.location())
                                 .collect(Collectors.joining(", ", "; not ", ""))));
         lines.add(format(

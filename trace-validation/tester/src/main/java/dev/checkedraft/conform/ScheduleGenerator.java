@@ -47,8 +47,8 @@ public final class ScheduleGenerator {
     }
 
     /**
-     * Makes a random run with its stories and crashes, and returns the worst failure among them, or else the run. A failure is shrunk
-     * here, because jqwik limits its own shrinking by the clock.
+     * Executes a random run and its follow-up runs, and returns the worst failure, or else the first run. A failure is
+     * shrunk here, because jqwik's own shrinking has a time limit.
      *
      * @throws AssertionError if a run fails but its replay passes, so that a property would miss the failure
      */
@@ -59,11 +59,11 @@ public final class ScheduleGenerator {
             FailureLog log = new FailureLog(options);
             log.add(0, run);
             if (!log.hasEnded()) {
-                cluster.furtherRuns(plan, run).forEach(further -> log.add(0, further));
+                cluster.followUpRuns(plan, run).forEach(further -> log.add(0, further));
             }
             for (FailedRun failed : log.findings()) {
                 if (options.acceptance().fails(failed.failure())) {
-                    FailedRun shortest = new Investigation(cluster, options, line -> {}).shorten(failed);
+                    FailedRun shortest = new Investigation(cluster, options, line -> {}).shrink(failed);
                     checkReproducible(shortest);
                     return new Sample(shortest.result(), true);
                 }

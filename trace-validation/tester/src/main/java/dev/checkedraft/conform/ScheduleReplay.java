@@ -14,15 +14,15 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Replays a schedule in new processes, and repeats it until it fails. A port must give the same answers again. An
- * existing Raft may make random choices, so that a race shows only in some replays.
+ * Replays a schedule several times in fresh processes, stopping at a failure. A port must be deterministic. An existing
+ * implementation need not be, so a race may show in only some replays.
  */
 final class ScheduleReplay {
-    /** The most replays if their traces differ. This misses a race of one replay in 15 in 3% of the tests. */
-    private static final int MOST_REPLAYS = 50;
+    /** The replay limit if traces differ. It finds a one-in-15 race with 97% probability. */
+    private static final int MAX_REPLAYS = 50;
 
     private final Schedule schedule;
-    private final boolean needsAll;
+    private final boolean requiresAllDecisions;
     private final Set<List<?>> traces = new HashSet<>();
     private int replays = 1;
     private RunResult result;
@@ -30,12 +30,12 @@ final class ScheduleReplay {
     /**
      * Replays the schedule once.
      *
-     * @param needsAll whether each decision must have an effect. Those of generated schedules need not; there are many
-     *     of these, so each is repeated only a few times
+     * @param requiresAllDecisions whether every decision must apply. It is false for generated schedules, which are
+     *     numerous and therefore also get fewer replays
      */
-    ScheduleReplay(Schedule schedule, boolean needsAll, TestCluster cluster) throws InterruptedException {
+    ScheduleReplay(Schedule schedule, boolean requiresAllDecisions, TestCluster cluster) throws InterruptedException {
         this.schedule = schedule;
-        this.needsAll = needsAll;
+        this.requiresAllDecisions = requiresAllDecisions;
         result = cluster.replay(LinkedSchedule.of(schedule), true);
         traces.add(trace(result));
     }
@@ -44,7 +44,8 @@ final class ScheduleReplay {
         boolean isExisting = result.counts().protocol == PortCapabilities.PROTOCOL;
         while (result.failure() == null
                 && !result.findings().isOver()
-                && (replays <= cluster.tries() || (needsAll && isRandom() && replays < MOST_REPLAYS))) {
+                && (replays <= cluster.tries()
+                        || (requiresAllDecisions && isNondeterministic() && replays < MAX_REPLAYS))) {
             RunResult next =
                     isExisting ? cluster.replay(LinkedSchedule.of(schedule), true) : cluster.repeat(result, true);
             replays++;
@@ -59,7 +60,7 @@ final class ScheduleReplay {
         return run.checker().hasStates() ? List.copyOf(run.checker().events()) : run.stepTexts();
     }
 
-    private boolean isRandom() {
+    private boolean isNondeterministic() {
         return result.counts().protocol == PortCapabilities.PROTOCOL && traces.size() > 1;
     }
 
@@ -68,7 +69,7 @@ final class ScheduleReplay {
         return result;
     }
 
-    /** Why the replay has not carried out the whole schedule, whatever it has found; null if it has. */
+    /** The failure for a replay that did not execute the whole schedule; null if it did. */
     @Nullable
     Failure incomplete() {
         int done = result.counts().lastDecision;
@@ -76,19 +77,19 @@ final class ScheduleReplay {
             String text = "an accepted finding ended the run after " + done + " of " + schedule.size() + " decisions";
             return undecided(result, text);
         }
-        return needsAll ? firstMissing(result) : null;
+        return requiresAllDecisions ? firstMissing(result) : null;
     }
 
     private static Failure undecided(RunResult run, String text) {
         return new Failure(Failure.Kind.UNDECIDED, run.steps().size(), text, List.of()).named(Failure.INCOMPLETE);
     }
 
-    /** What the report should say about the replays. */
+    /** Report notes on any nondeterminism. */
     List<String> notes() {
         String outcome = result.failure() == null
                 ? replays + " replays gave " + traces.size() + " different traces, and none failed."
                 : "the schedule failed only in replay " + replays + ".";
-        return isRandom() ? List.of("The implementation is nondeterministic: " + outcome) : List.of();
+        return isNondeterministic() ? List.of("The implementation is nondeterministic: " + outcome) : List.of();
     }
 
     /** A line that counts the decisions that did not apply and names the first; empty if all applied. */
@@ -96,7 +97,7 @@ final class ScheduleReplay {
         // The decision that ended the run did apply, and later ones were never tried.
         int tried = result.findings().isOver() ? result.counts().lastDecision - 1 : schedule.size();
         List<LinkedSchedule.Item> skipped =
-                withoutStep(result).stream().filter(item -> item.id() <= tried).toList();
+                skippedItems(result).stream().filter(item -> item.id() <= tried).toList();
         if (skipped.isEmpty()) {
             return List.of();
         }
@@ -106,7 +107,7 @@ final class ScheduleReplay {
                 + first.decision().text() + "\"");
     }
 
-    private List<LinkedSchedule.Item> withoutStep(RunResult run) {
+    private List<LinkedSchedule.Item> skippedItems(RunResult run) {
         Set<Integer> done = run.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
         return LinkedSchedule.of(schedule).items().stream()
                 .filter(item -> !done.contains(item.id()))
@@ -114,12 +115,11 @@ final class ScheduleReplay {
     }
 
     /**
-     * Finds the first decision that could not be carried out, such as the delivery of a message that nobody has
-     * sent; null if there is none. Leaders ignore election timeouts, other servers ignore heartbeats, and changes of
-     * links, crashes and restarts may be repeated.
+     * The failure for the first decision that did not apply, such as delivering an unsent message; null if there is
+     * none. Ignored timeouts and heartbeats, and redundant partitions, crashes and restarts, do not count.
      */
     private @Nullable Failure firstMissing(RunResult run) {
-        for (LinkedSchedule.Item item : withoutStep(run)) {
+        for (LinkedSchedule.Item item : skippedItems(run)) {
             Decision decision = item.decision();
             Decision.Input input = ClusterRun.input(decision);
             boolean needed = decision.message() != null

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Shortens the schedule of a failed run, while the failure stays the same. */
+/** Shrinks the schedule of a failed run while preserving its failure. */
 final class Shrinker {
-    /** Carries out a schedule. */
+    /** Executes a schedule. */
     private interface Runner {
         RunResult run(LinkedSchedule schedule) throws InterruptedException;
     }
 
-    /** Idle ticks are removed in at most this many parts. */
-    private static final int MOST_PARTS = 16;
+    /** Idle ticks are split into at most this many chunks for removal. */
+    private static final int MAX_PARTS = 16;
 
-    /** What the report should say about the search. */
+    /** Report notes on the shrinking. */
     final List<String> notes = new ArrayList<>();
 
     private final TestCluster cluster;
@@ -33,7 +33,7 @@ final class Shrinker {
     /** The shortest failing run of the current search, and the cost at which that search ends. */
     private RunResult best;
 
-    private long end = 0;
+    private long costLimit = 0;
 
     /** @param budget the {@linkplain TestCluster#cost cost} after which a search returns its best result so far */
     Shrinker(TestCluster cluster, FailureLog.FailedRun failed, long budget) {
@@ -69,15 +69,15 @@ final class Shrinker {
      * If the implementation makes random choices, each schedule is tried several times.
      */
     private RunResult searchAndConfirm() throws InterruptedException {
-        boolean isRandom = false;
-        for (int k = 1; k < cluster.tries() && !isRandom; k++) {
-            isRandom = !fails(replay(original.schedule(), false));
+        boolean isFlaky = false;
+        for (int k = 1; k < cluster.tries() && !isFlaky; k++) {
+            isFlaky = !fails(replay(original.schedule(), false));
         }
-        int tries = isRandom ? cluster.tries() : 1;
+        int tries = isFlaky ? cluster.tries() : 1;
         RunResult shortest = search(original, schedule -> replayUntilFailure(schedule, false, tries));
         RunResult confirmed = replayUntilFailure(shortest.schedule(), true, cluster.tries());
         if (fails(confirmed)) {
-            if (isRandom) {
+            if (isFlaky) {
                 notes.add("This schedule does not fail every time: the implementation is nondeterministic.");
             }
             return confirmed;
@@ -102,70 +102,70 @@ final class Shrinker {
     }
 
     /**
-     * Follows a schedule up to a finding like this one, which is then the failure of the result. Steps are checked if the
-     * finding needs that, and in new processes, for the report to show the first deviation.
+     * Replays a schedule until the same failure occurs. Trace validation runs if the failure depends on it, and in
+     * fresh processes, so that the report can show the first deviation.
      */
     private RunResult replay(LinkedSchedule schedule, boolean fresh) throws InterruptedException {
-        boolean checksSteps = fresh || !failure.isAtLeast(Grade.UNSAFE);
-        RunResult result = cluster.replayUntil(this::isAlike, schedule, fresh, checksSteps);
+        boolean checksSpec = fresh || !failure.isAtLeast(Grade.UNSAFE);
+        RunResult result = cluster.replayUntil(this::isSameFailure, schedule, fresh, checksSpec);
         return result.with(result.findings().all().stream()
-                .filter(this::isAlike)
+                .filter(this::isSameFailure)
                 .findFirst()
                 .orElse(null));
     }
 
     private RunResult search(RunResult failing, Runner runner) throws InterruptedException {
         best = failing;
-        end = cluster.cost() + budget;
+        costLimit = cluster.cost() + budget;
         Minimizer.Trial trial = candidate -> attempt(runner, candidate);
         if (best.counts().protocol == PortCapabilities.PROTOCOL) {
             removeIdleTicks(trial);
         }
         Minimizer.minimize(
-                best.schedule(), trial, () -> isOver() || Thread.currentThread().isInterrupted());
+                best.schedule(),
+                trial,
+                () -> isOverBudget() || Thread.currentThread().isInterrupted());
         if (Thread.interrupted()) {
             throw new InterruptedException();
-        } else if (isOver()) {
+        } else if (isOverBudget()) {
             notes.add("Shrinking stopped at its limit; raise it with --shorten.");
         }
         return best;
     }
 
     /**
-     * Removes ticks in which nothing happened, as many at a time as possible. Some must stay, since an existing
-     * implementation may depend on them: its followers may refuse to vote until they have not heard from a leader for
-     * a while.
+     * Removes idle ticks in chunks of decreasing size. Some must stay: for example, followers may withhold their votes
+     * until they have not heard from a leader for a while.
      */
     private void removeIdleTicks(Minimizer.Trial trial) {
-        for (int parts = 1; parts <= MOST_PARTS && !isOver(); parts *= 2) {
+        for (int parts = 1; parts <= MAX_PARTS && !isOverBudget(); parts *= 2) {
             List<Integer> idle = best.steps().stream()
                     .filter(item -> item.timeless() == null)
                     .map(Item::id)
                     .toList();
             int size = idle.size() / parts + 1;
-            for (int to = idle.size(); to > 0 && !isOver(); to -= size) {
-                Set<Integer> gone = Set.copyOf(idle.subList(Math.max(0, to - size), to));
+            for (int to = idle.size(); to > 0 && !isOverBudget(); to -= size) {
+                Set<Integer> removed = Set.copyOf(idle.subList(Math.max(0, to - size), to));
                 List<Item> rest = new ArrayList<>(best.steps());
-                rest.removeIf(item -> gone.contains(item.id()));
+                rest.removeIf(item -> removed.contains(item.id()));
                 trial.failing(best.schedule().with(rest));
             }
         }
     }
 
-    /** Whether the limit was reached, so that there may be a shorter schedule. */
-    private boolean isOver() {
-        return cluster.cost() >= end;
+    private boolean isOverBudget() {
+        return cluster.cost() >= costLimit;
     }
 
     private boolean fails(RunResult result) {
         Failure found = result.failure();
-        return found != null && isAlike(found);
+        return found != null && isSameFailure(found);
     }
 
-    private boolean isAlike(Failure found) {
-        // An existing Raft may have several bugs in one action, and --known tells them apart by name.
-        boolean needsName = !cluster.isExact() || failure.isAtLeast(Grade.UNSAFE);
-        return found.isLike(failure) && (!needsName || found.name().equals(failure.name()));
+    private boolean isSameFailure(Failure found) {
+        // One action may have several bugs, which --known distinguishes by name.
+        boolean needsName = !cluster.isPort() || failure.isAtLeast(Grade.UNSAFE);
+        return found.isSimilarTo(failure) && (!needsName || found.name().equals(failure.name()));
     }
 
     /** Runs a candidate. If it fails, makes it the best run and returns the steps that applied; otherwise null. */

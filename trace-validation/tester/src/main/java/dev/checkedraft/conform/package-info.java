@@ -1,5 +1,5 @@
 /**
- * Tests a port of Raft against the spec, over its stdin and stdout or in this JVM. See TEST-A-RAFT.md.
+ * Coordinates {@code raft conform}: plans runs, searches for safety violations, shrinks failures and builds reports.
  *
  * <p>What API.md does not list is internal.
  */

@@ -3,10 +3,10 @@ package dev.checkedraft.drive;
 import dev.checkedraft.schedule.Setup;
 import java.util.List;
 
-/** Connects one kind of Raft implementation to a {@link ClusterRun}. Serves one run after another; not thread-safe. */
+/** Connects one kind of implementation to a {@link ClusterRun}. It is reused across runs, and not thread-safe. */
 public interface Adapter {
 
-    /** The processes, by node, which later runs reuse; empty if the nodes are objects in this JVM. */
+    /** The reusable processes, one per node; empty if the nodes are objects in this JVM. */
     List<DrivenProcess> processes();
 
     /** The names of the options that are enabled in a run with this setup. */
@@ -20,15 +20,12 @@ public interface Adapter {
     void start(ClusterRun run, boolean fresh);
 
     /**
-     * Whether the nodes must behave exactly as WRITE-A-PORT.md says: they are deterministic, follow Raft.tla, and persist all
-     * changes of a step at once. An existing Raft need not.
+     * True for a port, which is deterministic, follows Raft.tla exactly and persists each step atomically. False for an
+     * existing implementation.
      */
-    boolean isExact();
+    boolean isPort();
 
-    /**
-     * Whether messages arrive in the order in which they were sent, at most once, and not after a restart of the
-     * receiver. Some may still be lost.
-     */
+    /** Whether links are FIFO, never duplicate, and are reset when the recipient restarts. They may still drop. */
     default boolean hasOrderedLinks() {
         return false;
     }

@@ -4,13 +4,13 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What a kind of node knows about a divergence, beyond its general explanation.
+ * Protocol-specific hints that extend the validator's explanation of a divergence.
  *
- * @param reason replaces the general explanation; null if that stays
- * @param first the lines before that explanation
- * @param last the lines after it
+ * @param reason replaces the validator's explanation; null to keep it
+ * @param before lines to print before the explanation
+ * @param after lines to print after it
  */
-public record Advice(@Nullable String reason, List<String> first, List<String> last) {
+public record Advice(@Nullable String reason, List<String> before, List<String> after) {
     public static final Advice NONE = new Advice(null, List.of(), List.of());
 
     public static Advice instead(String reason, List<String> lines) {

@@ -44,9 +44,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A run of a cluster: carries out decisions, simulates the network, and records all steps. */
+/** Executes one run: applies a scheduler's decisions to the nodes and the simulated network, and records each step. */
 public final class ClusterRun implements Cluster {
-    /** The name of a finding in which a cluster of one server elects no leader. Some Rafts are not meant for that. */
+    /** The finding for a single-node cluster that elects no leader. Some implementations need peers. */
     public static final String STUCK_ALONE = "StuckAlone";
 
     public final Level level;
@@ -55,8 +55,8 @@ public final class ClusterRun implements Cluster {
     public final RunMonitor monitor;
     public final RunCounts counts = new RunCounts();
     public final RunHistory history;
-    public final Voters firstVoters;
-    /** The answers that a repeated run must give again. */
+    public final Voters initialVoters;
+    /** A port's answers, for the determinism check. */
     public final List<Answer> answers = new ArrayList<>();
 
     private final Setup setup;
@@ -68,11 +68,11 @@ public final class ClusterRun implements Cluster {
     private final List<StepRecord> records = new ArrayList<>();
     /** The record of the current step. */
     private StepRecord record = new StepRecord(0, new HealAll(), null);
-    /** The highest id of a step so far. */
+    /** The highest step ID so far. */
     private int lastStepId = 0;
 
     private boolean isRecovering = false;
-    /** The node that has caused the first finding after which the run could go on; 0 if there is none. */
+    /** The node that caused the first non-fatal finding; 0 if there is none. */
     private int suspect = 0;
 
     /** @param killsProcess decides for each crash whether it kills the process, or only stops the node within it */
@@ -82,7 +82,7 @@ public final class ClusterRun implements Cluster {
         this.adapter = adapter;
         this.checker = checker;
         this.history = checker.history();
-        this.firstVoters = setup.firstVoters();
+        this.initialVoters = setup.firstVoters();
         this.killsProcess = killsProcess;
         this.options = adapter.options(setup);
         this.network = new RunNetwork(setup.nodes());
@@ -91,31 +91,31 @@ public final class ClusterRun implements Cluster {
     }
 
     /**
-     * Starts all nodes, and carries out the plan up to its end, or a finding that ends the run.
+     * Starts all nodes and runs the scheduler until it finishes or a finding ends the run.
      *
      * @param fresh whether to start every node in a new process
      */
-    public RunResult execute(Scheduler plan, boolean fresh) throws InterruptedException {
+    public RunResult run(Scheduler scheduler, boolean fresh) throws InterruptedException {
         List<DrivenProcess> processes =
                 adapter.processes().stream().limit(setup.nodes()).toList();
         try {
             processes.forEach(DrivenProcess::beginRun);
             adapter.start(this, fresh);
             endIfOver();
-            plan.decide(this);
+            scheduler.decide(this);
             finish(processes);
         } catch (RunEnded e) {
-            // The findings say why.
+            // The reason is already among the findings.
         } catch (NonConformance e) {
-            findings.end(withLastWords(e.failure(), processes));
+            findings.end(diagnose(e.failure(), processes));
         } catch (RunAborted e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            findings.end(withLastWords(checker.failed(e).failure(), processes));
+            findings.end(diagnose(checker.failed(e).failure(), processes));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-            // Without the replay, nodes may report impossible states, from which no next step can be derived.
-            if (checker.isReplaying() && findings.all().isEmpty()) {
+            // Without trace validation, nodes can reach impossible states that the schedulers cannot handle.
+            if (checker.isValidating() && findings.all().isEmpty()) {
                 throw e;
             }
             String text =
@@ -126,7 +126,7 @@ public final class ClusterRun implements Cluster {
         }
         confirmFindings(processes);
         counts.checked.add(monitor.checked());
-        counts.partlyReplayed += checker.isTracing() && !checker.isReplaying() ? 1 : 0;
+        counts.partlyValidated += checker.isTracing() && !checker.isValidating() ? 1 : 0;
         List<Conversation> conversations = processes.stream()
                 .flatMap(process -> process.conversations().stream())
                 .toList();
@@ -135,7 +135,7 @@ public final class ClusterRun implements Cluster {
         return new RunResult(schedule, records, findings.worst(), checker, conversations, answers, counts, history);
     }
 
-    /** Fails if a node has written a line that does not answer an input. */
+    /** Finishes each node, and fails if one has written unsolicited output. */
     private void finish(List<DrivenProcess> processes) throws InterruptedException {
         String last = checker.activeNode();
         for (DrivenNode node : nodes) {
@@ -148,8 +148,8 @@ public final class ClusterRun implements Cluster {
         checker.setActiveNode(last);
     }
 
-    /** Finds the real cause of a failure that ends the run. If that is a process, adds its stderr, and kills all processes. */
-    private Failure withLastWords(Failure found, List<DrivenProcess> processes) throws InterruptedException {
+    /** Finds the real cause of a fatal failure. After a process failure, adds stderr and kills all processes. */
+    private Failure diagnose(Failure found, List<DrivenProcess> processes) throws InterruptedException {
         int active = NodeIds.number(checker.activeNode());
         Failure failure = active > 0 ? node(active).confirm(found) : found;
         if (active > 0 && failure.kind().isOfTheProcess() && !processes.isEmpty()) {
@@ -159,7 +159,7 @@ public final class ClusterRun implements Cluster {
         return failure;
     }
 
-    /** Ends a run after the step in which it has found enough. */
+    /** Unwinds the scheduler once a finding has ended the run. */
     private static final class RunEnded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -177,7 +177,7 @@ public final class ClusterRun implements Cluster {
         }
     }
 
-    /** If a node has written an unsolicited line, its answers belong to other inputs, and no other finding counts. */
+    /** Unsolicited output misaligns a node's answers with its inputs, which invalidates all other findings. */
     private void confirmFindings(List<DrivenProcess> processes) throws InterruptedException {
         if (findings.all().isEmpty()) {
             return;
@@ -186,7 +186,7 @@ public final class ClusterRun implements Cluster {
         if (suspect > 0 && !last.kind().isOfTheProcess()) {
             String active = checker.activeNode();
             checker.setActiveNode(NodeIds.name(suspect));
-            last = withLastWords(findings.all().get(0), processes);
+            last = diagnose(findings.all().get(0), processes);
             checker.setActiveNode(last.kind() == Failure.Kind.UNASKED ? NodeIds.name(suspect) : active);
         }
         if (last.kind() == Failure.Kind.UNASKED) {
@@ -194,28 +194,28 @@ public final class ClusterRun implements Cluster {
         }
     }
 
-    // For nodes -------------------------------------------------------------------------------------------------------
+    // Called by nodes -------------------------------------------------------------------------------------------------
 
     /** Adds the next node. */
     public void add(DrivenNode node) {
         nodes.add(node);
     }
 
-    /** Starts the rules, once all nodes have their first logs. */
+    /** Starts checking the safety rules. All nodes must have their initial logs. */
     public void startRules(Quorums quorums) {
         monitor.start(nodes, hasOption(Extra.MEMBERS) ? null : quorums);
     }
 
-    /** Carries out what a node does without a decision: at its first start, or within the step of another node. */
-    public void aside(DrivenNode node, Runnable action) {
-        inHistory(node, null, null, () -> {
+    /** Runs a node action that has no decision: its initial start, or a reaction during another node's step. */
+    public void runSideEffect(DrivenNode node, Runnable action) {
+        recordEvent(node, null, null, () -> {
             action.run();
             return true;
         });
     }
 
-    /** Carries out something that a node does, also if it ends the run, as a moment of the history. */
-    private boolean inHistory(
+    /** Runs a node action and records it in the history, even if it throws. */
+    private boolean recordEvent(
             DrivenNode node, @Nullable Decision decision, @Nullable NetworkMessage message, BooleanSupplier action) {
         history.begin(checker.step(), node, decision, message);
         int sentBefore = network.sent.size();
@@ -224,7 +224,7 @@ public final class ClusterRun implements Cluster {
         } finally {
             history.end();
             for (NetworkMessage sent : network.sent.subList(sentBefore, network.sent.size())) {
-                sent.reach = monitor.machines.reach(sent.from());
+                sent.maxSnapshotIndex = monitor.machines.reach(sent.from());
             }
         }
     }
@@ -245,13 +245,13 @@ public final class ClusterRun implements Cluster {
 
     @Override
     public boolean step(Decision decision) {
-        // A slice keeps an existing Raft from showing more than a deviation, which only the replay finds.
-        boolean weakensEvidence = input(decision) instanceof Send
-                && !adapter.isExact()
+        // A synthetic message caps an adapter's findings at "deviates", which only trace validation detects.
+        boolean capsGrade = input(decision) instanceof Send
+                && !adapter.isPort()
                 && !(checker.isTracing() && findings.all().isEmpty());
-        // A schedule may give a timeout to a server that is only guessed to lead, but a search need not.
-        boolean isIgnored = input(decision) instanceof Timeout && !adapter.isExact() && leads(decision.node());
-        return level.includes(decision) && !weakensEvidence && !isIgnored && carryOut(linked(decision));
+        // Generators skip timeouts of presumed leaders. A saved schedule may still contain them.
+        boolean isIgnored = input(decision) instanceof Timeout && !adapter.isPort() && leads(decision.node());
+        return level.includes(decision) && !capsGrade && !isIgnored && execute(linked(decision));
     }
 
     /** Stops all faults, and allows enough ticks to recover with any flow control and length of log. */
@@ -260,12 +260,12 @@ public final class ClusterRun implements Cluster {
         step(new Recover(30 * setup.maxElectionTimeout() + 2 * setup.heartbeatInterval() * longestLog));
     }
 
-    /** Gives the first node inputs that every node must refuse. Call this before the first step. */
+    /** Checks that the first node rejects invalid inputs. Call this before the first step. */
     public void checkInvalidInputs() {
         node(1).checkInvalidInputs();
     }
 
-    /** The input that a decision gives to a node, which may crash while it handles it; null if there is none. */
+    /** The node input in a decision, unwrapped from any crash; null if there is none. */
     public static @Nullable Input input(Decision decision) {
         if (decision instanceof CrashWithin crash) {
             return crash.input();
@@ -273,22 +273,22 @@ public final class ClusterRun implements Cluster {
         return decision instanceof CrashDuring crash ? crash.input() : decision instanceof Input input ? input : null;
     }
 
-    /** The option that nodes need for this input. */
-    public static Extra neededFor(ForPorts input) {
+    /** The optional feature that this input requires. */
+    public static Extra requiredOption(ForPorts input) {
         return input instanceof Transfer ? Extra.TRANSFER : input instanceof Read ? Extra.READS : Extra.SNAPSHOTS;
     }
 
     /**
-     * Makes a decision the next step. Links it to the first message with the same content, so that the minimizer can
-     * remove the steps that resent it.
+     * Assigns a decision the next step ID. A delivery is linked to the first message with the same content, so that
+     * shrinking can remove the steps that resent it.
      */
     private Item linked(Decision decision) {
         int id = ++lastStepId;
-        MessageRef about = input(decision) instanceof Deliver deliver ? deliver.message() : null;
-        if (about != null && adapter.hasOrderedLinks()) {
-            about = MessageRef.oldest(about.from(), about.to());
+        MessageRef ref = input(decision) instanceof Deliver deliver ? deliver.message() : null;
+        if (ref != null && adapter.hasOrderedLinks()) {
+            ref = MessageRef.oldest(ref.from(), ref.to());
         }
-        NetworkMessage message = about == null ? null : links().find(about);
+        NetworkMessage message = ref == null ? null : links().find(ref);
         if (message == null) {
             return new Item(id, decision);
         }
@@ -297,50 +297,52 @@ public final class ClusterRun implements Cluster {
             // Otherwise the first message is delivered, and this one stays in flight.
             links().land(message);
         }
-        return new Item(id, decision.about(first.ref()), first.sentBy, first.earlierInStep, decision);
+        return new Item(id, decision.about(first.ref()), first.sentBy, first.ordinalInStep, decision);
     }
 
-    /** Carries out a step, and returns whether it applied. */
-    public boolean carryOut(Item step) {
+    /** Executes a step, and returns whether it applied. */
+    public boolean execute(Item step) {
         lastStepId = Math.max(lastStepId, step.id());
         counts.lastDecision = isRecovering ? counts.lastDecision : step.id();
         Input input = input(step.decision());
-        if (adapter.isExact() ? step.decision() instanceof CrashWithin : step.decision() instanceof CrashDuring) {
+        if (adapter.isPort() ? step.decision() instanceof CrashWithin : step.decision() instanceof CrashDuring) {
             return false;
         }
-        List<Decision> parts = adapter.isExact() ? parts(step.decision()) : List.of();
+        List<Decision> parts = adapter.isPort() ? parts(step.decision()) : List.of();
         if (!parts.isEmpty()) {
-            return parts.stream().allMatch(part -> carryOut(new Item(step.id(), part)));
+            return parts.stream().allMatch(part -> execute(new Item(step.id(), part)));
         }
         NetworkMessage message = network.find(step);
-        if (message == null ? step.decision().message() != null : !mayHappen(step.decision(), message, input != null)) {
+        if (message == null
+                ? step.decision().message() != null
+                : !linksAllow(step.decision(), message, input != null)) {
             return false;
         }
         Decision decision = message == null ? step.decision() : step.decision().about(message.ref());
         int before = records.size();
         checker.beginStep(before + 1);
-        StepRecord own = new StepRecord(step.id(), decision, message);
-        record = own;
+        StepRecord stepRecord = new StepRecord(step.id(), decision, message);
+        record = stepRecord;
         boolean applies = true;
         try {
             applies = perform(decision, message);
         } finally {
-            // If a recovery fails in one of its own steps, these replace it, so that the minimizer can shorten them.
-            if ((applies || own.hasInput()) && records.size() == before) {
-                records.add(own);
+            // If a recovery fails in a substep, its substeps replace it, so that they can be shrunk.
+            if ((applies || stepRecord.hasInput()) && records.size() == before) {
+                records.add(stepRecord);
             }
         }
         endIfOver();
         return applies;
     }
 
-    /** Whether the links allow a decision about a message. */
-    private boolean mayHappen(Decision decision, NetworkMessage message, boolean arrives) {
+    /** Whether partitions and link ordering permit this decision. */
+    private boolean linksAllow(Decision decision, NetworkMessage message, boolean arrives) {
         return !(arrives && links().isCut(message.from(), message.to()))
                 && !(adapter.hasOrderedLinks() && (!message.isInFlight() || decision instanceof Duplicate));
     }
 
-    /** Splits a decision that a port cannot carry out in one step; empty for all others. */
+    /** Splits a decision that a port cannot execute in one step; empty for all others. */
     private static List<Decision> parts(Decision decision) {
         CrashDuring crash = decision instanceof CrashDuring during ? during : null;
         if (input(decision) instanceof Append append) {
@@ -349,7 +351,7 @@ public final class ClusterRun implements Cluster {
             parts.add(crash == null ? propose : new CrashDuring(propose, crash.sent()));
             return parts;
         } else if (crash != null && crash.input() instanceof Send send) {
-            // The test sends this message itself, so the port cannot crash while it does.
+            // The tester sends this message, so the port cannot crash in the middle of it.
             return crash.sent() > 0 ? List.of(send, new Crash(send.node())) : List.of(new Crash(send.node()));
         }
         return List.of();
@@ -371,13 +373,13 @@ public final class ClusterRun implements Cluster {
             return false;
         }
         DrivenNode node = node(decision.node());
-        return inHistory(node, decision, message, () -> performAt(node, decision, message));
+        return recordEvent(node, decision, message, () -> performOnNode(node, decision, message));
     }
 
-    private boolean performAt(DrivenNode node, Decision decision, @Nullable NetworkMessage message) {
+    private boolean performOnNode(DrivenNode node, Decision decision, @Nullable NetworkMessage message) {
         Input input = input(decision);
         if (decision instanceof Restart) {
-            network.lose(inFlight -> adapter.hasOrderedLinks() && inFlight.to() == node.number);
+            network.drop(inFlight -> adapter.hasOrderedLinks() && inFlight.to() == node.number);
             checker.setActiveNode(node.name);
             node.restart();
             return true;
@@ -396,7 +398,7 @@ public final class ClusterRun implements Cluster {
                 node.sendSlice(slice(node, send));
             }
             return applies;
-        } else if ((input instanceof ForPorts optional && !hasOption(neededFor(optional)))
+        } else if ((input instanceof ForPorts optional && !hasOption(requiredOption(optional)))
                 || (input instanceof Transfer transfer && transfer.to() > setup.nodes())
                 || (input instanceof ChangeVoters && !(hasOption(Extra.MEMBERS) && node.leads()))) {
             return false;
@@ -404,11 +406,11 @@ public final class ClusterRun implements Cluster {
             return node.handle(input, null, decision);
         }
         if (adapter.hasOrderedLinks()) {
-            network.lose(older ->
+            network.drop(older ->
                     older.from() == message.from() && older.to() == message.to() && older.age() < message.age());
         }
         links().arrives(message);
-        monitor.receives(node, message);
+        monitor.onReceive(node, message);
         node.handle(input, message, decision);
         node(message.from()).notifySender(message);
         return true;
@@ -426,8 +428,8 @@ public final class ClusterRun implements Cluster {
     }
 
     /**
-     * Creates an AppendEntries that a correct leader could send, though this one may never do so: any slice of its
-     * log, with any commit index up to its own. This exposes bugs in followers that their own leader never triggers.
+     * Creates a synthetic AppendEntries that a correct leader could send: any slice of its log, with any commit index
+     * up to its own. This exposes follower bugs that the implementation's own leader never triggers.
      */
     private static AppendEntries slice(DrivenNode leader, Send send) {
         int after = (int) send.after();
@@ -444,28 +446,28 @@ public final class ClusterRun implements Cluster {
     /** Stops all faults, and checks that the cluster recovers. Its steps count as one unless one of them fails. */
     private void performRecovery(int ticks) {
         int before = records.size();
-        StepRecord own = record;
+        StepRecord stepRecord = record;
         int idsBefore = lastStepId;
         int sentBefore = network.sent.size();
-        // Schedules omit the messages of a port's options, so single steps could not repeat such a recovery.
-        boolean isOneStep = adapter.isExact() && hasOptions();
+        // Schedules omit a port's optional-feature messages, so substeps could not reproduce this recovery.
+        boolean isOneStep = adapter.isPort() && hasOptions();
         RecoveryCheck check = new RecoveryCheck(
-                this, adapter.isExact(), isOneStep ? this::performWithinStep : part -> carryOut(linked(part)));
+                this, adapter.isPort(), isOneStep ? this::performWithinStep : part -> execute(linked(part)));
         nodes.forEach(DrivenNode::endFaults);
         isRecovering = true;
-        String stuck = check.run(ticks);
+        String stall = check.run(ticks);
         isRecovering = false;
         records.subList(before, records.size()).clear();
-        record = own;
+        record = stepRecord;
         checker.mergeSteps(before + 1);
-        // A replay may need another number of steps for the same recovery, so later steps must not refer to them.
-        network.mergeSteps(sentBefore, own.id);
+        // A replay may recover in a different number of substeps, so later steps must not refer to them.
+        network.mergeSteps(sentBefore, stepRecord.id);
         lastStepId = idsBefore;
-        if (adapter.isExact() && !checker.isReplaying()) {
-            return; // a port need not report its state, so only the replay shows whether it has recovered
-        } else if (stuck != null) {
+        if (adapter.isPort() && !checker.isValidating()) {
+            return; // a port need not report its state, so only trace validation shows whether it has recovered
+        } else if (stall != null) {
             Failure failure =
-                    checker.failed(Failure.Kind.STUCK, stuck, check.why()).failure();
+                    checker.failed(Failure.Kind.STUCK, stall, check.diagnose()).failure();
             boolean neverLeadsAlone = setup.nodes() == 1 && (check.leader() == 0 || !checker.hasStates());
             throw new NonConformance(
                     neverLeadsAlone
@@ -481,7 +483,7 @@ public final class ClusterRun implements Cluster {
         counts.recoveries++;
     }
 
-    /** Carries out a decision as part of the current step, whose record keeps only the effects that end the run. */
+    /** Executes a decision as part of the current step. Its effects stay in the record only if they end the run. */
     private void performWithinStep(Decision decision) {
         record.clear();
         perform(decision, network.find(new Item(0, decision)));
@@ -489,7 +491,7 @@ public final class ClusterRun implements Cluster {
         record.clear();
     }
 
-    /** Whether the nodes are played from a transcript, which has no further answers. */
+    /** Whether the nodes are played back from a transcript that has ended. */
     boolean isExhausted() {
         return !adapter.processes().isEmpty() && adapter.processes().stream().allMatch(DrivenProcess::isExhausted);
     }
@@ -500,13 +502,11 @@ public final class ClusterRun implements Cluster {
         return nodes.get(number - 1);
     }
 
-    // These two go by the descriptions of the logs, so they only show where to look.
-
-    /** The voters of a candidate whose logs are no more up to date than its own. */
+    /** The voters whose reported logs are no more up to date than the candidate's. Only a search heuristic. */
     public List<Integer> likelyVoters(int candidate) {
-        DrivenNode own = node(candidate);
-        Position last = Position.in(own.log(), own.log().size());
-        Voters voters = own.voters();
+        DrivenNode self = node(candidate);
+        Position last = Position.in(self.log(), self.log().size());
+        Voters voters = self.voters();
         return nodes.stream()
                 .filter(node -> voters.include(node.name)
                         && last.isAtLeast(Position.in(node.log(), node.log().size())))
@@ -526,7 +526,7 @@ public final class ClusterRun implements Cluster {
                 .collect(Collectors.toSet());
     }
 
-    /** A node whose log lacks the last applied value, although a quorum is likely to vote for it; 0 if there is none. */
+    /** A node that lacks the last applied value but could probably win an election; 0 if there is none. */
     public int candidateWithoutLastValue() {
         for (DrivenNode node : counts.describedLogs == 0 && !checker.hasStates() ? List.<DrivenNode>of() : nodes) {
             if (!node.isWitness()

@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Compares applied values with the committed log, as far as the described writes show it. This finds a mistake that all
- * servers make alike.
+ * Compares applied values with the committed log, as reconstructed from the reported writes. This finds bugs that all
+ * replicas share.
  *
- * <p>A value in the server's own log passes: whether that entry is committed is a matter for the commit rule. But a server
- * may apply an entry before it writes it, so a mismatch there proves nothing. The value is then compared with the most
- * up-to-date log of the cluster, which has every committed entry (section 5.4.1).
+ * <p>A value that matches the server's own log passes; the commit rule checks that the entry is committed. A mismatch
+ * there proves nothing, because a server may apply an entry before persisting it. The value is then compared with the
+ * cluster's most up-to-date log, which has every committed entry (section 5.4.1).
  */
 final class CommittedLog {
     /** The result of a comparison. */
@@ -29,7 +29,7 @@ final class CommittedLog {
 
     record Matches() implements Comparison {}
 
-    /** @param reason completes "because" */
+    /** @param reason why the value could not be checked */
     record Unknown(String reason) implements Comparison {}
 
     /** @param committed the value of the committed entry */
@@ -47,28 +47,28 @@ final class CommittedLog {
 
     private List<DrivenNode> nodes = List.of();
 
-    /** Only these must be applied. Other entries are internal, such as one that adds a learner. */
+    /** The clients' values, which must be applied. Other entries are internal, such as one that adds a learner. */
     private final Set<String> proposed = new HashSet<>();
 
     /** The values that have matched, by applied index. Their entries may since have been replaced by snapshots. */
     private final Map<Long, String> matched = new HashMap<>();
 
     /**
-     * The log index minus the applied index, from each applied index on. It is not zero if the adapter counts the applied
-     * values, because its state machine is told neither indexes nor internal entries.
+     * The log index minus the applied index, keyed by the applied index from which it holds. It is nonzero if the
+     * adapter numbers the applied values itself, because its state machine sees no indexes or internal entries.
      */
     private final NavigableMap<Long, Long> offsets = new TreeMap<>();
 
     private final ValueEncoding encoding = new ValueEncoding();
 
-    /** Whether a client's value was applied at an entry that does not show it. An apparent no-op may then hide one, too. */
+    /** Whether the adapter has omitted a value from a reported entry. An apparent no-op may then have one too. */
     private boolean hidesValues = false;
 
     void start(List<DrivenNode> started) {
         nodes = List.copyOf(started);
     }
 
-    /** Ends the comparison, because the described writes do not add up to a log with one value in each entry. */
+    /** Disables the check, because the reported writes do not form a log with one value per entry. */
     void forgetLogs() {
         nodes = List.of();
     }
@@ -77,7 +77,7 @@ final class CommittedLog {
         proposed.add(value);
     }
 
-    /** @param applied null if the node has gone past the index */
+    /** @param applied null if the node skipped the index */
     Comparison compare(int node, long index, @Nullable String applied) {
         String value = applied == null ? Entry.NO_OP : applied;
         if (value.equals(matched.get(index))) {
@@ -103,18 +103,18 @@ final class CommittedLog {
             encoding.add(new Mismatch(node, index, value, differs.committed()));
             return differs.committed().isEmpty() ? NOT_PROPOSED : ENCODED;
         }
-        encoding.addUnplaced(index, value);
+        encoding.addUnmatched(index, value);
         return result instanceof Matches ? NOT_PROPOSED : result;
     }
 
-    /** An applied value that looked encoded, and is now known to be replaced; null if there is none. Each is returned once. */
+    /** Removes and returns an earlier mismatch that no encoding can explain any more; null if there is none. */
     @Nullable
     Mismatch takeReplacement() {
         return encoding.takeReplacement();
     }
 
     /** Explains why an applied index is compared with a later log index; empty if it is not. */
-    String shift(long index) {
+    String describeOffset(long index) {
         Map.Entry<Long, Long> offset = offsets.floorEntry(index);
         return offset == null || offset.getValue() == 0
                 ? ""
@@ -130,7 +130,7 @@ final class CommittedLog {
     private Comparison compareWithLogs(DrivenNode node, long index, String value) {
         long logIndex = logIndex(index);
         DrivenNode newest = nodes.stream().max(UP_TO_DATE).orElse(node);
-        DrivenNode holder = holderOfValue(newest, logIndex);
+        DrivenNode holder = valueHolder(newest, logIndex);
         Entry committed = entry(holder, logIndex);
         if (value.isEmpty() && committed != null && isInternal(committed) && hasProposedPart(committed.value())) {
             return IN_BATCH;
@@ -138,7 +138,7 @@ final class CommittedLog {
         if (matches(entry(node, logIndex), value) || matches(committed, value)) {
             return new Matches();
         }
-        if (proposed.contains(value) && internalValues(holder, logIndex).anyMatch(text -> mayStandFor(text, value))) {
+        if (proposed.contains(value) && internalValues(holder, logIndex).anyMatch(text -> mayEncode(text, value))) {
             forgetLogs();
             return NOT_DESCRIBED;
         }
@@ -169,11 +169,11 @@ final class CommittedLog {
     }
 
     /** An entry may be a batch of values, or be described in a shortened form. */
-    private static boolean mayStandFor(String text, String value) {
+    private static boolean mayEncode(String text, String value) {
         return !text.isEmpty() && (text.contains(value) || value.contains(text));
     }
 
-    /** The values of the entries that look internal, up to the next entry of a client. */
+    /** The values of the apparently internal entries from this index up to the next client entry. */
     private Stream<String> internalValues(DrivenNode node, long from) {
         return LongStream.range(from, afterInternalEntries(node, from))
                 .mapToObj(index -> node.log().get((int) index - 1).value());
@@ -196,7 +196,7 @@ final class CommittedLog {
     }
 
     /** The node itself; for a witness, which stores only terms, another node with the same entry if there is one. */
-    private DrivenNode holderOfValue(DrivenNode node, long index) {
+    private DrivenNode valueHolder(DrivenNode node, long index) {
         if (node.isWitness() && hasEntry(node, index)) {
             long term = node.log().get((int) index - 1).term();
             for (DrivenNode other : nodes) {

@@ -3,10 +3,10 @@ package dev.checkedraft.drive;
 import java.util.List;
 
 /**
- * The lines that a node's process read and wrote in a run.
+ * The protocol lines exchanged with one process during a run.
  *
  * @param node the node's name
- * @param inputs the lines sent to it
- * @param answers the lines that it answered; fewer than {@code inputs} if the last one has no answer
+ * @param inputs the lines sent to the process
+ * @param answers its responses; one fewer than {@code inputs} if it failed to answer the last
  */
 public record Conversation(String node, List<String> inputs, List<String> answers) {}

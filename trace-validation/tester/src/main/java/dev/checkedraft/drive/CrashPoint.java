@@ -3,7 +3,7 @@ package dev.checkedraft.drive;
 import dev.checkedraft.schedule.Decision.CrashWithin;
 
 /**
- * A write boundary within an input.
+ * A point between a node's disk writes at which a crash can be injected.
  *
  * @param kind equal for points at the same position in similar sequences of writes
  * @param crash the decision that crashes the node there

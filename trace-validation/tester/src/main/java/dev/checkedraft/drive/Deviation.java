@@ -15,33 +15,33 @@ import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * An event of a run that is no step of the spec, before it is put into words.
+ * A trace event that the spec does not allow, with the context needed to report it.
  *
- * @param arriving the message that arrived in its step; null if none did
+ * @param arriving the message delivered in the event's step; null if there is none
  */
 record Deviation(
         TraceEvent event,
         Explanation explanation,
         Advice advice,
         @Nullable NetworkMessage arriving) {
-    Failure worded(SpecChecker checker, int step) {
+    Failure toFailure(SpecChecker checker, int step) {
         NetworkMessage handled = handled();
         boolean isSnapshot = handled != null && handled.isSnapshot();
-        Function<SentMessage, String> place = sent -> "step "
+        Function<SentMessage, String> location = sent -> "step "
                 + checker.stepOf(
                         (int) Math.min(sent.sentAt().line(), checker.events().size() - 1));
         String reason = advice.reason();
-        List<String> details = new ArrayList<>(advice.first());
+        List<String> details = new ArrayList<>(advice.before());
         if (reason == null) {
-            // The spec cannot tell equal messages apart, and has a snapshot's entries in its place.
+            // The spec merges equal messages and expands snapshots, so prefer the network's record.
             details.addAll(explanation.details(
                     handled == null
-                            ? place
+                            ? location
                             : sent -> "step " + checker.history().stepOf(handled),
                     sent -> isSnapshot ? String.valueOf(handled) : sent.text()));
-            details.addAll(explanation.alternatives(place));
+            details.addAll(explanation.alternatives(location));
         }
-        details.addAll(advice.last());
+        details.addAll(advice.after());
         String text = event.node() + " " + event.action().label() + (isSnapshot ? ", of a snapshot: " : ": ")
                 + (reason == null ? explanation.why() : reason);
         List<String> states = reason == null ? explanation.states() : List.of();
@@ -49,16 +49,16 @@ record Deviation(
                 Failure.Kind.DIVERGED, Grade.DEVIATES, step, event.action(), explanation.name(), text, details, states);
     }
 
-    /** The message that the event handles, as the network had it; null if that is unknown. */
+    /** The network message that the event handles; null if it is unknown. */
     private @Nullable NetworkMessage handled() {
         NetworkMessage message = arriving;
         PortMessage msg = new PortMessage(Objects.requireNonNullElse(event.msg(), Map.of()));
         if (msg.isNone() || message == null || event.action().isSend()) {
             return null;
         }
-        boolean isIt = NodeIds.name(message.to()).equals(event.node())
+        boolean matches = NodeIds.name(message.to()).equals(event.node())
                 && msg.type().equals(message.message().type())
                 && msg.from().equals(message.message().from());
-        return isIt ? message : null;
+        return matches ? message : null;
     }
 }

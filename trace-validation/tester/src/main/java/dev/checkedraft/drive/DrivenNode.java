@@ -12,8 +12,8 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A node of a run. Gives inputs to its Raft implementation, passes its events to the run's {@link SpecChecker}, and
- * sends its messages. Any method may end the run with a {@link RunAborted} or {@link NonConformance}.
+ * A node under test. It passes inputs to the implementation, trace events to the {@link SpecChecker} and messages to
+ * the network. Any method may end the run by throwing {@link RunAborted} or {@link NonConformance}.
  */
 public abstract class DrivenNode {
     protected final ClusterRun run;
@@ -33,14 +33,15 @@ public abstract class DrivenNode {
     protected abstract void crash();
 
     /**
-     * Handles an input, and returns whether it applies.
+     * Handles an input. Returns false if the input is not applicable in the node's state.
      *
-     * @param message the message that arrives; null for other inputs
-     * @param decision the input, or a crash during it. The run calls {@link #crash} afterwards if the node is still up
+     * @param message the delivered message; null for other inputs
+     * @param decision the input, or a crash during it. In that case the run calls {@link #crash} if the node is still
+     *     up
      */
     protected abstract boolean handle(Input input, @Nullable NetworkMessage message, Decision decision);
 
-    /** Whether the test may send the entries after this index in the name of this leader. */
+    /** Whether the tester may synthesize an AppendEntries from this leader with the entries after this index. */
     protected boolean canSendSlice(long after) {
         return true;
     }
@@ -48,16 +49,16 @@ public abstract class DrivenNode {
     /** Sends an AppendEntries as if this leader had created it. */
     protected abstract void sendSlice(AppendEntries slice);
 
-    /** Called when a message of this node has arrived, or its last copy was lost. */
+    /** Called when a message from this node is delivered, or its last copy is dropped. */
     protected void notifySender(NetworkMessage message) {}
 
-    /** Gives the node inputs that it must refuse after its first start. */
+    /** Checks that the newly started node rejects invalid inputs. */
     protected void checkInvalidInputs() {}
 
-    /** Called when a recovery begins, for faults that the node's adapter injects itself. */
+    /** Called when recovery begins, to stop any faults that the node injects itself. */
     protected void endFaults() {}
 
-    /** Called for the leader of a cluster that has recovered, for further checks. */
+    /** Runs extra checks on the leader once the cluster has recovered. */
     protected void checkRecoveredLeader() {}
 
     /** Called after the last step of a run that has not failed. */
@@ -68,7 +69,7 @@ public abstract class DrivenNode {
         return failure;
     }
 
-    /** Releases what the node holds, at the end of any run. */
+    /** Releases the node's resources at the end of every run. */
     protected void stop() {}
 
     protected abstract boolean isUp();
@@ -85,30 +86,30 @@ public abstract class DrivenNode {
     /** The {@code count} entries after an index. */
     protected abstract List<Entry> entries(int after, int count);
 
-    /** The log as the node has described its writes, whatever the spec says. Must not be changed. */
+    /** The log according to the node's reported writes. Callers must not modify it. */
     protected abstract List<Entry> log();
 
     protected abstract Voters voters();
 
-    /** The state as the node's answers have it, whatever the spec says. */
-    protected abstract RunHistory.State described();
+    /** The state according to the node's answers, as opposed to the spec. */
+    protected abstract RunHistory.State reportedState();
 
-    /** Its term, unless that is only a guess; then {@link ReportedMessage#UNKNOWN}. */
+    /** The reported term; {@link ReportedMessage#UNKNOWN} if the node reports none. */
     protected long reportedTerm() {
         return currentTerm();
     }
 
-    /** Whether it leads, unless that is only a guess. */
-    protected boolean reportsLead() {
+    /** Whether the node reports that it is leader. An estimated role does not count. */
+    protected boolean reportsLeadership() {
         return leads();
     }
 
-    /** Up to this index, its log is only known from a snapshot. */
+    /** The last index whose entry is known only from a snapshot. */
     protected int snapshotEnd() {
         return 0;
     }
 
-    /** Whether the node may have voted for a candidate in its term, and say so in a message that the spec lacks. */
+    /** Whether an undescribed message to this candidate could carry the node's vote. */
     protected boolean mayHaveVotedFor(String candidate) {
         return false;
     }
@@ -123,8 +124,8 @@ public abstract class DrivenNode {
         return false;
     }
 
-    /** Whether a read that this node has accepted in the current step must still be answered. */
-    protected boolean owesRead() {
+    /** Whether a read accepted in the current step is still unanswered. */
+    protected boolean hasPendingRead() {
         return false;
     }
 

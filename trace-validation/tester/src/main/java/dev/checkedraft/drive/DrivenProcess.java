@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The process of a node. If the port allows it, the process is reused when the node restarts. */
+/** Manages one node's process: launches it on demand, reuses it if possible, and records its input and output. */
 public final class DrivenProcess implements AutoCloseable {
     /** A new process may take longer for its first answer, since interpreters and JVMs have to start. */
-    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     private final String node;
     private final Pipe.Launcher launcher;
@@ -31,7 +31,7 @@ public final class DrivenProcess implements AutoCloseable {
         this.patience = patience;
     }
 
-    /** One for each node of the largest cluster. None is started yet. */
+    /** Creates an unstarted instance for each node of the largest cluster. */
     public static List<DrivenProcess> pool(Pipe.Launcher launcher, Duration patience) {
         return NodeIds.names(NodeIds.MOST).stream()
                 .map(node -> new DrivenProcess(node, launcher, patience))
@@ -83,7 +83,7 @@ public final class DrivenProcess implements AutoCloseable {
             // Another thread has stopped the test and killed all processes.
             throw new RunAborted(Failure.Kind.DIED, "was killed because the test was stopped");
         }
-        Duration wait = isFresh && patience.compareTo(START_PATIENCE) < 0 ? START_PATIENCE : patience;
+        Duration wait = isFresh && patience.compareTo(STARTUP_TIMEOUT) < 0 ? STARTUP_TIMEOUT : patience;
         isFresh = false;
         Conversation latest = conversations.get(conversations.size() - 1);
         latest.inputs().add(line);
@@ -92,7 +92,7 @@ public final class DrivenProcess implements AutoCloseable {
             latest.answers().add(answer);
             return answer;
         } catch (PortException e) {
-            // If an earlier process of this run has answered, the command is right, and the server fails to restart.
+            // An earlier process answered in this run, so the command works and the server failed to restart.
             boolean restarts = e.kind() == Failure.Kind.NOT_STARTED
                     && conversations.stream()
                             .anyMatch(earlier -> !earlier.answers().isEmpty());
@@ -108,7 +108,7 @@ public final class DrivenProcess implements AutoCloseable {
         return conversations;
     }
 
-    /** Fails if the process has written a line that does not answer an input. */
+    /** Fails if the process has written unsolicited output. */
     void checkQuiet() {
         Pipe current = pipe;
         if (current != null) {

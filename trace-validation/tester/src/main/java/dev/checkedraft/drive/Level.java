@@ -11,7 +11,7 @@ import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Send;
 import java.util.Locale;
 
-/** The part of Raft that a port is tested for. Each level includes the previous one. */
+/** The subset of Raft under test. Each level includes the previous one. */
 public enum Level {
     /** Elections only: no AppendEntries, no proposals, no crashes. */
     ELECTION,

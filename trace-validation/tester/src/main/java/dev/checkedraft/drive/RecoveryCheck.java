@@ -22,28 +22,27 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Stops all faults, then checks that the cluster elects a leader, which accepts a proposal, and that all voters commit
- * it without any further proposal, after which the messages end. The leader of an existing Raft may start without a
- * no-op entry, drop some proposals, and ignore servers that are not voters. That of a port must bring all nodes up to
- * date, before the proposal and after it, and answer a read.
+ * The liveness check. It stops all faults, and then requires the cluster to elect a leader, commit one proposal on all
+ * voters, and quiesce. An existing implementation may omit the no-op, drop some proposals and ignore non-voters. A port
+ * must also catch up every node, before and after the proposal, and serve a read.
  */
 final class RecoveryCheck {
     private static final String VALUE = "recovered";
 
-    /** A report shows a few kinds of messages that were sent at least this often on a link. */
-    private static final int OFTEN = 5;
+    /** A stall report lists message types that were sent at least this often on one link. */
+    private static final int MIN_REPEATS = 5;
 
-    private static final int MOST_SHOWN = 4;
+    private static final int MAX_SHOWN = 4;
 
-    /** The further messages, each caused by the one before, that arrive within a tick: enough for two calls. */
-    private static final int QUICK_HOPS = 3;
+    /** The extra message hops per tick in the fast-network period: enough for two RPCs. */
+    private static final int FAST_HOPS = 3;
 
-    private static final int QUICK_TIMEOUTS = 10;
-    /** These timeouts end after so many messages. If each heartbeat starts an endless exchange, they would fill the memory. */
-    private static final int QUICK_MESSAGES = 20_000;
+    private static final int FAST_TIMEOUTS = 10;
+    /** Bounds memory use in the fast-network period, in case each heartbeat starts an endless exchange. */
+    private static final int MAX_FAST_MESSAGES = 20_000;
 
     private final ClusterRun run;
-    private final boolean isExact;
+    private final boolean isPort;
     private final StallDiagnosis steps;
 
     /** The highest term when the faults ended. */
@@ -52,7 +51,7 @@ final class RecoveryCheck {
     /** The number of messages that were sent before the faults ended. */
     private int firstMessage = 0;
 
-    /** The number of messages that were sent while a message took a tick. */
+    /** The number of messages sent before the fast-network period. */
     private int slowMessages = 0;
 
     private int proposals = 0;
@@ -61,17 +60,14 @@ final class RecoveryCheck {
 
     private int proposedAfter = 0;
 
-    /**
-     * @param isExact see {@link Adapter#isExact}
-     * @param steps carries out a decision
-     */
-    RecoveryCheck(ClusterRun run, boolean isExact, Consumer<Decision> steps) {
+    /** @param steps executes a decision */
+    RecoveryCheck(ClusterRun run, boolean isPort, Consumer<Decision> steps) {
         this.run = run;
-        this.isExact = isExact;
+        this.isPort = isPort;
         this.steps = new StallDiagnosis(run, steps);
     }
 
-    /** Returns what was still missing after this many ticks; null if the cluster recovered. */
+    /** Describes the progress still missing after this many ticks; null if the cluster recovered. */
     @Nullable
     String run(int ticks) {
         for (NetworkMessage message : List.copyOf(run.links().inFlight())) {
@@ -83,28 +79,28 @@ final class RecoveryCheck {
         progress.endFaults();
         firstTerm = highestTerm();
         firstMessage = run.messages().size();
-        String missing = isExact ? progress.settle(ticks, "after the last fault") : null;
+        String missing = isPort ? progress.settle(ticks, "after the last fault") : null;
         if (missing == null) {
             missing = run.checker.hasStates() ? commitProposal(progress, ticks) : applyProposal(progress, ticks);
         }
-        missing = missing == null && isExact ? progress.settle(ticks, "after a proposal") : missing;
+        missing = missing == null && isPort ? progress.settle(ticks, "after a proposal") : missing;
         missing = missing == null ? progress.endlessMessages() : missing;
-        return missing == null && isExact && run.hasOption(Extra.READS) ? answerRead(progress, ticks) : missing;
+        return missing == null && isPort && run.hasOption(Extra.READS) ? answerRead(progress, ticks) : missing;
     }
 
-    /** The likely cause of a failed recovery, if it is clear, and the last state of an existing Raft's servers. */
-    List<String> why() {
+    /** Explains a stall: its likely cause, if clear, and an existing implementation's final server states. */
+    List<String> diagnose() {
         if (!run.checker.hasStates()) {
             return repeatedMessages();
         }
-        // The diagnosis does not understand these options in an existing Raft's own messages.
+        // StallDiagnosis cannot interpret an existing implementation's native messages for these features.
         boolean isOpaque =
                 Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
-        List<String> lines = new ArrayList<>(isExact || !isOpaque ? steps.why(leader()) : List.of());
-        if (!isExact && highestTerm() > firstTerm + 1) {
+        List<String> lines = new ArrayList<>(isPort || !isOpaque ? steps.explain(leader()) : List.of());
+        if (!isPort && highestTerm() > firstTerm + 1) {
             lines.add("since the last fault, the highest term increased from " + firstTerm + " to " + highestTerm());
         }
-        for (int node = 1; !isExact && node <= run.setup().nodes(); node++) {
+        for (int node = 1; !isPort && node <= run.setup().nodes(); node++) {
             lines.add(
                     "at the end, " + NodeIds.name(node) + ": " + (run.isUp(node) ? state(run.node(node)) : "stopped"));
         }
@@ -112,20 +108,21 @@ final class RecoveryCheck {
         return lines;
     }
 
-    /** The last message of each kind that is sent again and again on a link, those of nodes that lag first. */
+    /** The last message of each type that keeps being resent on a link, lagging nodes first. */
     private List<String> repeatedMessages() {
         List<NetworkMessage> all = run.messages();
-        Map<List<Object>, List<NetworkMessage>> alike = new LinkedHashMap<>();
+        Map<List<Object>, List<NetworkMessage>> byLinkAndKind = new LinkedHashMap<>();
         for (NetworkMessage message : all.subList((firstMessage + all.size()) / 2, all.size())) {
-            alike.computeIfAbsent(List.of(message.from(), message.to(), message.kind()), first -> new ArrayList<>())
+            byLinkAndKind
+                    .computeIfAbsent(List.of(message.from(), message.to(), message.kind()), first -> new ArrayList<>())
                     .add(message);
         }
-        return alike.values().stream()
-                .filter(messages -> messages.size() >= OFTEN)
+        return byLinkAndKind.values().stream()
+                .filter(messages -> messages.size() >= MIN_REPEATS)
                 .map(messages -> messages.get(messages.size() - 1))
                 .sorted(Comparator.comparingLong(
                         last -> Math.min(run.commitIndex(last.from()), run.commitIndex(last.to()))))
-                .limit(MOST_SHOWN)
+                .limit(MAX_SHOWN)
                 .map(last -> "repeatedly: " + NodeIds.name(last.to()) + " receives " + last)
                 .toList();
     }
@@ -151,24 +148,24 @@ final class RecoveryCheck {
     }
 
     private @Nullable String commitProposal(ProgressCheck progress, int ticks) {
-        // An existing Raft may take its time with a proposal; a port accepts or refuses it at once.
-        int patience = isExact ? 1 : run.setup().maxElectionTimeout();
+        // An existing implementation may append a proposal later; a port accepts or rejects it at once.
+        int retryTicks = isPort ? 1 : run.setup().maxElectionTimeout();
         int next = 0;
         String missing = "there is no leader";
-        for (int tick = 0; goesOn(tick, ticks); tick++) {
+        for (int tick = 0; shouldContinue(tick, ticks); tick++) {
             int leader = leader();
             if (leader > 0 && tick >= next && acceptedIndex(run.node(leader)) == 0) {
                 proposals++;
                 proposedTerm = run.currentTerm(leader);
                 proposedAfter = run.lastIndex(leader);
-                next = tick + patience;
+                next = tick + retryTicks;
                 steps.accept(new Propose(leader, VALUE));
             }
             missing = leader() == 0 ? "there is no leader" : missingCommit(run.node(leader()));
             if (missing == null) {
                 return null;
             }
-            if (!isExact && leader() == 0) {
+            if (!isPort && leader() == 0) {
                 drift(tick, ticks);
             }
             round(progress, tick, ticks);
@@ -181,24 +178,24 @@ final class RecoveryCheck {
     }
 
     /**
-     * A message takes a tick, but an existing Raft may wait less for a response. So before it is said to stall, it gets some
-     * more election timeouts, in which messages take no time. A transcript may end before these.
+     * A message normally takes one tick, which may exceed an existing implementation's RPC timeout. So before a stall
+     * is reported, it gets a fast-network period with instant delivery, unless its transcript ends first.
      */
-    private boolean goesOn(int tick, int ticks) {
-        int more = QUICK_TIMEOUTS * run.setup().maxElectionTimeout();
+    private boolean shouldContinue(int tick, int ticks) {
+        int more = FAST_TIMEOUTS * run.setup().maxElectionTimeout();
         slowMessages = tick <= ticks ? run.messages().size() : slowMessages;
-        boolean isSpent = tick >= ticks + more || run.messages().size() > slowMessages + QUICK_MESSAGES;
-        return tick < ticks || (!isExact && ticks >= more && !isSpent && !run.isExhausted());
+        boolean isOverBudget = tick >= ticks + more || run.messages().size() > slowMessages + MAX_FAST_MESSAGES;
+        return tick < ticks || (!isPort && ticks >= more && !isOverBudget && !run.isExhausted());
     }
 
     private void round(ProgressCheck progress, int tick, int ticks) {
         progress.round();
-        for (int hop = 0; tick >= ticks && hop < QUICK_HOPS; hop++) {
+        for (int hop = 0; tick >= ticks && hop < FAST_HOPS; hop++) {
             progress.deliverAll();
         }
     }
 
-    /** Real clocks drift, which ends split votes even if a Raft keeps the same election timeout. */
+    /** Simulates clock drift, which resolves split votes even with a fixed election timeout. */
     private void drift(int tick, int ticks) {
         if (tick > ticks / 3 && tick % 3 == 0) {
             steps.accept(new Tick(1
@@ -208,13 +205,13 @@ final class RecoveryCheck {
         }
     }
 
-    /** For nodes that report no state: proposes to all of them from time to time, until all have applied such a value. */
+    /** For nodes that report no state: periodically proposes to all of them, until all apply a new value. */
     private @Nullable String applyProposal(ProgressCheck progress, int ticks) {
         StateMachineCheck machines = run.monitor.machines;
         long before = machines.lastValueIndex();
         long index = 0;
         String missing = "";
-        for (int tick = 0; goesOn(tick, ticks); tick++) {
+        for (int tick = 0; shouldContinue(tick, ticks); tick++) {
             for (int node = 1;
                     tick % run.setup().minElectionTimeout() == 0
                             && node <= run.setup().nodes();
@@ -254,7 +251,7 @@ final class RecoveryCheck {
         long term = leader.currentTerm();
         int after =
                 term == proposedTerm ? proposedAfter : term > proposedTerm && proposals > 0 ? 0 : leader.lastIndex();
-        // A faulty leader may be in term 0, or have cut its log.
+        // A faulty leader may be in term 0, or have truncated its log.
         boolean mayHave = term > 0 && after <= leader.lastIndex();
         int found =
                 mayHave ? leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE)) : -1;
@@ -268,8 +265,9 @@ final class RecoveryCheck {
                     .messages()
                     .subList(firstMessage, run.messages().size())
                     .stream()
-                    .map(message -> message.is)
-                    .anyMatch(is -> is != null && is.entries().contains(new Entry(leader.currentTerm(), VALUE)));
+                    .map(message -> message.description)
+                    .anyMatch(description -> description != null
+                            && description.entries().contains(new Entry(leader.currentTerm(), VALUE)));
             return leader.name + " is leader, but has "
                     + (hasSent ? "sent but not persisted its " : "accepted none of ") + proposals + " proposals";
         }
@@ -292,10 +290,10 @@ final class RecoveryCheck {
     private @Nullable String answerRead(ProgressCheck progress, int ticks) {
         DrivenNode leader = run.node(leader());
         steps.accept(new Read(leader.number));
-        for (int tick = 0; tick < ticks && leader.owesRead(); tick++) {
+        for (int tick = 0; tick < ticks && leader.hasPendingRead(); tick++) {
             progress.round();
         }
-        return leader.owesRead()
+        return leader.hasPendingRead()
                 ? leader.name + " is leader, but has not answered a read within " + ticks + " ticks"
                 : null;
     }

@@ -17,12 +17,12 @@ public final class RunAborted extends RuntimeException {
         this.kind = kind;
     }
 
-    /** For a node that did something that no port may do. */
+    /** Creates the exception for a node that violated the port protocol's rules. */
     public static RunAborted misbehaved(String text) {
         return new RunAborted(Failure.Kind.MISBEHAVED, text);
     }
 
-    /** For a node whose answer to an input is malformed. */
+    /** Creates the exception for a malformed answer. */
     public static RunAborted malformed(String input, ProtocolException why, String answer) {
         return new RunAborted(
                 Failure.Kind.MALFORMED,

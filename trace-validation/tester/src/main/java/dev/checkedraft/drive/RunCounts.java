@@ -7,9 +7,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts what happened in one run, or in several. */
+/** Statistics for one run, or their sum over several runs. */
 public final class RunCounts {
-    /** The inputs that the nodes got. */
+    /** The number of inputs sent to nodes. */
     public long inputs = 0;
 
     public long crashes = 0;
@@ -17,49 +17,49 @@ public final class RunCounts {
     public long kills = 0;
     /** How often the cluster recovered after all faults had ended. */
     public long recoveries = 0;
-    /** The id of the last decision that was begun, apart from those within a recovery. Only for one run. */
+    /** The ID of the last decision started, excluding recovery substeps. Not summed. */
     public int lastDecision = 0;
 
-    /** The runs in which a finding has ended the check of steps. */
-    public long partlyReplayed = 0;
+    /** The number of runs in which a finding ended trace validation early. */
+    public long partlyValidated = 0;
 
     /** The entries applied on all nodes. */
     public long applied = 0;
 
     /** Whether an adapter has reported an applied entry other than a no-op. */
     public boolean hasAppliedValue = false;
-    /** How often a tick made a leader send. */
+    /** The number of timer-driven heartbeats. */
     public long heartbeats = 0;
-    /** The version of the protocol that the nodes speak; 0 if none has started. */
+    /** The nodes' protocol version; 0 if none has started. */
     public int protocol = 0;
-    /** Whether the nodes of an existing Raft report no states, so that no step is checked. */
+    /** Whether the adapter reports no states, which disables trace validation. */
     public boolean lacksStates = false;
-    /** The messages of an existing Raft that had a description, and the changes of its logs. */
+    /** The numbers of messages and log writes that the adapter has described. */
     public long describedMessages = 0;
 
     public long describedLogs = 0;
-    /** What the checks of safety have checked. */
+    /** The coverage of the safety checks. */
     public final Checked checked = new Checked();
     /** How often each option was used. */
     public final Map<Extra, Integer> optionUses = new EnumMap<>(Extra.class);
     /** The election timeouts that elapsed through ticks alone, in order. */
-    public final List<Waited> timeouts = new ArrayList<>();
+    public final List<ElapsedTimeout> timeouts = new ArrayList<>();
 
-    /** An election timeout, and its length since the last reset. */
-    public record Waited(int node, int ticks) {}
+    /** An election timeout that fired, with the ticks since the timer's last reset. */
+    public record ElapsedTimeout(int node, int ticks) {}
 
     public void used(Extra option) {
         optionUses.merge(option, 1, Integer::sum);
     }
 
-    /** Adds the numbers of another run, but not its timeouts. */
+    /** Adds another run's counts, except for its timeouts. */
     public void add(RunCounts other) {
         checked.add(other.checked);
         inputs += other.inputs;
         crashes += other.crashes;
         kills += other.kills;
         recoveries += other.recoveries;
-        partlyReplayed += other.partlyReplayed;
+        partlyValidated += other.partlyValidated;
         applied += other.applied;
         hasAppliedValue |= other.hasAppliedValue;
         heartbeats += other.heartbeats;

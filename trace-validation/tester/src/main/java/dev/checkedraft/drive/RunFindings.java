@@ -9,35 +9,35 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The findings of one run, in order: the first of each name and grade. A run goes on after most of them. */
+/** Collects the findings of one run, deduplicated by name and grade, and decides when they end the run. */
 public final class RunFindings {
     private final Set<String> known;
-    private final Predicate<Failure> isWanted;
+    private final Predicate<Failure> stopsRun;
     private final List<Failure> all = new ArrayList<>();
     /** Whether the run ends after the current step. */
     private boolean isOver = false;
-    /** The worst grade that the rest of the run can show. */
-    private Grade worstPossible = Grade.LOSES_DATA;
+    /** The worst grade that later findings can get. */
+    private Grade gradeCap = Grade.LOSES_DATA;
 
     /**
-     * @param known the names of findings that do not count
-     * @param isWanted the run ends at such a finding. It always ends at a loss of data that is not known
+     * @param known the names of findings that the user accepts
+     * @param stopsRun selects the findings that end the run. Data loss always does, unless it is known
      */
-    public RunFindings(Set<String> known, Predicate<Failure> isWanted) {
+    public RunFindings(Set<String> known, Predicate<Failure> stopsRun) {
         this.known = known;
-        this.isWanted = isWanted;
+        this.stopsRun = stopsRun;
     }
 
-    /** Adds a finding after which the run can go on. */
+    /** Adds a non-fatal finding. */
     public void add(Failure found) {
         Failure failure = found;
-        if (failure.isAtLeast(Grade.UNSAFE) && failure.grade() != worstPossible && failure.isAtLeast(worstPossible)) {
+        if (failure.isAtLeast(Grade.UNSAFE) && failure.grade() != gradeCap && failure.isAtLeast(gradeCap)) {
             isOver |= isUnknownLoss(failure);
-            failure = failure.graded(worstPossible)
+            failure = failure.graded(gradeCap)
                     .named(failure.name() + Failure.AFTER_SEND)
                     .with(List.of("The grade is capped because this run includes a synthesized message."));
         }
-        isOver |= isUnknownLoss(failure) || isWanted.test(failure);
+        isOver |= isUnknownLoss(failure) || stopsRun.test(failure);
         if (all.stream().noneMatch(failure::isSameFinding)) {
             all.add(failure);
         }
@@ -47,30 +47,31 @@ public final class RunFindings {
         return failure.isAtLeast(Grade.LOSES_DATA) && !failure.isAmong(known);
     }
 
-    /** Adds a finding after which the run cannot go on. */
+    /** Adds a fatal finding, which ends the run. */
     void end(Failure failure) {
         add(failure);
         isOver = true;
     }
 
-    /** Replaces all findings by their real cause. If that is known, it does not accept them, and the run decides nothing. */
+    /** Replaces all findings with their real cause. If only that cause is known, the run is undecided. */
     void replaceAll(Failure cause) {
-        List<String> doubtful = unknown().stream().map(Failure::name).distinct().toList();
+        List<String> unreliable =
+                unknown().stream().map(Failure::name).distinct().toList();
         all.clear();
         end(cause);
-        if (cause.isAmong(known) && !doubtful.isEmpty()) {
+        if (cause.isAmong(known) && !unreliable.isEmpty()) {
             String text = "these findings may be unreliable because of an unsolicited output line: "
-                    + String.join(", ", doubtful);
+                    + String.join(", ", unreliable);
             end(new Failure(Failure.Kind.UNDECIDED, null, cause.step(), null, Failure.INCOMPLETE, text, List.of()));
         }
     }
 
-    /** Limits the grades of later findings, because the test sends a message in a leader's name. */
-    public void limitTo(Grade grade) {
-        worstPossible = grade;
+    /** Caps the grades of later findings, because the tester is about to send a synthetic message. */
+    public void capGrades(Grade grade) {
+        gradeCap = grade;
     }
 
-    /** Makes a step and all later ones a single step, and has their findings put into words again. */
+    /** Moves the findings of all later steps to this step, and regenerates their text. */
     void mergeSteps(int number, UnaryOperator<Failure> reword) {
         all.replaceAll(failure -> failure.step() > number ? reword.apply(failure.at(number)) : failure);
     }
@@ -89,12 +90,12 @@ public final class RunFindings {
         return all;
     }
 
-    /** The findings that count. */
+    /** The findings that the user has not listed as known. */
     public List<Failure> unknown() {
         return all.stream().filter(failure -> !failure.isAmong(known)).toList();
     }
 
-    /** The first of the worst findings that count; null if there is none. */
+    /** The earliest unknown finding of the worst grade; null if there is none. */
     @Nullable
     Failure worst() {
         return unknown().stream().min(Failure.WORST_FIRST).orElse(null);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** All messages sent in a run, indexed by their contents and by the steps that sent them. */
+/** The simulated network of a run. It keeps every message sent, indexed by content and by sending step. */
 final class RunNetwork {
     final Network<NetworkMessage> links;
     /** All messages, in the order in which they were sent. */
@@ -20,7 +20,7 @@ final class RunNetwork {
     private record Origin(int step, MessageKind kind, int to) {}
 
     private final Map<Origin, List<NetworkMessage>> byOrigin = new HashMap<>();
-    /** For each content, the first message that had it. */
+    /** The first message sent with each content. */
     private final Map<Object, NetworkMessage> first = new HashMap<>();
 
     RunNetwork(int nodes) {
@@ -35,7 +35,7 @@ final class RunNetwork {
         first.putIfAbsent(message.content(), message);
     }
 
-    /** Attributes all messages from this position in {@link #sent} on to the step with this id. */
+    /** Attributes the messages from this position in {@link #sent} onward to one step. */
     void mergeSteps(int from, int step) {
         List<NetworkMessage> messages = sent.subList(from, sent.size());
         messages.forEach(message -> byOrigin.remove(new Origin(message.sentBy, message.kind(), message.to())));
@@ -43,11 +43,11 @@ final class RunNetwork {
     }
 
     private void attribute(NetworkMessage message, int step) {
-        List<NetworkMessage> alike =
+        List<NetworkMessage> siblings =
                 byOrigin.computeIfAbsent(new Origin(step, message.kind(), message.to()), origin -> new ArrayList<>());
         message.sentBy = step;
-        message.earlierInStep = alike.size();
-        alike.add(message);
+        message.ordinalInStep = siblings.size();
+        siblings.add(message);
     }
 
     /** The first message with the same content; it is equivalent to this one. */
@@ -63,12 +63,12 @@ final class RunNetwork {
         if (ref == null || kind == null || step.sentBy() < 0) {
             return ref == null ? null : links.find(ref);
         }
-        List<NetworkMessage> alike = byOrigin.getOrDefault(new Origin(step.sentBy(), kind, ref.to()), List.of());
-        return step.ordinal() < alike.size() ? alike.get(step.ordinal()) : null;
+        List<NetworkMessage> siblings = byOrigin.getOrDefault(new Origin(step.sentBy(), kind, ref.to()), List.of());
+        return step.ordinal() < siblings.size() ? siblings.get(step.ordinal()) : null;
     }
 
-    /** Loses some of the messages in flight. */
-    void lose(Predicate<NetworkMessage> which) {
-        links.inFlight().stream().filter(which).toList().forEach(links::lose);
+    /** Drops the matching in-flight messages. */
+    void drop(Predicate<NetworkMessage> filter) {
+        links.inFlight().stream().filter(filter).toList().forEach(links::lose);
     }
 }

@@ -14,12 +14,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * The result of a run.
  *
- * @param schedule the steps that applied
- * @param records the record of each step
- * @param failure the worst of its findings that are not known; null if there is none
- * @param checker has the events of the run, and what was checked in them
+ * @param schedule the executed steps
+ * @param records the effects of each step
+ * @param failure the worst finding that the user has not listed as known; null if there is none
+ * @param checker holds the run's trace and its coverage
  * @param conversations the input and output of each process
- * @param answers all answers of a deterministic port to steps and starts, in order
+ * @param answers a port's answers in order, for the determinism check
  */
 public record RunResult(
         LinkedSchedule schedule,
@@ -46,7 +46,7 @@ public record RunResult(
 
     public List<StepRecord.Line> lines() {
         Map<Integer, Integer> firstArrivals = new HashMap<>();
-        history.repeats().forEach((moment, first) -> firstArrivals.put(moment.step(), first));
+        history.duplicateDeliveries().forEach((event, first) -> firstArrivals.put(event.step(), first));
         return IntStream.range(0, records.size())
                 .mapToObj(k -> records.get(k).line(firstArrivals.getOrDefault(k + 1, 0)))
                 .toList();
@@ -56,7 +56,7 @@ public record RunResult(
         return checker.findings();
     }
 
-    /** The part of this run up to one of its findings. */
+    /** This run truncated at one of its findings. */
     public RunResult upTo(Failure finding) {
         int end = Math.min(finding.step(), records.size());
         return new RunResult(
@@ -70,7 +70,7 @@ public record RunResult(
                 history);
     }
 
-    /** The same result with another failure. */
+    /** A copy with a different failure. */
     public RunResult with(@Nullable Failure other) {
         return new RunResult(schedule, records, other, checker, conversations, answers, counts, history);
     }

@@ -24,7 +24,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks the five rules while a run goes on: gives each promise to a {@link RuleMonitor} as soon as it is made. */
+/**
+ * Checks the five safety rules of RaftMessages.tla online, by passing each vote, acknowledgement and commit to a
+ * {@link RuleMonitor} as it happens.
+ */
 final class RunRules implements Promises {
     private final List<Server> servers;
     private final boolean hasStates;
@@ -37,33 +40,33 @@ final class RunRules implements Promises {
     private final Consumer<String> contradictions;
 
     private final Map<Position, String> values = new HashMap<>();
-    /** The terms that have entries, although no described message has shown their leaders. */
+    /** The terms that have entries but whose leader has sent no described message. */
     private final Set<Long> unseenLeaders = new HashSet<>();
 
     private boolean hasDescribedWrites = false;
-    /** The end of the first log that all voters have. */
-    private Position common = Position.EMPTY;
+    /** The end of the initial log prefix that all voters share. */
+    private Position commonPrefixEnd = Position.EMPTY;
 
-    /** A node, and what has arrived at it. */
+    /** A node and a summary of the messages it has received. */
     private final class Server implements ServerFacts {
         final DrivenNode node;
-        final int firstLength;
-        /** For each term, the highest index that any AppendEntries has brought. */
+        final int initialLength;
+        /** The highest index received in an AppendEntries, by term. */
         final Map<Long, Long> received = new HashMap<>();
-        /** For each sender, the terms of its messages. Only if nodes report no states. */
+        /** The terms seen from each sender. Used only if nodes report no states. */
         final Map<String, Set<Long>> termsHeard = new HashMap<>();
-        /** The nodes that have sent it a message without a description. Only if nodes report no states. */
-        final Set<String> unclearSenders = new TreeSet<>();
-        /** Its voters in each of its elections. */
+        /** The senders of undescribed messages. Used only if nodes report no states. */
+        final Set<String> undescribedSenders = new TreeSet<>();
+        /** The configuration with which it campaigned, by term. */
         final Map<Long, Voters> voters = new HashMap<>();
 
         long highestTerm = UNKNOWN;
-        /** False once the description of a write has not fit the log. */
+        /** False once a reported write has left a gap in the log. */
         boolean hasLog = true;
 
         Server(DrivenNode node) {
             this.node = node;
-            firstLength = node.log().size();
+            initialLength = node.log().size();
         }
 
         List<Entry> log() {
@@ -87,7 +90,7 @@ final class RunRules implements Promises {
 
         @Override
         public boolean leads() {
-            return node.reportsLead();
+            return node.reportsLeadership();
         }
 
         @Override
@@ -121,7 +124,7 @@ final class RunRules implements Promises {
         }
     }
 
-    /** @param quorums null if the voters change */
+    /** @param quorums null if membership can change */
     RunRules(
             List<DrivenNode> nodes,
             @Nullable Quorums quorums,
@@ -140,13 +143,13 @@ final class RunRules implements Promises {
         servers = all;
     }
 
-    /** A first log is committed as far as all voters have it, or a server says so. Beyond that, its holders may count. */
+    /** Registers the initial logs. An entry is committed if all voters have it or a server reports so. */
     void start() {
         List<Server> voters = servers.stream()
                 .filter(server -> server.node.voters().include(server.name()))
                 .toList();
         for (Server server : servers) {
-            learn(server);
+            learnTermStarts(server);
             List<Entry> log = server.log();
             for (int index = 1; index <= log.size(); index++) {
                 Position position = Position.in(log, index);
@@ -154,7 +157,7 @@ final class RunRules implements Promises {
                 if (index <= server.node.commitIndex()
                         || voters.stream().allMatch(voter -> holds(voter.log(), position))) {
                     monitor.startWith(position);
-                    common = index > common.index() ? position : common;
+                    commonPrefixEnd = index > commonPrefixEnd.index() ? position : commonPrefixEnd;
                 }
             }
         }
@@ -180,9 +183,9 @@ final class RunRules implements Promises {
                 && Position.in(log, (int) position.index()).equals(position);
     }
 
-    // What nodes do ---------------------------------------------------------------------------------------------------
+    // Node events -----------------------------------------------------------------------------------------------------
 
-    void receives(DrivenNode node, ReportedMessage message) {
+    void onReceive(DrivenNode node, ReportedMessage message) {
         Server server = server(node.name);
         if (!hasStates) {
             server.termsHeard
@@ -195,17 +198,17 @@ final class RunRules implements Promises {
         }
     }
 
-    void sends(DrivenNode node, String to, @Nullable ReportedMessage message, @Nullable ReportedMessage handled) {
+    void onSend(DrivenNode node, String to, @Nullable ReportedMessage message, @Nullable ReportedMessage handled) {
         Server server = server(node.name);
-        hasDescribedWrites |= node.log().size() != server.firstLength;
+        hasDescribedWrites |= node.log().size() != server.initialLength;
         if (message != null) {
             translator.sends(server, message, handled != null && message.isResponseTo(handled) ? handled : null);
             return;
         }
         translator.sendsOther(server, to, node.mayHaveVotedFor(to));
         if (!hasStates) {
-            // Without a state, nothing tells which request this answers.
-            server(to).unclearSenders.add(node.name);
+            // Without states, this could be the response to any earlier request.
+            server(to).undescribedSenders.add(node.name);
             for (long heard : server.termsHeard.getOrDefault(to, Set.of())) {
                 mayVote(node.name, heard, to);
                 mayAcknowledge(node.name, heard, Long.MAX_VALUE);
@@ -213,30 +216,30 @@ final class RunRules implements Promises {
         }
     }
 
-    void applies(DrivenNode node, long index, String value) {
+    void onApply(DrivenNode node, long index, String value) {
         Server server = server(node.name);
         List<Entry> log = server.log();
-        // A node may apply an entry before it writes it, so its log only shows the term if it has the value. No-ops
-        // look alike.
+        // A node may apply an entry before persisting it, so its log gives the term only if the value matches. No-ops
+        // all have the same value.
         Entry own = index <= log.size() ? log.get((int) index - 1) : null;
         if (own != null
                 && own.value().equals(value)
                 && (!own.isNoOp() || (server.leads() && server.term() == own.term()))) {
             commit(node.name, own.term(), index, true);
-        } else if (!value.isEmpty() && !hasDescribedWrites && log.size() == server.firstLength) {
+        } else if (!value.isEmpty() && !hasDescribedWrites && log.size() == server.initialLength) {
             monitor.forgetLogs();
             monitor.commit(node.name, Position.unknownAt(index), true);
         }
     }
 
-    void writesAfterGap(DrivenNode node) {
+    void onLogGap(DrivenNode node) {
         contradictions.accept(node.name + " writes entries after a gap: its log has only "
                 + node.log().size() + " entries");
         server(node.name).hasLog = false;
     }
 
     /** @param before its log before the crash */
-    void crashed(DrivenNode node, List<Entry> before) {
+    void onCrash(DrivenNode node, List<Entry> before) {
         if (server(node.name).hasLog) {
             monitor.crash(
                     node.name,
@@ -246,14 +249,14 @@ final class RunRules implements Promises {
         }
     }
 
-    // Promises --------------------------------------------------------------------------------------------------------
+    // Callbacks from the RuleTranslator -------------------------------------------------------------------------------
 
-    /** A server's log shows leaders that have sent no message, such as a sole voter. */
-    private void learn(Server server) {
-        learn(server, server.log().size());
+    /** Infers from a server's log where terms start. A leader may send no message, as a sole voter does. */
+    private void learnTermStarts(Server server) {
+        learnTermStarts(server, server.log().size());
     }
 
-    private void learn(Server server, int upTo) {
+    private void learnTermStarts(Server server, int upTo) {
         List<Entry> log = server.log();
         Position lastBase =
                 upTo == 0 ? Position.EMPTY : monitor.base(log.get(upTo - 1).term());
@@ -265,8 +268,8 @@ final class RunRules implements Promises {
                     unseenLeaders.add(term);
                 }
                 // Entries that are only known from a snapshot do not show where a term begins.
-                boolean isExact = index > server.node.snapshotEnd();
-                monitor.learn(term, isExact ? before : Position.unknownAt(server.node.snapshotEnd() - 1));
+                boolean isExactStart = index > server.node.snapshotEnd();
+                monitor.learn(term, isExactStart ? before : Position.unknownAt(server.node.snapshotEnd() - 1));
             }
         }
     }
@@ -274,7 +277,7 @@ final class RunRules implements Promises {
     @Override
     public void contradict(String text) {
         if (hasDescribedWrites
-                || servers.stream().anyMatch(server -> server.node.log().size() != server.firstLength)) {
+                || servers.stream().anyMatch(server -> server.node.log().size() != server.initialLength)) {
             contradictions.accept(text);
         } else {
             monitor.forgetLogs();
@@ -293,9 +296,9 @@ final class RunRules implements Promises {
         if (changesVoters) {
             server.voters.computeIfAbsent(term, first -> server.node.voters());
         }
-        learn(server);
-        // Some Rafts start with committed entries of the term that their first election will have.
-        if (last.term() != term || last.index() > common.index()) {
+        learnTermStarts(server);
+        // Some implementations bootstrap with committed entries in the term of their first election.
+        if (last.term() != term || last.index() > commonPrefixEnd.index()) {
             monitor.ask(candidate, term, last);
         }
     }
@@ -318,8 +321,8 @@ final class RunRules implements Promises {
             return;
         }
         Position base = monitor.advertised(leader, term);
-        boolean hasAsked = base != null;
-        base = base != null ? base : shownBase(server, term, request);
+        boolean hasCampaigned = base != null;
+        base = base != null ? base : inferTermStart(server, term, request);
         Voters voters = server.voters.get(term);
         if (voters != null
                 && !monitor.hasLeader(term)
@@ -327,22 +330,22 @@ final class RunRules implements Promises {
                 && !voters.isQuorum(monitor.votersOf(leader, term))) {
             monitor.vote(leader, term, leader);
         }
-        monitor.lead(leader, term, base, hasAsked ? List.of() : List.copyOf(server.unclearSenders));
+        monitor.lead(leader, term, base, hasCampaigned ? List.of() : List.copyOf(server.undescribedSenders));
         if (monitor.leads(leader, term)) {
             monitor.learn(term, base);
             unseenLeaders.remove(term);
         }
     }
 
-    /** Where the entries of a term begin, by a request of its leader or else by its log. */
-    private Position shownBase(Server server, long term, @Nullable ReportedMessage request) {
+    /** The position after which a term's entries begin, according to its leader's request or log. */
+    private Position inferTermStart(Server server, long term, @Nullable ReportedMessage request) {
         List<Entry> log = server.log();
         int first = (int) server.lastIndexOf(term);
         while (first > 1 && log.get(first - 2).term() == term) {
             first--;
         }
         if (first > 1) {
-            learn(server, first - 1);
+            learnTermStarts(server, first - 1);
         }
         if (request != null) {
             Position before = Position.of(request.logTerm(), request.logIndex());
@@ -359,8 +362,8 @@ final class RunRules implements Promises {
     @Override
     public boolean mayLead(String server, long term) {
         Server own = server(server);
-        boolean isRival = monitor.hasLeader(term) && own.leads() && own.term() == term;
-        if (isRival || monitor.isElected(server, term)) {
+        boolean isSecondLeader = monitor.hasLeader(term) && own.leads() && own.term() == term;
+        if (isSecondLeader || monitor.isElected(server, term)) {
             lead(server, term, null);
         }
         return monitor.leads(server, term);
@@ -383,12 +386,12 @@ final class RunRules implements Promises {
         }
     }
 
-    /** No server holds more than has arrived, or than its log has. */
+    /** Caps the acknowledgement at what the server has received or has in its log. */
     @Override
     public void mayAcknowledge(String name, long term, long index) {
         Server server = server(name);
-        long most = Math.max(server.received.getOrDefault(term, 0L), server.lastIndexOf(term));
-        monitor.mayAcknowledge(name, term, Math.min(index, most));
+        long limit = Math.max(server.received.getOrDefault(term, 0L), server.lastIndexOf(term));
+        monitor.mayAcknowledge(name, term, Math.min(index, limit));
     }
 
     @Override
@@ -404,11 +407,11 @@ final class RunRules implements Promises {
 
     @Override
     public void announce(String leader, long term, long index) {
-        if (!hasDescribedWrites && index > server(leader).firstLength) {
+        if (!hasDescribedWrites && index > server(leader).initialLength) {
             monitor.forgetLogs();
         }
         Position position = monitor.positionAt(term, index);
-        monitor.commit(leader, position, !isOldAndOnAll(position, term));
+        monitor.commit(leader, position, !isOldAndFullyReplicated(position, term));
         monitor.announce(term, position);
     }
 
@@ -418,13 +421,15 @@ final class RunRules implements Promises {
         if (servers.size() == 1) {
             lead(name, logTerm, null); // it sends no message that would show this
         }
-        learn(server);
+        learnTermStarts(server);
         Position position = new Position(logTerm, index);
         monitor.commit(
-                name, position, !isOldAndOnAll(position, server.term() == UNKNOWN ? Long.MAX_VALUE : server.term()));
+                name,
+                position,
+                !isOldAndFullyReplicated(position, server.term() == UNKNOWN ? Long.MAX_VALUE : server.term()));
     }
 
-    private boolean isOldAndOnAll(Position position, long currentTerm) {
+    private boolean isOldAndFullyReplicated(Position position, long currentTerm) {
         return position.term() < currentTerm
                 && servers.stream().allMatch(server -> !server.hasLog || holds(server.log(), position));
     }

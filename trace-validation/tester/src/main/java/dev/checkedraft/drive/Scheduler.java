@@ -1,8 +1,8 @@
 package dev.checkedraft.drive;
 
-/** Chooses the steps of a run. */
+/** Generates the workload and faults of a run, one decision at a time. */
 @FunctionalInterface
 public interface Scheduler {
-    /** Carries out all steps of the run. */
+    /** Chooses and executes all steps of the run. */
     void decide(ClusterRun run);
 }

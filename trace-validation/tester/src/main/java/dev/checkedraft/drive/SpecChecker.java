@@ -24,16 +24,16 @@ import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks each event of a run against the spec. An event that is not a step of the spec is a finding. The replay of a port
- * ends there; that of an existing Raft goes on from the state that the event reports.
+ * Validates a run's trace against the spec, one event at a time. An event that the spec does not allow is a finding.
+ * For a port, validation ends there. For an existing implementation, it resumes from the reported state.
  */
 public final class SpecChecker implements TraceSink {
-    /** The replay ends after this many divergences that are not known, since each of them is expensive. */
-    private static final int MOST_DIVERGENCES = 12;
+    /** Validation ends after this many unknown divergences, since each is expensive. */
+    private static final int MAX_DIVERGENCES = 12;
 
     /** The spec that steps are checked against. */
     public enum Spec {
-        /** Steps are neither traced nor checked, which is several times as fast. */
+        /** Disables trace validation, which makes a run several times faster. */
         NONE,
         RAFT,
         ANY_RAFT
@@ -41,10 +41,10 @@ public final class SpecChecker implements TraceSink {
 
     private final Spec spec;
     private final RunFindings findings;
-    /** The divergences after which the replay went on; null if it ends at the first one. */
+    /** The divergences so far; null if validation ends at the first. */
     private @Nullable DivergenceLog divergences = null;
-    /** Whether the replay has explained all events so far, or has gone on after those that it could not. */
-    private boolean isReplaying;
+    /** False once validation has ended. */
+    private boolean isValidating;
 
     /** Whether the nodes report the states without which their steps cannot be traced. */
     private boolean hasStates = true;
@@ -54,16 +54,16 @@ public final class SpecChecker implements TraceSink {
 
     private @Nullable TraceHeader header = null;
 
-    /** What the kind of node adds to the explanation of a divergence. */
+    /** Supplies protocol-specific hints for a divergence. */
     private BiFunction<Divergence, Explanation, Advice> advisor = (divergence, explanation) -> Advice.NONE;
 
-    /** The divergences that are findings. They are put into words again when their steps get other numbers. */
+    /** The reported divergences, kept so that their text can be regenerated when steps are renumbered. */
     private final List<Deviation> deviations = new ArrayList<>();
 
     private final RunHistory history = new RunHistory();
 
-    /** The evidence up to the last divergence after which the replay went on. */
-    private Evidence before = Evidence.NONE;
+    /** The coverage up to the last time that validation resumed. */
+    private Evidence earlierEvidence = Evidence.NONE;
 
     private final List<TraceEvent> events = new ArrayList<>();
 
@@ -79,49 +79,47 @@ public final class SpecChecker implements TraceSink {
     public SpecChecker(Spec spec, RunFindings findings) {
         this.spec = spec;
         this.findings = findings;
-        this.isReplaying = spec != Spec.NONE;
+        this.isValidating = spec != Spec.NONE;
     }
 
-    /** Starts the checks. */
-    public void start(TraceHeader itsHeader) {
-        header = itsHeader;
+    public void start(TraceHeader traceHeader) {
+        header = traceHeader;
         if (isTracing()) {
             ValidatorOptions options = isStrict() ? ValidatorOptions.DEFAULT : ValidatorOptions.DEFAULT.anyRaft();
-            validator = TraceValidator.ofSteps(itsHeader, options, "run", SpecEvaluator.of(itsHeader));
+            validator = TraceValidator.ofSteps(traceHeader, options, "run", SpecEvaluator.of(traceHeader));
         }
     }
 
-    /** Lets the replay go on after a divergence. */
-    public void goOnAfterDivergences() {
+    public void continueAfterDivergences() {
         divergences = new DivergenceLog(findings.known());
     }
 
-    /** Whether the run has a trace. It continues after the replay has ended, so that the whole run can be drawn. */
+    /** Whether events are recorded. Recording outlasts validation, so that the whole run can be rendered. */
     public boolean isTracing() {
-        return seeksDeviations() && hasStates;
+        return isEnabled() && hasStates;
     }
 
-    /** False in a search for harm. */
-    public boolean seeksDeviations() {
+    /** False in runs that look only for safety violations. */
+    public boolean isEnabled() {
         return spec != Spec.NONE;
     }
 
     /** Turns the trace off, before it starts, because the nodes report no states. Their roles and terms are then guesses. */
     public void goWithoutStates() {
         hasStates = false;
-        isReplaying = false;
+        isValidating = false;
     }
 
     public boolean hasStates() {
         return hasStates;
     }
 
-    public boolean isReplaying() {
-        return isReplaying;
+    public boolean isValidating() {
+        return isValidating;
     }
 
     /**
-     * Traces or checks a step, if the run has a trace. A failure ends the replay, but not the run.
+     * Runs a tracing action or step check, if tracing is on. A failure ends validation, but not the run.
      *
      * @return whether the check was completed
      */
@@ -138,29 +136,29 @@ public final class SpecChecker implements TraceSink {
         try {
             return isTracing() ? check.get() : null;
         } catch (RunAborted e) {
-            endReplay(failed(e).failure());
+            endValidation(failed(e).failure());
         } catch (NonConformance e) {
-            endReplay(e.failure());
+            endValidation(e.failure());
         } catch (IllegalArgumentException e) {
-            endReplay(failed(RunAborted.misbehaved(
+            endValidation(failed(RunAborted.misbehaved(
                             "reports a value that is invalid in the trace format: " + e.getMessage()))
                     .failure());
         } catch (IllegalStateException | IndexOutOfBoundsException e) {
-            // After a deviation, a node may be in a state that the checks of steps do not expect.
+            // After a deviation, a node may be in a state that the step checks do not expect.
             if (findings.all().isEmpty()) {
                 throw e;
             }
-            isReplaying = false;
+            isValidating = false;
         }
         return null;
     }
 
-    private void endReplay(Failure failure) {
-        boolean isNews = !failure.kind().isUndecided() || findings.all().isEmpty();
-        if (isReplaying && isNews) {
+    private void endValidation(Failure failure) {
+        boolean isInformative = !failure.kind().isUndecided() || findings.all().isEmpty();
+        if (isValidating && isInformative) {
             findings.add(failure);
         }
-        isReplaying = false;
+        isValidating = false;
     }
 
     /** The header for a trace of the events; null if the nodes have not started. */
@@ -168,8 +166,7 @@ public final class SpecChecker implements TraceSink {
         return header;
     }
 
-    /** Has a function add to the explanation of each divergence. */
-    public void adviseWith(BiFunction<Divergence, Explanation, Advice> function) {
+    public void setAdvisor(BiFunction<Divergence, Explanation, Advice> function) {
         advisor = function;
     }
 
@@ -199,11 +196,11 @@ public final class SpecChecker implements TraceSink {
         step = number;
     }
 
-    /** Makes a step and all later ones a single step, which continues. */
+    /** Merges all later steps into this one, which becomes the current step. */
     void mergeSteps(int number) {
         steps.replaceAll(later -> Math.min(later, number));
         history.mergeSteps(number);
-        findings.mergeSteps(number, this::reworded);
+        findings.mergeSteps(number, this::renumbered);
         beginStep(number);
     }
 
@@ -239,14 +236,14 @@ public final class SpecChecker implements TraceSink {
     public Evidence evidence() {
         return validator == null
                 ? Evidence.NONE
-                : before.plus(validator.verdict().evidence());
+                : earlierEvidence.plus(validator.verdict().evidence());
     }
 
     @Override
     public void accept(TraceEvent event) {
         boolean accepted;
         try {
-            accepted = !isReplaying || validator().feed(event, new TraceLocation("event", events.size()));
+            accepted = !isValidating || validator().feed(event, new TraceLocation("event", events.size()));
         } catch (IllegalArgumentException e) {
             throw failed(
                     Failure.Kind.MISBEHAVED,
@@ -255,20 +252,20 @@ public final class SpecChecker implements TraceSink {
         events.add(event);
         steps.add(step);
         DivergenceLog log = divergences;
-        while (!accepted && isReplaying) {
+        while (!accepted && isValidating) {
             if (log != null && validator().verdict() instanceof Verdict.Diverged diverged) {
-                accepted = goOn(event, diverged, log);
+                accepted = resume(event, diverged, log);
             } else {
-                endReplay(failure(event, validator().verdict()));
+                endValidation(failure(event, validator().verdict()));
             }
         }
-        if (log != null && isReplaying) {
+        if (log != null && isValidating) {
             log.markReported(event.node(), List.copyOf(event.state().keySet()));
         }
     }
 
-    /** Records a divergence, unless it may follow from an earlier one. Returns whether the later events are explained. */
-    private boolean goOn(TraceEvent event, Verdict.Diverged diverged, DivergenceLog log) {
+    /** Reports a divergence, unless an earlier one may have caused it. Returns whether validation has resumed. */
+    private boolean resume(TraceEvent event, Verdict.Diverged diverged, DivergenceLog log) {
         boolean isNew = log.add(diverged.divergence());
         List<Finding> all = log.findings();
         Finding last = all.get(all.size() - 1);
@@ -277,11 +274,11 @@ public final class SpecChecker implements TraceSink {
             findings.add(failure(event, diverged));
         }
         long unknown = all.stream().filter(finding -> !finding.isKnown()).count();
-        isReplaying = !findings.isOver() && unknown < MOST_DIVERGENCES;
-        if (!isReplaying) {
+        isValidating = !findings.isOver() && unknown < MAX_DIVERGENCES;
+        if (!isValidating) {
             return false;
         }
-        before = before.plus(diverged.evidence());
+        earlierEvidence = earlierEvidence.plus(diverged.evidence());
         return validator().goOn();
     }
 
@@ -296,7 +293,7 @@ public final class SpecChecker implements TraceSink {
                     : advisor.apply(divergence, explanation);
             Deviation deviation = new Deviation(event, explanation, advice, history.arriving());
             deviations.add(deviation);
-            return deviation.worded(this, step);
+            return deviation.toFailure(this, step);
         } else if (verdict instanceof Verdict.Unsafe unsafe) {
             return new Failure(
                     Failure.Kind.DIVERGED,
@@ -312,17 +309,17 @@ public final class SpecChecker implements TraceSink {
         return new Failure(Failure.Kind.UNDECIDED, step, text, List.of());
     }
 
-    /** A finding with the present numbers of the steps that it mentions. */
-    private Failure reworded(Failure failure) {
+    /** Regenerates a finding's text with the current step numbers. */
+    private Failure renumbered(Failure failure) {
         return deviations.stream()
                 .filter(deviation -> failure.kind() == Failure.Kind.DIVERGED
                         && deviation.explanation().name().equals(failure.name()))
                 .findFirst()
-                .map(deviation -> deviation.worded(this, failure.step()))
+                .map(deviation -> deviation.toFailure(this, failure.step()))
                 .orElse(failure);
     }
 
-    /** The failure for an answer to a read that misses committed entries. */
+    /** The failure for a read that misses committed entries. */
     public NonConformance staleRead(TraceAction answer, String why) {
         String property = ReadSafety.property(answer);
         String text = activeNode + " " + answer.label() + ": " + property + " does not hold: " + why;

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Observes a cluster of ports after all faults have ended, to explain why it makes no progress. */
+/** Observes a cluster's recovery after all faults have ended, to explain a stall. */
 final class StallDiagnosis implements Consumer<Decision> {
     private final ClusterRun cluster;
     private final Consumer<Decision> steps;
@@ -49,7 +49,7 @@ final class StallDiagnosis implements Consumer<Decision> {
      *
      * @param leader the only leader; 0 if there is none
      */
-    List<String> why(int leader) {
+    List<String> explain(int leader) {
         String why = leader == 0 ? noLeader() : lagging(leader);
         return why.isEmpty() ? List.of() : List.of("likely: " + why);
     }
@@ -58,18 +58,18 @@ final class StallDiagnosis implements Consumer<Decision> {
         if (elections.isEmpty()) {
             return "no node started an election: a tick must start one when the timeout has elapsed";
         }
-        Set<Integer> ever = new TreeSet<>();
-        elections.values().forEach(ever::addAll);
+        Set<Integer> candidates = new TreeSet<>();
+        elections.values().forEach(candidates::addAll);
         int count = elections.size();
-        if (ever.size() > 1 && elections.values().stream().allMatch(ever::equals)) {
-            return names(ever) + " started elections at the same tick " + count
+        if (candidates.size() > 1 && elections.values().stream().allMatch(candidates::equals)) {
+            return names(candidates) + " started elections at the same tick " + count
                     + " times: timeouts must differ between nodes and terms";
         }
-        List<String> never = new ArrayList<>(NodeIds.names(cluster.setup().nodes()));
-        never.removeIf(name -> ever.contains(NodeIds.number(name)));
-        return never.isEmpty()
+        List<String> passive = new ArrayList<>(NodeIds.names(cluster.setup().nodes()));
+        passive.removeIf(name -> candidates.contains(NodeIds.number(name)));
+        return passive.isEmpty()
                 ? ""
-                : names(ever) + " started " + count + " elections and won none, and " + String.join(", ", never)
+                : names(candidates) + " started " + count + " elections and won none, and " + String.join(", ", passive)
                         + " started none";
     }
 
@@ -86,16 +86,16 @@ final class StallDiagnosis implements Consumer<Decision> {
     private String compareSent(int leader, int node) {
         String pair = NodeIds.name(leader) + " sends " + NodeIds.name(node);
         for (int k = cluster.messages().size() - 1; k >= 0; k--) {
-            NetworkMessage packet = cluster.messages().get(k);
-            if (packet.kind() == MessageKind.APPEND_ENTRIES && packet.from() == leader && packet.to() == node) {
-                ReportedMessage request = packet.is;
+            NetworkMessage message = cluster.messages().get(k);
+            if (message.kind() == MessageKind.APPEND_ENTRIES && message.from() == leader && message.to() == node) {
+                ReportedMessage request = message.description;
                 long before = request == null ? 0 : Math.max(0, request.logIndex());
                 long last = before + (request == null ? 0 : request.entries().size());
-                int has = cluster.lastIndex(node);
-                return before > has
-                        ? pair + " entries after index " + before + ", but its log ends at " + has
+                int lastIndex = cluster.lastIndex(node);
+                return before > lastIndex
+                        ? pair + " entries after index " + before + ", but its log ends at " + lastIndex
                                 + ": a rejection must lower nextIndex"
-                        : last <= has
+                        : last <= lastIndex
                                 ? pair + " only entries that it already has, up to index " + last
                                         + ": a success must raise matchIndex and nextIndex"
                                 : "";

@@ -20,30 +20,30 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Checks that all state machines apply the values of the committed log, in its order, and that reads see them. */
 public final class StateMachineCheck {
-    /** The name of a finding in which a node applies another value than another node did, or than the log has. */
+    /** The finding for an applied value that differs from another node's, or from the log's. */
     public static final String DIFFERENT_VALUES = "DifferentValues";
 
-    /** The name of a finding in which a node goes past a value that another has applied, or that is committed. */
+    /** The finding for a node that skips a committed value. */
     public static final String SKIPPED_VALUE = "SkippedValue";
 
     private static final Read NO_READ = new Read(0, 0);
 
-    /** A node that skips more indexes than this does not count them as the others do. */
-    private static final int MOST_SKIPPED = 10_000;
+    /** A longer gap is not checked, since the node evidently numbers its entries differently. */
+    private static final int MAX_SKIPPED = 10_000;
 
     /**
-     * What is wrong with an applied value.
+     * A problem with an applied value.
      *
-     * @param text continues a sentence after the server's name
-     * @param loss the name of the finding if state machines now lack a committed value; otherwise null
+     * @param text a description, to follow the server's name
+     * @param loss the name of the finding if a committed value is lost; otherwise null
      */
-    public record Fault(String text, @Nullable String loss) {
+    public record Problem(String text, @Nullable String loss) {
         public boolean isLoss() {
             return loss != null;
         }
     }
 
-    /** @param value null if the node went past the index without applying anything */
+    /** @param value null if the node skipped the index */
     private record FirstApplied(@Nullable String value, int node) {
         boolean isNoOp() {
             return value == null || value.isEmpty();
@@ -55,7 +55,7 @@ public final class StateMachineCheck {
 
     /** For each node, the last index that it has applied since it started; 0 if none. */
     private final long[] last;
-    /** For each node, the last index that it has applied or installed in any of its lives. */
+    /** For each node, the highest index applied or installed in any incarnation. */
     private final long[] highest;
     /** For each node, the highest index at which it has applied a client's value since it started; 0 if none. */
     private final long[] highestValue;
@@ -63,7 +63,7 @@ public final class StateMachineCheck {
     /** The last index at which any node has applied a client's value. */
     private long lastValue = 0;
 
-    /** A read, the node that got it, and {@link #lastValue} at that time. */
+    /** The node that received a read, and {@link #lastValue} at that time. */
     private record Read(int node, long needed) {}
 
     private final Map<String, Read> reads = new HashMap<>();
@@ -73,11 +73,11 @@ public final class StateMachineCheck {
     private boolean hidesSnapshots = false;
     /** For each node, the last index of any snapshot that it may have loaded, as far as descriptions show that. */
     private final long[] snapshotEnds;
-    /** For each node, the ends of the snapshots that have arrived, except those that it has refused for their terms. */
+    /** For each node, the ends of the snapshots that have arrived, except those that it has rejected for their terms. */
     private final Map<Integer, List<Long>> offers = new HashMap<>();
     /** For each node, the last index that a message without a description may have brought. */
     private final long[] hiddenEnds;
-    /** For each node, the last index that any message may have brought in a snapshot, even in a refused one. */
+    /** For each node, the last index that any message may have brought in a snapshot, even in a rejected one. */
     private final long[] arrivedEnds;
 
     private final Checked checked = new Checked();
@@ -124,7 +124,7 @@ public final class StateMachineCheck {
         snapshotEnds[node] = Math.max(snapshotEnds[node], index);
     }
 
-    /** A crash has cut off the report of an applied value, which a state machine may have stored all the same. */
+    /** Records a value that a durable state machine may have applied just before a crash. */
     public void mayHaveApplied(int node, long index) {
         highest[node] = Math.max(highest[node], index);
     }
@@ -135,7 +135,7 @@ public final class StateMachineCheck {
         arrivedEnds[node] = Math.max(arrivedEnds[node], index);
     }
 
-    /** The node refuses that snapshot, because its sender's term is over. */
+    /** The node rejects that snapshot, because its sender's term is over. */
     void refuses(int node, long index) {
         offers.computeIfAbsent(node, first -> new ArrayList<>()).remove(Long.valueOf(index));
     }
@@ -186,7 +186,7 @@ public final class StateMachineCheck {
         installed.remove(node);
     }
 
-    /** A node's state machine is known to start with the values up to this index, and no others. */
+    /** Records that a node's state machine starts with exactly the values up to this index. */
     public void startsWith(int node, long index) {
         highest[node] = index;
     }
@@ -221,7 +221,7 @@ public final class StateMachineCheck {
      *
      * @param value null if the node says that it has gone past the index without applying anything
      */
-    public @Nullable Fault applies(int node, long index, @Nullable String value, long commitIndex) {
+    public @Nullable Problem onApply(int node, long index, @Nullable String value, long commitIndex) {
         long before = continuesAfter(node, index);
         // After a start, a state machine may be durable, or be restored from a snapshot of its own.
         long had = before > 0 ? before : highest[node];
@@ -238,22 +238,22 @@ public final class StateMachineCheck {
                 lastValue = Math.max(lastValue, index);
             }
         }
-        Fault fault = null;
+        Problem problem = null;
         // A node that applies a value of a snapshot shows that it has not loaded that one.
         long offered = offeredBefore(node, index);
-        boolean isFar = index - MOST_SKIPPED > Math.max(had, Math.max(snapshotEnds[node], offered)) + 1;
-        String whyNot = isFar ? UncheckedReasons.FAR_ADVANCE : Checked.FULLY;
+        boolean isFar = index - MAX_SKIPPED > Math.max(had, Math.max(snapshotEnds[node], offered)) + 1;
+        String uncheckedReason = isFar ? UncheckedReasons.FAR_ADVANCE : Checked.FULLY;
         if (first != null && !(first.isNoOp() ? own.isNoOp() : Objects.equals(value, first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
             String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
             String when = first.node == node ? " earlier" : "";
-            fault = fault(index, value, "where " + NodeIds.name(first.node) + " applied " + other + when, loss);
+            problem = problem(index, value, "where " + NodeIds.name(first.node) + " applied " + other + when, loss);
         } else if (index <= before) {
-            fault = fault(index, value, "but had already applied index " + before, null);
+            problem = problem(index, value, "but had already applied index " + before, null);
         }
-        Fault againstLog = null;
-        for (long skipped = Math.max(had + 1, index - MOST_SKIPPED);
-                skipped < index && (fault == null || !fault.isLoss());
+        Problem againstLog = null;
+        for (long skipped = Math.max(had + 1, index - MAX_SKIPPED);
+                skipped < index && (problem == null || !problem.isLoss());
                 skipped++) {
             boolean mayHaveIt = skipped <= Math.max(snapshotEnds[node], restorable);
             boolean isHidden = !mayHaveIt && (skipped <= offered || (hasSnapshots && skipped <= hiddenEnds[node]));
@@ -262,48 +262,50 @@ public final class StateMachineCheck {
                     : applied.putIfAbsent(skipped, new FirstApplied(null, node));
             if (left != null && !left.isNoOp()) {
                 String why = "but skipped " + text(left.value) + " at index " + skipped;
-                whyNot = !isHidden
-                        ? whyNot
+                uncheckedReason = !isHidden
+                        ? uncheckedReason
                         : skipped <= offered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
                 if (!mayHaveIt && !isHidden) {
-                    fault = fault(index, value, why, SKIPPED_VALUE);
-                } else if (fault == null && before > 0) {
-                    fault = fault(index, value, why, null);
+                    problem = problem(index, value, why, SKIPPED_VALUE);
+                } else if (problem == null && before > 0) {
+                    problem = problem(index, value, why, null);
                 }
             } else if (!mayHaveIt && !isHidden && againstLog == null) {
                 Comparison gap = committedLog.compare(node, skipped, null);
                 if (gap instanceof Differs differs) {
                     String why = "but skipped " + text(differs.committed()) + ", which the committed log has at index ";
-                    againstLog = fault(index, value, why + skipped + committedLog.shift(skipped), SKIPPED_VALUE);
+                    againstLog =
+                            problem(index, value, why + skipped + committedLog.describeOffset(skipped), SKIPPED_VALUE);
                 } else if (gap.equals(CommittedLog.IN_BATCH)) {
-                    whyNot = CommittedLog.IN_BATCH.reason();
+                    uncheckedReason = CommittedLog.IN_BATCH.reason();
                 }
             }
         }
         Comparison comparison = committedLog.compare(node, index, value);
         if (comparison instanceof Differs differs && againstLog == null) {
-            String why = "where the committed log has " + text(differs.committed()) + committedLog.shift(index);
-            againstLog = fault(index, value, why, value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
-        } else if (comparison instanceof Unknown unknown && whyNot.equals(Checked.FULLY)) {
-            whyNot = unknown.reason();
+            String why =
+                    "where the committed log has " + text(differs.committed()) + committedLog.describeOffset(index);
+            againstLog = problem(index, value, why, value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
+        } else if (comparison instanceof Unknown unknown && uncheckedReason.equals(Checked.FULLY)) {
+            uncheckedReason = unknown.reason();
         }
         if (againstLog == null && value != null) {
             againstLog = replacement(index, value);
         }
-        if (againstLog != null && (fault == null || !fault.isLoss())) {
-            fault = againstLog;
+        if (againstLog != null && (problem == null || !problem.isLoss())) {
+            problem = againstLog;
         }
         if (value == null) {
-            return fault != null && fault.isLoss() ? fault : null;
+            return problem != null && problem.isLoss() ? problem : null;
         }
-        checked.count(Subject.APPLIED, 1, whyNot);
-        return fault == null && index > commitIndex
-                ? fault(index, value, "but its commitIndex is " + commitIndex, null)
-                : fault;
+        checked.count(Subject.APPLIED, 1, uncheckedReason);
+        return problem == null && index > commitIndex
+                ? problem(index, value, "but its commitIndex is " + commitIndex, null)
+                : problem;
     }
 
-    /** The fault if this value, or an earlier one, is now known to replace a committed value; otherwise null. */
-    private @Nullable Fault replacement(long index, String value) {
+    /** Checks whether this value or an earlier one has turned out to be wrong, not merely encoded. */
+    private @Nullable Problem replacement(long index, String value) {
         Mismatch wrong = committedLog.takeReplacement();
         if (wrong == null) {
             return null;
@@ -314,62 +316,62 @@ public final class StateMachineCheck {
                         + wrong.index() + ", ";
         String rule = wrong.committed().isEmpty() ? "a no-op as \"\", or omit it" : "values exactly as proposed";
         String why = earlier + "where the committed log has " + text(wrong.committed())
-                + committedLog.shift(wrong.index()) + "; an adapter must report " + rule;
-        return fault(index, value, why, DIFFERENT_VALUES);
+                + committedLog.describeOffset(wrong.index()) + "; an adapter must report " + rule;
+        return problem(index, value, why, DIFFERENT_VALUES);
     }
 
-    private static Fault fault(long index, @Nullable String value, String why, @Nullable String loss) {
-        String deed = value == null ? "skipped" : "applied " + text(value) + " at";
-        return new Fault(deed + " index " + index + ", " + why, loss);
+    private static Problem problem(long index, @Nullable String value, String why, @Nullable String loss) {
+        String action = value == null ? "skipped" : "applied " + text(value) + " at";
+        return new Problem(action + " index " + index + ", " + why, loss);
     }
 
     private static String text(@Nullable String value) {
         return value == null || value.isEmpty() ? "a no-op" : JsonFields.shorten(value);
     }
 
-    void readArrives(String read, int node) {
+    void onReadStart(String read, int node) {
         reads.put(read, new Read(node, lastValue));
     }
 
-    /** Whether a client has asked this node for a read, and not another one that has passed it on. */
-    boolean isAskedBy(String read, int node) {
+    /** Whether the client sent the read to this node, as opposed to a node that forwarded it. */
+    boolean wasSubmittedTo(String read, int node) {
         return reads.getOrDefault(read, NO_READ).node == node;
     }
 
-    /** Whether the entries up to an index have all values that were applied when a read arrived. */
+    /** Whether the entries up to an index include all values applied before the read began. */
     boolean covers(String read, long index) {
         return index >= reads.getOrDefault(read, NO_READ).needed;
     }
 
     /**
-     * Describes an applied value that the answer to a read misses; null if it misses none.
+     * Describes an applied value that a read misses; null if the read is not stale.
      *
-     * @param index the node may have the entries up to here, even if it has not reported that it applied them
+     * @param index the read may reflect the entries up to here, even if they were not reported as applied
      */
     @Nullable
-    String missedBy(String read, int node, long index) {
+    String missedValue(String read, int node, long index) {
         long has = Math.max(Math.max(index, snapshotEnds[node]), Math.max(last[node], highestValue[node]));
         long needed = reads.getOrDefault(read, NO_READ).needed;
         FirstApplied missed = has >= needed ? null : applied.get(needed);
-        String whyNot = reads.containsKey(read) ? Checked.FULLY : UncheckedReasons.UNREQUESTED_READ;
+        String uncheckedReason = reads.containsKey(read) ? Checked.FULLY : UncheckedReasons.UNREQUESTED_READ;
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
         boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
         boolean isOffered = needed <= offeredBefore(node, Long.MAX_VALUE);
         boolean mayHaveIt =
                 missed != null && (mayHaveKept || isOffered || (hidesSnapshots && needed <= hiddenEnds[node]));
         if (mayHaveIt) {
-            whyNot = mayHaveKept
+            uncheckedReason = mayHaveKept
                     ? UncheckedReasons.KEPT_VALUES
                     : isOffered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
         }
-        checked.count(Subject.READS, 1, whyNot);
+        checked.count(Subject.READS, 1, uncheckedReason);
         return missed == null || mayHaveIt
                 ? null
                 : text(missed.value) + " at index " + needed + ", which " + NodeIds.name(missed.node)
                         + " had applied before the read arrived";
     }
 
-    /** Whether a log has the last value that any node has applied, or an entry of a snapshot in its place. */
+    /** Whether a log has the last applied value, or a snapshot placeholder at its index. */
     boolean hasLastValue(List<Entry> log) {
         FirstApplied first = applied.get(lastValue);
         if (first == null || log.size() < lastValue) {

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A step that was carried out, with its effects. They are only put into words if the run is reported. */
+/** An executed step and its effects. The effects are formatted lazily, since most runs are never reported. */
 public final class StepRecord {
-    /** The id of the step, which stays the same when other steps are removed. */
+    /** The step's ID, which is stable when shrinking removes other steps. */
     public final int id;
 
     private final Decision decision;
@@ -36,7 +36,7 @@ public final class StepRecord {
         effects.add(descriptions);
     }
 
-    /** Records how to find a node's write boundaries. A crash can hit only the first input of a step that has effects. */
+    /** Registers the source of the step's crash points. Only its first input with effects can be interrupted. */
     public void offerCrashPoints(int node, Function<Decision.Input, List<CrashPoint>> points) {
         if (!hasCrashPoints && decision.node() == node) {
             hasCrashPoints = true;
@@ -57,13 +57,13 @@ public final class StepRecord {
     }
 
     /** Records whether the step's node started an election, and whether it sent anything. */
-    public void acted(boolean hasStartedElection, boolean hasSent) {
+    public void markActivity(boolean hasStartedElection, boolean hasSent) {
         startsElection |= hasStartedElection;
         sends |= hasSent;
     }
 
     /** Records that the step's node got an input. A replay must repeat it even if it had no visible effect. */
-    public void gaveInput() {
+    public void markInput() {
         hasInput = true;
     }
 
@@ -72,21 +72,21 @@ public final class StepRecord {
     }
 
     /**
-     * A step in words.
+     * A formatted step.
      *
-     * @param isIdle whether a clock ticks without any effect
-     * @param ownMessage the message that it is about, if nothing describes that; otherwise empty
+     * @param isIdle whether it is a tick without any effect
+     * @param nativeMessage the payload of its message, if the adapter did not describe that; otherwise empty
      */
-    public record Line(String text, boolean isIdle, String ownMessage) {}
+    public record Line(String text, boolean isIdle, String nativeMessage) {}
 
     /**
-     * Describes the step in one line.
+     * Formats the step as one line.
      *
-     * @param firstArrival the step in which its message has arrived before, if the network repeats it; otherwise 0
+     * @param firstArrival for a duplicate delivery, the step of the first delivery; otherwise 0
      */
     Line line(int firstArrival) {
-        boolean repeats = message != null && firstArrival > 0;
-        String what = DecisionText.of(decision, repeats ? message + " again, as in step " + firstArrival : message);
+        boolean isDuplicate = message != null && firstArrival > 0;
+        String what = DecisionText.of(decision, isDuplicate ? message + " again, as in step " + firstArrival : message);
         List<String> done =
                 effects.stream().flatMap(effect -> effect.get().stream()).toList();
         return new Line(
@@ -101,7 +101,7 @@ public final class StepRecord {
                 id,
                 decision,
                 message == null ? -1 : message.sentBy,
-                message == null ? 0 : message.earlierInStep,
+                message == null ? 0 : message.ordinalInStep,
                 LinkedSchedule.timeless(decision, startsElection, sends));
     }
 }

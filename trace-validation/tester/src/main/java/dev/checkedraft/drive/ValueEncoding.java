@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Tells a replaced value from an encoded one. An adapter may report {@code k=v1} or a hash for the entry {@code v1}, so a
+ * Distinguishes replaced values from encoded ones. An adapter may report {@code k=v1} or a hash for the entry {@code v1}, so a
  * mismatch alone proves nothing. It counts as a replacement once the run shows that no encoding explains it:
  *
  * <ul>
@@ -20,7 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * </ul>
  */
 final class ValueEncoding {
-    /** A node has applied a text that no client proposed, where the committed log has a client's value or a no-op. */
+    /** An applied text that no client proposed, at an index where the log has a client value or a no-op. */
     record Mismatch(int node, long index, String applied, String committed) {}
 
     private record Wrapper(String prefix, String suffix) {}
@@ -35,8 +35,8 @@ final class ValueEncoding {
 
     private final Map<Wrapper, String> valueByWrapper = new HashMap<>();
 
-    /** The texts that were applied where no client's value is known to be. */
-    private final Set<String> unplaced = new HashSet<>();
+    /** The texts applied at indexes without a known client value. */
+    private final Set<String> unmatched = new HashSet<>();
 
     private final Set<String> verbatimShapes = new HashSet<>();
     private @Nullable Wrapper wrapper = null;
@@ -55,7 +55,7 @@ final class ValueEncoding {
 
     void add(Mismatch mismatch) {
         if (mismatch.committed.isEmpty()) {
-            unplaced.add(mismatch.applied);
+            unmatched.add(mismatch.applied);
         } else {
             learn(mismatch.applied, mismatch.committed);
         }
@@ -71,19 +71,19 @@ final class ValueEncoding {
         }
     }
 
-    /** A text is applied at an index whose entry is unknown or internal. */
-    void addUnplaced(long index, String text) {
+    /** Records a text applied at an index whose entry is unknown or internal. */
+    void addUnmatched(long index, String text) {
         if (!mismatches.containsKey(index)) {
-            unplaced.add(text);
+            unmatched.add(text);
         }
     }
 
-    /** Whether each applied index is known to belong to its entry. An adapter may count encoded values instead. */
+    /** Whether applied indexes are known to be log indexes. An adapter may number its values itself instead. */
     boolean isAligned() {
         Wrapper used = wrapper;
         return isVerbatim()
-                || unplaced.isEmpty()
-                || (used != null && unplaced.equals(Set.of(used.prefix + used.suffix)));
+                || unmatched.isEmpty()
+                || (used != null && unmatched.equals(Set.of(used.prefix + used.suffix)));
     }
 
     /** Removes and returns the first mismatch that is now known to be a replacement; null if there is none. */

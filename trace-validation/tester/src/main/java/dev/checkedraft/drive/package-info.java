@@ -1,6 +1,6 @@
 /**
- * Runs a schedule on a cluster, simulates its network, and checks what the nodes do against the spec. An {@link
- * dev.checkedraft.drive.Adapter} connects each kind of Raft implementation.
+ * Executes a schedule on a cluster with a simulated network, and feeds the nodes' behavior to the checkers. An
+ * {@link dev.checkedraft.drive.Adapter} connects each kind of Raft implementation.
  *
  * <p>What API.md does not list is internal.
  */

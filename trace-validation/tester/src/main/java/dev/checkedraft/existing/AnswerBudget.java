@@ -7,47 +7,48 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Limits all answers of a server since its start together. A run keeps every record and message, so answers that are
- * each within their limits could still take all memory. Correct Rafts use a small part of what each input adds.
+ * A token bucket that limits the total output of one server incarnation. A run retains every record and message, so
+ * individually valid answers could still exhaust memory. Correct implementations stay far below the limit.
  */
 final class AnswerBudget {
-    private static final int ACTIONS = 10_000;
-    private static final int ACTIONS_PER_INPUT = 32;
+    private static final int INITIAL_EFFECTS = 10_000;
+    private static final int EFFECTS_PER_INPUT = 32;
 
     /** An input with many entries may lead to a write and a sync for each. */
-    private static final int INPUT_BYTES_PER_ACTION = 8;
+    private static final int INPUT_BYTES_PER_EFFECT = 8;
 
-    private static final int BYTES = 16 << 20;
+    private static final int INITIAL_BYTES = 16 << 20;
     private static final int BYTES_PER_INPUT = 4 << 10;
 
-    private long actions = ACTIONS;
-    private long bytes = BYTES;
+    private long effectsLeft = INITIAL_EFFECTS;
+    private long bytesLeft = INITIAL_BYTES;
 
     /** @param disk the records that the server starts with, which count as written */
     AnswerBudget(List<?> disk) {
         for (Object record : disk) {
-            bytes += BYTES_PER_INPUT - String.valueOf(record).length();
+            bytesLeft += BYTES_PER_INPUT - String.valueOf(record).length();
         }
     }
 
-    /** Counts an answer, with the actions in it. Applying entries takes no memory, and is free. */
-    void spend(String input, String answer, List<Deed> deeds) throws ProtocolException {
-        actions += ACTIONS_PER_INPUT + input.length() / INPUT_BYTES_PER_ACTION;
-        actions -= deeds.stream().filter(deed -> !(deed instanceof Applied)).count();
-        bytes += BYTES_PER_INPUT - answer.length();
-        if (actions < 0) {
-            throw exceeded(ACTIONS, "actions", ACTIONS_PER_INPUT);
+    /** Charges an answer and its effects to the budget. Applied entries take no memory and are free. */
+    void spend(String input, String answer, List<Deed> effects) throws ProtocolException {
+        effectsLeft += EFFECTS_PER_INPUT + input.length() / INPUT_BYTES_PER_EFFECT;
+        effectsLeft -=
+                effects.stream().filter(effect -> !(effect instanceof Applied)).count();
+        bytesLeft += BYTES_PER_INPUT - answer.length();
+        if (effectsLeft < 0) {
+            throw exceeded(INITIAL_EFFECTS, "actions", EFFECTS_PER_INPUT);
         }
-        if (bytes < 0) {
-            throw exceeded(BYTES, "bytes", BYTES_PER_INPUT);
+        if (bytesLeft < 0) {
+            throw exceeded(INITIAL_BYTES, "bytes", BYTES_PER_INPUT);
         }
     }
 
-    private static ProtocolException exceeded(int first, String what, int perInput) {
+    private static ProtocolException exceeded(int initial, String what, int perInput) {
         return new ProtocolException(String.format(
                 Locale.ROOT,
                 "too many writes or sends: the limit is %,d %s in total, plus %,d per input",
-                first,
+                initial,
                 what,
                 perInput));
     }

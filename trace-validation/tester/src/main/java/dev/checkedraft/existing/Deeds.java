@@ -14,51 +14,52 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Records what a {@link RaftServer} does, in order. A simulated crash may happen after each of these actions.
+ * Records the effects of a {@link RaftServer} in order: writes, fsyncs, sends and applied entries. A simulated crash
+ * may follow any of them.
  *
- * <p>Messages and disk records are the server's own objects, and are given back to it unchanged. Beside each one, the
- * server describes its meaning in terms of the trace format.
+ * <p>Messages and disk records are the implementation's native objects, and are passed back to it unchanged. The
+ * adapter describes each of them in terms of the trace format.
  */
 public final class Deeds {
-    /** An action of the server. */
+    /** One effect of an input. */
     sealed interface Deed {}
 
-    /** The writes so far are durable: those to one file, or all if it is null. */
+    /** An fsync of one file, or of all files if {@code file} is null. */
     record Synced(@Nullable String file) implements Deed {}
 
-    /** A step has ended, and the next one begins. */
+    /** The boundary between two spec steps. */
     record Stepped(StateFields state) implements Deed {}
 
     /** The log has changed in memory. A later record writes the change. */
     record Changed(LogChange log) implements Deed {}
 
-    /** The following actions are effects of a message that arrived earlier. */
+    /** The following effects belong to a message that the server had queued. */
     record Handles(Object message) implements Deed {}
 
     /** The state machine applied an entry. */
     record Applied(long index, String value) implements Deed {}
 
-    /** The state machine went past an index without getting an entry, or a snapshot that has it. */
+    /** The state machine skipped an index that no snapshot covers. */
     record Skipped(long index) implements Deed {}
 
-    /** An event of a read, and the index of an answer that has one. */
+    /** A read event, with the read index if there is one. */
     record Told(TraceAction event, String read, @Nullable Long index) implements Deed {}
 
-    /** The server has stopped by itself. */
+    /** The server has shut itself down. */
     record Ended() implements Deed {}
 
-    /** A message. */
+    /** A sent message. */
     static final class Sent implements Deed {
         final Object message;
         final String to;
 
         /** The message in terms of the spec; null if the spec has no such message. */
-        final @Nullable ReportedMessage is;
+        final @Nullable ReportedMessage description;
 
-        /** What reports print of it; empty if the adapter has no words of its own. */
+        /** The adapter's display text for reports; may be empty. */
         String text = "";
 
-        /** For the response to a call, the term of its request, until {@link Calls} has used it; otherwise 0. */
+        /** For an RPC response, the request's term until {@link RpcResponses} has applied it; otherwise 0. */
         long requestTerm = 0;
 
         /** Whether to notify the sender once the message has arrived or was lost, and whether that was done. */
@@ -66,20 +67,20 @@ public final class Deeds {
 
         boolean isSenderNotified = false;
 
-        /** Only if the sender reports no state: see {@link GuessedState}. */
+        /** Only if the sender reports no state: see {@link StateEstimate}. */
         @Nullable
-        MessageKind guessedKind = null;
+        MessageKind estimatedKind = null;
 
         long senderTerm = 0;
 
-        Sent(Object message, String to, @Nullable MessageFields is, boolean notifiesSender) {
+        Sent(Object message, String to, @Nullable MessageFields description, boolean notifiesSender) {
             this.message = message;
             this.to = to;
-            this.is = is == null ? null : ReportedMessage.of(is.map());
+            this.description = description == null ? null : ReportedMessage.of(description.map());
             this.notifiesSender = notifiesSender;
         }
 
-        /** Whether one may arrive in place of the other. Each message whose sender waits for it is unique. */
+        /** Equal messages are interchangeable. A message with a delivery notification equals only itself. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other == this
@@ -97,22 +98,19 @@ public final class Deeds {
         /** For example, {@code RequestVote (term 2, lastLogIndex 0, lastLogTerm 0)}. */
         @Override
         public String toString() {
-            if (is != null) {
-                var fields = Descriptions.fields(is).map();
+            if (description != null) {
+                var fields = Descriptions.fields(description).map();
                 return PortText.type(fields) + " " + PortText.fields(fields) + PortText.remark(text);
             }
-            return (guessedKind == null ? "a message outside the spec, " : "") + PortText.own(message, text);
+            return (estimatedKind == null ? "a message outside the spec, " : "") + PortText.nativeText(message, text);
         }
     }
 
-    /**
-     * A record written to disk. Its methods describe what the record changes in terms of Raft. Call none for a record
-     * that changes nothing there.
-     */
+    /** A record written to disk. Its methods describe the Raft state that it changes, if any. */
     public static final class Written implements Deed {
         final Object record;
 
-        /** What reports print of it; empty if the adapter has no words of its own. */
+        /** The adapter's display text for reports; may be empty. */
         String text = "";
 
         @Nullable
@@ -158,9 +156,9 @@ public final class Deeds {
          * The record replaces the log up to this index by a snapshot, whose last entry has this term. Later entries
          * stay.
          */
-        public Written snapshot(long index, long itsTerm) {
+        public Written snapshot(long index, long lastTerm) {
             snapshotIndex = index;
-            snapshotTerm = itsTerm;
+            snapshotTerm = lastTerm;
             return this;
         }
 
@@ -170,7 +168,7 @@ public final class Deeds {
             return this;
         }
 
-        /** The changes in words, by the fields of the trace format. */
+        /** The changes as text, using the trace format's field names. */
         List<String> changes() {
             List<String> changes = new ArrayList<>();
             if (term != null) {
@@ -189,50 +187,50 @@ public final class Deeds {
         }
     }
 
-    private List<Deed> deeds = new ArrayList<>();
+    private List<Deed> effects = new ArrayList<>();
 
     /** The server wrote a record. A crash may lose it until {@link #synced()} is called. */
     public Written wrote(Object record) {
         Written written = new Written(record);
-        deeds.add(written);
+        effects.add(written);
         return written;
     }
 
     /** All records written so far are durable. */
     public void synced() {
-        deeds.add(new Synced(null));
+        effects.add(new Synced(null));
     }
 
     /** The records written so far to this {@link Written#file} are durable. A crash may still lose the others. */
     public void synced(String file) {
-        deeds.add(new Synced(file));
+        effects.add(new Synced(file));
     }
 
     /**
      * The server sent a message.
      *
-     * @param is the message in terms of the trace format
+     * @param description the message in terms of the trace format
      */
-    public void sent(Object message, MessageFields is) {
-        deeds.add(new Sent(message, String.valueOf(is.map().get("to")), is, false));
+    public void sent(Object message, MessageFields description) {
+        effects.add(new Sent(message, String.valueOf(description.map().get("to")), description, false));
     }
 
     /** The server sent a message that is not part of the spec, such as a PreVote. */
     public void sent(Object message, String to) {
-        deeds.add(new Sent(message, to, null, false));
+        effects.add(new Sent(message, to, null, false));
     }
 
     /**
      * The server sent a message, such as a snapshot, and is to be notified by {@link RaftServer#arrived} or {@link
      * RaftServer#lost}.
      */
-    public void sentAndAsks(Object message, MessageFields is) {
-        deeds.add(new Sent(message, String.valueOf(is.map().get("to")), is, true));
+    public void sentAndAsks(Object message, MessageFields description) {
+        effects.add(new Sent(message, String.valueOf(description.map().get("to")), description, true));
     }
 
     /** The state machine applied the value of an entry. */
     public void applied(long index, String value) {
-        deeds.add(new Applied(index, value));
+        effects.add(new Applied(index, value));
     }
 
     /**
@@ -248,11 +246,11 @@ public final class Deeds {
             throw new IllegalArgumentException(
                     event.label() + " is not a read event: use START_READ, CONFIRM_READ, ANSWER_READ or LEASE_READ");
         }
-        deeds.add(new Told(event, read, null));
+        effects.add(new Told(event, read, null));
     }
 
     /**
-     * Reports the answer to a read with its index, such as the one up to which a leader tells a follower to wait.
+     * Reports a completed read with its read index, such as the one that a leader gives a follower.
      *
      * @param event {@code ANSWER_READ} or {@code LEASE_READ}
      */
@@ -260,7 +258,7 @@ public final class Deeds {
         if (!event.answersRead()) {
             throw new IllegalArgumentException(event.label() + " has no index: only AnswerRead and LeaseRead do");
         }
-        deeds.add(new Told(event, read, index));
+        effects.add(new Told(event, read, index));
     }
 
     /**
@@ -271,48 +269,48 @@ public final class Deeds {
     public void stepped(StateFields state) {
         LogChange change = ReportedState.of(state).log();
         if (change != null) {
-            deeds.add(new Changed(change));
+            effects.add(new Changed(change));
         }
-        deeds.add(new Stepped(state.without("log")));
+        effects.add(new Stepped(state.without("log")));
     }
 
     /**
-     * The following actions are effects of this message, which arrived with an earlier input: the server has waited for
-     * its disk, for example. Ends the step before; call {@link #stepped} first if that changed the state.
+     * Attributes the following effects to a message that the server had queued, for example while waiting for its disk.
+     * This ends the previous step; call {@link #stepped} first if that step changed the state.
      *
      * @param message the message as it was received
      */
     public void handles(Object message) {
-        deeds.add(new Handles(message));
+        effects.add(new Handles(message));
     }
 
-    /** The server has stopped by itself, as some do once they are removed. It is down until it is started again. */
+    /** The server has shut itself down, as some do after their removal. It stays down until restarted. */
     public void ended() {
-        deeds.add(new Ended());
+        effects.add(new Ended());
     }
 
-    void add(Deed deed) {
-        deeds.add(deed);
+    void add(Deed effect) {
+        effects.add(effect);
     }
 
     /** The state after the first of several steps; {@code last} if there was only one. */
     StateFields firstState(StateFields last) {
-        return deeds.stream()
+        return effects.stream()
                 .filter(Stepped.class::isInstance)
-                .map(deed -> ((Stepped) deed).state)
+                .map(effect -> ((Stepped) effect).state)
                 .findFirst()
                 .orElse(last);
     }
 
-    /** All actions since the last {@link #take}. */
+    /** All effects since the last {@link #take}. */
     List<Deed> recorded() {
-        return deeds;
+        return effects;
     }
 
-    /** Returns and removes all actions so far. */
+    /** Removes and returns all effects so far. */
     List<Deed> take() {
-        List<Deed> taken = deeds;
-        deeds = new ArrayList<>();
+        List<Deed> taken = effects;
+        effects = new ArrayList<>();
         return taken;
     }
 }

@@ -8,22 +8,25 @@ import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 import java.util.Map;
 
-/** Converts the descriptions of messages, from JSON and back to the form in which traces take them. */
+/** Converts an adapter's message descriptions, the {@code "is"} field of a send, to trace fields. */
 final class Descriptions {
     private Descriptions() {}
 
-    /** Reads a message in the terms of FORMAT.md, without its sender and receiver. */
-    static MessageFields message(JsonFields is, String from, String to) throws ProtocolException {
-        String type = is.string("type");
-        long term = is.number("term", 0);
+    /** Parses a description, which follows FORMAT.md but omits the sender and recipient. */
+    static MessageFields message(JsonFields description, String from, String to) throws ProtocolException {
+        String type = description.string("type");
+        long term = description.number("term", 0);
         return switch (type) {
             case "RequestVote" ->
-                MessageFields.requestVote(term, from, to, is.number("lastLogIndex", 0), is.number("lastLogTerm", 0));
-            case "RequestVoteResponse" -> MessageFields.requestVoteResponse(term, from, to, is.flag("voteGranted"));
-            case "AppendEntries" -> appendEntries(is, term, from, to);
+                MessageFields.requestVote(
+                        term, from, to, description.number("lastLogIndex", 0), description.number("lastLogTerm", 0));
+            case "RequestVoteResponse" ->
+                MessageFields.requestVoteResponse(term, from, to, description.flag("voteGranted"));
+            case "AppendEntries" -> appendEntries(description, term, from, to);
             case "AppendEntriesResponse" ->
-                MessageFields.appendEntriesResponse(term, from, to, is.flag("success"), is.number("matchIndex", 0));
-            case "Heartbeat" -> MessageFields.heartbeat(term, from, to, is.number("leaderCommit", 0));
+                MessageFields.appendEntriesResponse(
+                        term, from, to, description.flag("success"), description.number("matchIndex", 0));
+            case "Heartbeat" -> MessageFields.heartbeat(term, from, to, description.number("leaderCommit", 0));
             default ->
                 throw new ProtocolException("a message type must be RequestVote, RequestVoteResponse, AppendEntries,"
                         + " AppendEntriesResponse or Heartbeat, not " + JsonFields.shorten(type)
@@ -31,11 +34,11 @@ final class Descriptions {
         };
     }
 
-    private static MessageFields appendEntries(JsonFields is, long term, String from, String to)
+    private static MessageFields appendEntries(JsonFields description, long term, String from, String to)
             throws ProtocolException {
-        if (is.value("entries") instanceof Map<?, ?>) {
+        if (description.value("entries") instanceof Map<?, ?>) {
             // A snapshot replaces the log up to an index. Of its entries, only the last one's term is known.
-            JsonFields size = is.object("entries").only(List.of("length", "lastTerm"));
+            JsonFields size = description.object("entries").only(List.of("length", "lastTerm"));
             return MessageFields.snapshot(
                     term, from, to, size.number("length", 1, AnswerLimits.SNAPSHOT_INDEX), size.number("lastTerm", 1));
         }
@@ -43,10 +46,10 @@ final class Descriptions {
                 term,
                 from,
                 to,
-                is.number("prevLogIndex", 0),
-                is.number("prevLogTerm", 0),
-                is.entries("entries"),
-                is.number("leaderCommit", 0));
+                description.number("prevLogIndex", 0),
+                description.number("prevLogTerm", 0),
+                description.entries("entries"),
+                description.number("leaderCommit", 0));
     }
 
     static MessageFields fields(ReportedMessage m) {

@@ -1,10 +1,10 @@
 package dev.checkedraft.existing;
 
 import dev.checkedraft.drive.Adapter;
+import dev.checkedraft.drive.AdapterHints;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.NonConformance;
-import dev.checkedraft.drive.PortMistakes;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/** Runs the servers of an existing Raft implementation: processes, or objects in this JVM. */
+/** Connects an existing Raft implementation to a {@link ClusterRun}, as processes or as objects in this JVM. */
 public final class ExistingAdapter implements Adapter {
     private final PortCapabilities capabilities;
     private final List<DrivenProcess> processes;
@@ -41,7 +41,7 @@ public final class ExistingAdapter implements Adapter {
         this.servers = servers;
     }
 
-    /** Runs each server in its own process, which is reused if the port allows it. */
+    /** Runs each server in its own process, which is reused if the adapter allows it. */
     public static ExistingAdapter of(Pipe.Launcher launcher, Duration patience, PortCapabilities capabilities) {
         List<DrivenProcess> processes = DrivenProcess.pool(launcher, patience);
         return new ExistingAdapter(capabilities, processes, node -> {
@@ -52,10 +52,10 @@ public final class ExistingAdapter implements Adapter {
 
     /** Creates a new object for each start of a server. */
     public static ExistingAdapter of(Supplier<? extends RaftServer> servers) {
-        RaftServer one = servers.get();
+        RaftServer probe = servers.get();
         return new ExistingAdapter(
                 new PortCapabilities(
-                        one.abilities(), true, false, one.changesVotersOnAppend(), one.needsOrderedLinks()),
+                        probe.abilities(), true, false, probe.changesVotersOnAppend(), probe.needsOrderedLinks()),
                 List.of(),
                 node -> servers.get());
     }
@@ -75,7 +75,7 @@ public final class ExistingAdapter implements Adapter {
     }
 
     @Override
-    public boolean isExact() {
+    public boolean isPort() {
         return false;
     }
 
@@ -103,27 +103,27 @@ public final class ExistingAdapter implements Adapter {
             processes.forEach(DrivenProcess::kill);
         }
         run.counts.protocol = PortCapabilities.PROTOCOL;
-        run.checker.adviseWith((divergence, why) -> PortMistakes.advise(run.checker, divergence, why));
-        run.checker.goOnAfterDivergences();
+        run.checker.setAdvisor((divergence, explanation) -> AdapterHints.advise(run.checker, divergence, explanation));
+        run.checker.continueAfterDivergences();
         AtomicInteger reads = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();
         for (int number = 1; number <= setup.nodes(); number++) {
             ExistingNode node = new ExistingNode(run, number, servers, reads);
             nodes.add(node);
             run.add(node);
-            node.startFirst();
+            node.bootstrap();
         }
         if (!nodes.stream().allMatch(ExistingNode::reportsState)) {
-            goWithoutStates(run);
+            runWithoutStates(run);
         }
         TraceHeader header = header(nodes, setup, run.witnesses());
         run.checker.start(header);
         int election = nodes.get(0).server().quorums(setup.nodes()).election();
         run.startRules(RuleMonitor.smallestQuorums(election, setup.nodes()));
-        nodes.forEach(node -> run.aside(node, () -> node.beginTrace(header)));
+        nodes.forEach(node -> run.runSideEffect(node, () -> node.beginTrace(header)));
     }
 
-    private void goWithoutStates(ClusterRun run) {
+    private void runWithoutStates(ClusterRun run) {
         for (String option : List.of(PortCapabilities.MEMBERS, PortCapabilities.SLICES)) {
             if (capabilities.with().contains(option)) {
                 throw needsStates(run, "the option " + option);
@@ -145,7 +145,7 @@ public final class ExistingAdapter implements Adapter {
                         + " drop that option");
     }
 
-    /** Creates the header of a run's trace, from what the servers have reported at their first start. */
+    /** Builds the trace header from the servers' initial states. */
     private TraceHeader header(List<ExistingNode> nodes, Setup setup, Set<String> witnesses) {
         Set<String> observes = new TreeSet<>(nodes.get(0).reportedFields());
         Map<String, Map<String, Object>> initial = new LinkedHashMap<>();

@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A server in a process that speaks version 3 of the protocol. Its messages and records are kept as JSON text. */
+/** A {@link RaftServer} proxy for an adapter process (protocol version 3). Messages and records stay JSON text. */
 final class ProcessServer implements RaftServer {
     private final DrivenProcess process;
     private final PortCapabilities capabilities;
 
     // Set by the first input.
-    private AnswerLine answers = new AnswerLine("", List.of());
+    private AnswerParser parser = new AnswerParser("", List.of());
     private AnswerBudget budget = new AnswerBudget(List.of());
-    private Deeds actions = new Deeds();
+    private Deeds effects = new Deeds();
 
     ProcessServer(DrivenProcess process, PortCapabilities capabilities) {
         this.process = process;
@@ -34,18 +34,18 @@ final class ProcessServer implements RaftServer {
     private void ask(String input) {
         String answer = process.ask(input);
         try {
-            answers.read(answer, actions);
-            budget.spend(input, answer, actions.recorded());
+            parser.read(answer, effects);
+            budget.spend(input, answer, effects.recorded());
         } catch (ProtocolException e) {
             throw RunAborted.malformed(input, e, answer);
         }
     }
 
     @Override
-    public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-        actions = deeds;
+    public void start(Config config, List<String> with, List<?> disk, Deeds recorder) {
+        effects = recorder;
         budget = new AnswerBudget(disk);
-        answers = new AnswerLine(config.id(), config.servers());
+        parser = new AnswerParser(config.id(), config.servers());
         StartInput start = new StartInput(config);
         start.put("voters", config.voters().sets());
         start.put("with", with);
@@ -120,16 +120,16 @@ final class ProcessServer implements RaftServer {
 
     @Override
     public StateFields state() {
-        return answers.state();
+        return parser.state();
     }
 
     @Override
     public List<Entry> firstLog() {
-        return answers.firstLog();
+        return parser.firstLog();
     }
 
     @Override
     public boolean isWitness() {
-        return answers.isWitness();
+        return parser.isWitness();
     }
 }

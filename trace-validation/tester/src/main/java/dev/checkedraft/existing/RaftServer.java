@@ -9,13 +9,12 @@ import dev.checkedraft.trace.StateFields;
 import java.util.List;
 
 /**
- * A server of an existing Raft implementation, which is tested without changes. Implement these methods on top of
- * yours, with its transport, storage and clock replaced. {@code Conformance.drive} then simulates network, disks and
- * time.
+ * The adapter interface for testing an unmodified Raft implementation. Implement it on top of your server, with its
+ * transport, storage and clock replaced. {@code Conformance.drive} then simulates the network, disks and time.
  *
  * <p>Each method handles its input completely before it returns, in the calling thread, and reports all effects to the
  * {@link Deeds} given to {@link #start}. Different threads may use different servers, but only one thread at a time
- * uses a server. An exception counts as a crash of the server and fails the test, so do not throw one to refuse a
+ * uses a server. An exception counts as a crash of the server and fails the test, so do not throw one to reject a
  * request.
  */
 public interface RaftServer {
@@ -37,7 +36,7 @@ public interface RaftServer {
     /** A message arrives. */
     void receive(Object message);
 
-    /** A client proposes a value. A server that is not the leader may refuse, drop or forward it. */
+    /** A client proposes a value. A server that is not the leader may reject, drop or forward it. */
     void propose(String value);
 
     /**
@@ -53,10 +52,7 @@ public interface RaftServer {
         return List.of();
     }
 
-    /**
-     * Whether the server, once started, is a witness: it votes and acknowledges entries, but gets and stores only their
-     * terms, and changes of voters.
-     */
+    /** Whether the started server is a witness, which votes and acknowledges entries but stores no values. */
     default boolean isWitness() {
         return false;
     }
@@ -66,20 +62,20 @@ public interface RaftServer {
         return List.of();
     }
 
-    /** Whether a server uses new voters once they are in its log, not only once they are committed. */
+    /** Whether a membership change takes effect when appended, as opposed to when committed. */
     default boolean changesVotersOnAppend() {
         return true;
     }
 
     /**
-     * Whether the implementation relies on links that keep the order of messages, deliver none twice, and deliver none
-     * to a later incarnation of a server. The simulated network then does the same. It may still lose messages.
+     * Whether the implementation needs FIFO links that neither duplicate messages nor deliver them across a restart.
+     * The simulated network then guarantees that, but may still drop messages.
      */
     default boolean needsOrderedLinks() {
         return false;
     }
 
-    /** The sizes of the quorums that elect a leader and commit an entry, for this number of voters. */
+    /** The election and commit quorum sizes for this number of voters. */
     default Quorums quorums(int voters) {
         return Quorums.majorities(voters);
     }
@@ -87,22 +83,19 @@ public interface RaftServer {
     /** The election timeout elapses now. If this does nothing, the clock ticks instead until it does. */
     default void electionTimeout() {}
 
-    /** Asks for a change to these voters. */
+    /** Requests a membership change. */
     default void changeVoters(Voters next) {}
 
-    /** Asks for a transfer of leadership to another server. */
+    /** Requests a leadership transfer. */
     default void transfer(String to) {}
 
-    /** A client reads, without an entry in the log. Report the progress of the read with {@link Deeds#read}. */
+    /** Starts a read that bypasses the log. Report its progress with {@link Deeds#read}. */
     default void read(String name) {}
 
-    /** Asks to replace the applied entries by a snapshot. */
+    /** Requests log compaction up to the last applied entry. */
     default void compact() {}
 
-    /**
-     * An AppendEntries arrives that the test created in the name of a leader, so that there is no native message for
-     * it.
-     */
+    /** Delivers a synthetic AppendEntries, which the tester has created and which has no native form. */
     default void receiveSlice(AppendEntries message) {}
 
     /**

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The messages that have arrived at a server since its last start, which it may handle later. */
+/** Remembers the messages delivered to a server since its last start, because it may handle them later. */
 final class ReceivedMessages {
     private final List<Sent> received = new ArrayList<>();
 
@@ -24,40 +24,40 @@ final class ReceivedMessages {
         received.add(message);
     }
 
-    /** The earlier message that a server handles now, in terms of the spec; null if the spec has no such message. */
+    /** The description of the queued message that the server now handles; null if it has none. */
     @Nullable
     ReportedMessage find(Handles handles) {
-        Sent sent = meant(handles);
+        Sent sent = lookUp(handles);
         if (sent == null) {
             throw RunAborted.misbehaved("handles a message that it has not received since it started: "
                     + JsonFields.shorten(String.valueOf(handles.message())));
         }
-        return sent.is;
+        return sent.description;
     }
 
-    /** For each action that names an earlier message, that message. */
-    Map<Deed, Sent> handledIn(List<Deed> deeds) {
+    /** Maps each {@code Handles} effect to the message that it refers to. */
+    Map<Deed, Sent> handledIn(List<Deed> effects) {
         Map<Deed, Sent> handled = new HashMap<>();
-        for (Deed deed : deeds) {
-            Sent sent = deed instanceof Handles handles ? meant(handles) : null;
+        for (Deed effect : effects) {
+            Sent sent = effect instanceof Handles handles ? lookUp(handles) : null;
             if (sent != null) {
-                handled.put(deed, sent);
+                handled.put(effect, sent);
             }
         }
         return handled;
     }
 
-    private @Nullable Sent meant(Handles handles) {
+    private @Nullable Sent lookUp(Handles handles) {
         for (int k = received.size() - 1; k >= 0; k--) {
-            if (isMeant(received.get(k), handles.message())) {
+            if (matches(received.get(k), handles.message())) {
                 return received.get(k);
             }
         }
         return null;
     }
 
-    /** Whether a server means this message by what it received. Processes may write the same JSON in another way. */
-    private static boolean isMeant(Sent sent, Object received) {
+    /** Compares JSON by value, since an adapter process may serialize the same message differently. */
+    private static boolean matches(Sent sent, Object received) {
         Object message = sent.message instanceof ExistingNode.Slice slice ? slice.message() : sent.message;
         if (!(received instanceof String text)) {
             return message == received || message.equals(received);

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The disk of an existing Raft's server: its records, which of them a crash would lose, and the log in them. */
+/** A server's simulated disk. It tracks the written records, which of them are durable, and the log they form. */
 final class SimulatedDisk {
     private final List<Written> records = new ArrayList<>();
     private final Set<Written> durable = new HashSet<>();
@@ -28,15 +28,15 @@ final class SimulatedDisk {
 
     private int snapshotEnd = 0;
 
-    /** The entries of snapshots that the log had when they were written. A crash may lose them from the log alone. */
-    private final Map<Written, List<Entry>> covered = new HashMap<>();
+    /** The log entries that each snapshot covered when written. The snapshot preserves them across a crash. */
+    private final Map<Written, List<Entry>> snapshotEntries = new HashMap<>();
 
     void setInitialLog(List<Entry> entries) {
         initialLog = List.copyOf(entries);
         log.addAll(initialLog);
     }
 
-    /** The log after all records, durable or not, and changes in memory. */
+    /** The log including unsynced writes and in-memory changes. */
     List<Entry> log() {
         return log;
     }
@@ -47,7 +47,7 @@ final class SimulatedDisk {
         return last == 0 || (last <= log.size() && log.get((int) last - 1).term() == message.lastTerm());
     }
 
-    /** Up to this index, the log is only known from a snapshot. */
+    /** The last index whose entry is known only from a snapshot. */
     int snapshotEnd() {
         return snapshotEnd;
     }
@@ -58,27 +58,27 @@ final class SimulatedDisk {
     }
 
     /** Whether a write or a change in memory leaves no gap in the log. */
-    boolean fits(Deeds.Deed deed) {
-        if (deed instanceof Written written) {
+    boolean fits(Deeds.Deed effect) {
+        if (effect instanceof Written written) {
             return written.log == null || written.log.from() <= Math.max(log.size(), written.snapshotIndex) + 1;
         }
-        return !(deed instanceof Deeds.Changed changed) || changed.log().from() <= log.size() + 1;
+        return !(effect instanceof Deeds.Changed changed) || changed.log().from() <= log.size() + 1;
     }
 
-    /** Carries out a write, a sync or a change in memory, which a crash undoes. Ignores other actions. */
-    void carryOut(Deeds.Deed deed) {
-        if (deed instanceof Written written) {
+    /** Applies a write, an fsync or an in-memory log change. Ignores other effects. */
+    void apply(Deeds.Deed effect) {
+        if (effect instanceof Written written) {
             write(written);
-        } else if (deed instanceof Deeds.Changed changed) {
+        } else if (effect instanceof Deeds.Changed changed) {
             applyToLog(changed.log());
-        } else if (deed instanceof Deeds.Synced synced) {
+        } else if (effect instanceof Deeds.Synced synced) {
             sync(synced.file());
         }
     }
 
     private void write(Written record) {
         if (hasLastEntry(record)) {
-            covered.put(record, List.copyOf(log.subList(0, (int) record.snapshotIndex)));
+            snapshotEntries.put(record, List.copyOf(log.subList(0, (int) record.snapshotIndex)));
         }
         records.add(record);
         unsynced.add(record);
@@ -94,7 +94,7 @@ final class SimulatedDisk {
     private void applyToLog(Written record) {
         int index = (int) record.snapshotIndex;
         if (index > 0 && !hasLastEntry(record)) {
-            List<Entry> known = covered.get(record);
+            List<Entry> known = snapshotEntries.get(record);
             log.subList(0, Math.min(index, log.size())).clear();
             log.addAll(
                     0, known == null ? Collections.nCopies(index, new Entry(record.snapshotTerm, Entry.NO_OP)) : known);
@@ -123,8 +123,8 @@ final class SimulatedDisk {
         makeDurable(unsynced.subList(0, Math.min(count, unsynced.size())));
     }
 
-    private void makeDurable(List<Written> some) {
-        durable.addAll(some);
+    private void makeDurable(List<Written> batch) {
+        durable.addAll(batch);
         unsynced.removeIf(durable::contains);
     }
 

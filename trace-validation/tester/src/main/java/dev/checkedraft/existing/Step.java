@@ -13,20 +13,17 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A step of the spec.
+ * The effects of a server that make up one step of the spec.
  *
- * @param after the fields of the state that go into the trace
- * @param input the message that it handles; null if it handles none
+ * @param after the state to trace after the step
+ * @param input the handled message; null if there is none
  */
-record Step(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input, Effect effect) {
-    enum Effect {
-        SOME,
-        /**
-         * The server became a follower or removed conflicting entries, but has not yet written the vote or the entries
-         * that the message asks for.
-         */
+record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage input, Outcome outcome) {
+    enum Outcome {
+        CHANGED,
+        /** The server stepped down or truncated its log, but has not yet written the vote or the entries. */
         UNFINISHED,
-        /** A server that does not lead learned the commit index from a message that the spec does not have. */
+        /** A non-leader learned the commit index from a message outside the spec. */
         LEARNS_COMMIT_INDEX,
         /** The step changed nothing. The server may only have queued the message. */
         NONE,
@@ -38,32 +35,32 @@ record Step(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input
         }
     }
 
-    static boolean isChange(Deed deed) {
-        return deed instanceof Written || deed instanceof Changed;
+    static boolean isChange(Deed effect) {
+        return effect instanceof Written || effect instanceof Changed;
     }
 
-    static boolean changesLog(Deed deed) {
-        return deed instanceof Changed
-                || (deed instanceof Written written && (written.log != null || written.snapshotIndex > 0));
+    static boolean changesLog(Deed effect) {
+        return effect instanceof Changed
+                || (effect instanceof Written written && (written.log != null || written.snapshotIndex > 0));
     }
 
-    /** Whether an action is a write that removes entries without adding any. */
-    static boolean isRemoval(Deed deed) {
-        LogChange log = deed instanceof Written written && written.snapshotIndex == 0 ? written.log : null;
+    /** Whether an effect truncates the log without appending. */
+    static boolean isRemoval(Deed effect) {
+        LogChange log = effect instanceof Written written && written.snapshotIndex == 0 ? written.log : null;
         return log != null && log.entries().isEmpty();
     }
 
     List<Written> writes() {
         List<Written> writes = new ArrayList<>();
-        for (Deed deed : deeds) {
-            if (deed instanceof Written written) {
+        for (Deed effect : effects) {
+            if (effect instanceof Written written) {
                 writes.add(written);
             }
         }
         return writes;
     }
 
-    /** Whether this step may have caused a message that is sent later. */
+    /** Whether this step could have caused a message that is sent later. */
     boolean causes(ReportedMessage message) {
         return message.isResponse()
                 ? isAnsweredBy(message)
@@ -73,7 +70,7 @@ record Step(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input
                 : ReportedState.of(after).maySend(message);
     }
 
-    /** Whether a response has the receiver and the type that fit this step's input. */
+    /** Whether a response's recipient and type match this step's input. */
     boolean isAnsweredBy(ReportedMessage response) {
         return input != null && response.isResponseTo(input);
     }
@@ -84,18 +81,18 @@ record Step(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input
             return true;
         }
         return input != null
-                && effect != Effect.UNFINISHED
-                && effect != Effect.LACKS_ENTRIES
+                && outcome != Outcome.UNFINISHED
+                && outcome != Outcome.LACKS_ENTRIES
                 && input.term() == response.term()
                 && response.matchIndex() <= input.lastIndex();
     }
 
-    /** Whether it sends a response of its own term. Those of older terms belong to earlier steps. */
+    /** Whether the step sends a response in its own term. Responses in older terms belong to earlier steps. */
     boolean hasResponse() {
-        return deeds.stream()
-                .anyMatch(deed -> deed instanceof Sent sent
-                        && sent.is != null
-                        && sent.is.isResponse()
-                        && sent.is.term() == ReportedState.of(after).currentTerm());
+        return effects.stream()
+                .anyMatch(effect -> effect instanceof Sent sent
+                        && sent.description != null
+                        && sent.description.isResponse()
+                        && sent.description.term() == ReportedState.of(after).currentTerm());
     }
 }

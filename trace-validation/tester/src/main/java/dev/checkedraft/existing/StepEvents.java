@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Writes the trace events of a server's steps. */
+/** Converts a server's {@link Step}s to trace events and passes them to the {@link SpecChecker}. */
 final class StepEvents {
     private final String name;
     private final Emitter emitter;
@@ -34,7 +34,7 @@ final class StepEvents {
     /** The state after the last step that was traced. */
     private StateFields lastTraced;
 
-    /** The message of a step of which a crash has left only some writes; null if there is none. */
+    /** The input of a step that a crash has left partly written; null if there is none. */
     private @Nullable ReportedMessage interrupted = null;
 
     /** The fields of all responses that were traced. */
@@ -69,7 +69,7 @@ final class StepEvents {
         }
         StateFields traced = states.of(lastState, after, null);
         if (resumes) {
-            // To the others, it has only paused. The spec requires the same log, and the votes of a quorum.
+            // To its peers, the leader has only paused. The spec requires the same log and a quorum of votes.
             begin(ReportedState.of(lastTraced).leads() ? null : interrupted);
             emitter.state(traced);
             emitter.end(ReportedState.of(lastTraced).leads() ? TraceAction.IGNORE : null);
@@ -84,7 +84,7 @@ final class StepEvents {
         return ReportedState.of(lastTraced).currentTerm();
     }
 
-    /** Whether a state has another term or vote than the trace. */
+    /** Whether a state's term or vote differs from the last traced one. */
     boolean hasOtherVote(StateFields state) {
         return ReportedState.of(state).currentTerm() != tracedTerm()
                 || !Objects.equals(
@@ -92,7 +92,7 @@ final class StepEvents {
                         ReportedState.of(lastTraced).votedFor());
     }
 
-    /** Whether a message depends on no other term or vote than the trace has. */
+    /** Whether a message is consistent with the last traced term and vote. */
     boolean fitsTracedTermAndVote(ReportedMessage message) {
         if (message.isOfElection() && !message.refuses()) {
 
@@ -118,40 +118,40 @@ final class StepEvents {
     /**
      * Traces a step.
      *
-     * @param end how many actions the server completed
-     * @param isStored whether all its writes are durable, although the server may not know that yet
+     * @param end how many effects the server completed
+     * @param isDurable whether all its writes are durable, although the server may not know that yet
      */
-    void trace(Step step, int end, boolean isStored) {
+    void trace(Step step, int end, boolean isDurable) {
         traceSkippedTerms(step);
         boolean onlyRaisesTerm = onlyRaisesTerm(step);
         begin(onlyRaisesTerm ? null : step.input());
-        for (int k = 0; k < step.deeds().size(); k++) {
-            Deed deed = step.deeds().get(k);
-            if (deed instanceof Written written) {
+        for (int k = 0; k < step.effects().size(); k++) {
+            Deed effect = step.effects().get(k);
+            if (effect instanceof Written written) {
                 traceWrite(written);
-            } else if (deed instanceof Changed changed) {
+            } else if (effect instanceof Changed changed) {
                 emitter.changed(changed.log());
-            } else if (deed instanceof Synced && (k < end || isStored)) {
+            } else if (effect instanceof Synced && (k < end || isDurable)) {
                 emitter.flushed();
-            } else if (deed instanceof Sent sent && sent.is != null && (k < end || isStored)) {
-                traceSend(step, sent.is);
+            } else if (effect instanceof Sent sent && sent.description != null && (k < end || isDurable)) {
+                traceSend(step, sent.description);
             }
         }
-        if (isStored) {
+        if (isDurable) {
             emitter.flushed();
         }
         traceMissingResponse(step);
         emitter.state(step.after());
-        emitter.end(onlyRaisesTerm || step.effect() == Step.Effect.LEARNS_COMMIT_INDEX ? TraceAction.IGNORE : null);
+        emitter.end(onlyRaisesTerm || step.outcome() == Step.Outcome.LEARNS_COMMIT_INDEX ? TraceAction.IGNORE : null);
         lastTraced = step.after();
     }
 
     /** Traces a step that only sends messages, in the state after the last traced step. */
-    void traceWithoutChange(List<Deed> deeds, @Nullable ReportedMessage input) {
-        trace(new Step(deeds, lastTraced, input, Step.Effect.NONE), deeds.size(), false);
+    void traceWithoutChange(List<Deed> effects, @Nullable ReportedMessage input) {
+        trace(new Step(effects, lastTraced, input, Step.Outcome.NONE), effects.size(), false);
     }
 
-    /** Traces that a server which skips terms in an election has first entered the term before. */
+    /** If a candidate skips terms, first traces a step to the term just before its new one. */
     private void traceSkippedTerms(Step step) {
         long before = ReportedState.of(step.after()).currentTerm() - 1;
         if (step.input() == null
@@ -162,7 +162,7 @@ final class StepEvents {
         }
     }
 
-    /** Traces the new term of a follower that has stored it, and is still storing its vote. */
+    /** Traces a follower's new term once that is durable, while its vote is still being persisted. */
     void traceDurableTerm(Step step) {
         Long term = ReportedState.of(step.after()).currentTerm();
         if (term > tracedTerm()
@@ -184,8 +184,8 @@ final class StepEvents {
     }
 
     /**
-     * Whether a step does nothing but adopt a newer term: from a message that the spec does not have, such as a PreVote,
-     * or from a RequestVote that the server decides once the term is stored.
+     * Whether a step only adopts a newer term, either from a message outside the spec, such as a PreVote, or from a
+     * RequestVote that the server answers once the term is durable.
      */
     private boolean onlyRaisesTerm(Step step) {
         ReportedState after = ReportedState.of(step.after());
@@ -199,19 +199,16 @@ final class StepEvents {
                 && after.currentTerm() > tracedTerm()
                 && after.follows()
                 && after.hasNoVote()
-                && step.deeds().stream().noneMatch(deed -> deed instanceof Sent sent && sent.is != null);
+                && step.effects().stream().noneMatch(effect -> effect instanceof Sent sent && sent.description != null);
     }
 
-    /**
-     * Traces a message of a step. A response to a request of an earlier step has an event of its own if the server's term
-     * has changed since, unless it repeats another response.
-     */
+    /** Traces a sent message. A delayed response from an earlier term gets its own event, unless it is a retry. */
     private void traceSend(Step step, ReportedMessage message) {
         boolean isNew = !message.isResponse() || responses.add(message);
-        boolean isOfOtherInput =
+        boolean isForOtherInput =
                 message.term() != ReportedState.of(step.after()).currentTerm()
                         || (step.input() != null && !step.isAnsweredBy(message));
-        if (!isNew && isOfOtherInput && !specChecker.isStrict()) {
+        if (!isNew && isForOtherInput && !specChecker.isStrict()) {
             // It is not the response to this step's input, even if it goes to the same server.
             return;
         } else if (message.isResponse() && isNew && message.term() < tracedTerm() && !step.isAnsweredBy(message)) {
@@ -240,22 +237,22 @@ final class StepEvents {
                 && !input.isOfElection()
                 && !input.isResponse()
                 && !specChecker.isStrict()
-                && (!disk.isSynced() || step.deeds().stream().anyMatch(Step::isChange))
+                && (!disk.isSynced() || step.effects().stream().anyMatch(Step::isChange))
                 && !step.hasResponse()
                 && ReportedState.of(step.after()).follows()
                 && input.term() == ReportedState.of(step.after()).currentTerm()) {
-            // In the spec, a follower that only removes conflicting entries refuses the message.
-            boolean onlyRemoves = step.deeds().stream().anyMatch(Step::isRemoval)
-                    && (step.effect() == Step.Effect.UNFINISHED || !disk.hasEntries(input));
+            // In the spec, a follower that only removes conflicting entries rejects the message.
+            boolean onlyRemoves = step.effects().stream().anyMatch(Step::isRemoval)
+                    && (step.outcome() == Step.Outcome.UNFINISHED || !disk.hasEntries(input));
             emitter.send(
                     MessageFields.appendEntriesResponse(input.term(), name, input.from(), !onlyRemoves, 0), () -> {});
         }
     }
 
-    /** Traces events of reads. They change no state, so they come after the step. */
-    void traceReads(List<Deed> deeds, StateFields lastState) {
-        for (Deed deed : deeds) {
-            if (deed instanceof Told read) {
+    /** Traces read events. They change no state, so they come after the step. */
+    void traceReads(List<Deed> effects, StateFields lastState) {
+        for (Deed effect : effects) {
+            if (effect instanceof Told read) {
                 Long index = read.index();
                 if (index == null) {
                     checkKnowsCommitted(read, lastState);
@@ -267,7 +264,7 @@ final class StepEvents {
         }
     }
 
-    /** The validator cannot see that a leader has forgotten commits in a restart, since the trace keeps them. */
+    /** Detects stale reads after a restart has lowered the commit index, which the trace does not show. */
     private void checkKnowsCommitted(Told read, StateFields lastState) {
         long forgotten = states.forgottenCommits(lastState);
         if (forgotten > 0 && read.event().answersRead()) {

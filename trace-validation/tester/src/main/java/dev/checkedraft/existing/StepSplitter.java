@@ -20,18 +20,18 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Splits what a server did between two reported states into the steps of AnyRaft.tla that it consists of. */
+/** Splits the effects between two reported states of a server into steps of AnyRaft.tla. */
 final class StepSplitter {
-    /** Actions, the state after them, and the message that they handle; null if they handle none. */
+    /** A sequence of effects, the resulting state, and the handled message or null. */
     record Part(
-            List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {}
+            List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {}
 
     private final SimulatedDisk disk;
 
     /** Whether steps are checked against Raft.tla, whose leader handles a response in one step. */
     private final boolean isStrict;
 
-    /** Whether a change of voters takes effect only once it is committed. */
+    /** Whether a membership change takes effect only once it is committed. */
     private final boolean votersWaitForCommit;
 
     StepSplitter(@Nullable Membership membership, SimulatedDisk disk, boolean isStrict) {
@@ -42,22 +42,22 @@ final class StepSplitter {
 
     /** @param lastState the state before */
     List<Part> split(StateFields lastState, Part whole) {
-        List<Deed> deeds = whole.deeds();
+        List<Deed> effects = whole.effects();
         StateFields after = whole.after();
         ReportedMessage input = whole.input();
-        String role = roleBeforeStepDown(lastState, deeds, after, input);
+        String role = roleBeforeStepDown(lastState, effects, after, input);
         if (role != null) {
-            List<Part> parts = new ArrayList<>(
-                    split(lastState, new Part(deeds, after.without("matchIndex").role(role), input)));
+            List<Part> parts = new ArrayList<>(split(
+                    lastState, new Part(effects, after.without("matchIndex").role(role), input)));
             parts.add(new Part(List.of(), after, null));
             return parts;
         } else if (isStrict) {
             return List.of(whole);
         } else if (input == null) {
-            return atChangesOfVoters(lastState, whole);
+            return splitAtMembershipChanges(lastState, whole);
         }
-        StateFields first = stateAfterCounting(lastState, deeds, after, input);
-        if (lowersMatchOfSender(lastState, input, after)) {
+        StateFields first = stateAfterCounting(lastState, effects, after, input);
+        if (lowersMatchIndex(lastState, input, after)) {
             // If it has committed, it first counted the response, with a matchIndex that it does not report.
             boolean commits = ReportedState.of(after).commitIndex()
                     > ReportedState.of(lastState).commitIndex();
@@ -67,19 +67,19 @@ final class StepSplitter {
             return List.of(whole);
         }
         List<Part> parts = new ArrayList<>(List.of(new Part(List.of(), first, input)));
-        parts.addAll(atChangesOfVoters(first, new Part(deeds, after, null)));
+        parts.addAll(splitAtMembershipChanges(first, new Part(effects, after, null)));
         return parts;
     }
 
     /**
-     * Ends a step of a leader before each change of voters that it appends. By then it has committed what its messages
-     * say, and what the change requires if it commits that at all.
+     * Splits a leader's effects before each configuration entry that it appends. The intermediate commit index is the
+     * lowest that explains its messages and, if it ever gets that far, permits the change.
      */
-    private List<Part> atChangesOfVoters(StateFields lastState, Part whole) {
-        List<Deed> deeds = whole.deeds();
+    private List<Part> splitAtMembershipChanges(StateFields lastState, Part whole) {
+        List<Deed> effects = whole.effects();
         if (!ReportedState.of(lastState).leads()
                 || !ReportedState.of(whole.after()).leads()
-                || !changesVoters(deeds)) {
+                || !changesVoters(effects)) {
             return List.of(whole);
         }
         List<Part> parts = new ArrayList<>();
@@ -88,13 +88,13 @@ final class StepSplitter {
         long traced = ReportedState.of(lastState).commitIndex();
         long term = ReportedState.of(whole.after()).currentTerm();
         int from = 0;
-        for (int k = 0; k < deeds.size(); k++) {
-            List<Deed> deed = deeds.subList(k, k + 1);
-            if (changesVoters(deed)) {
-                long commit = Math.max(traced, Math.min(last, neededForChange(log, term)));
+        for (int k = 0; k < effects.size(); k++) {
+            List<Deed> current = effects.subList(k, k + 1);
+            if (changesVoters(current)) {
+                long commit = Math.max(traced, Math.min(last, requiredCommitIndex(log, term)));
                 int end = from;
                 for (; end < k; end++) {
-                    ReportedMessage message = deeds.get(end) instanceof Sent sent ? sent.is : null;
+                    ReportedMessage message = effects.get(end) instanceof Sent sent ? sent.description : null;
                     if (message != null && message.lastIndex() > log.size()) {
                         break; // a leader may send the change before it writes it
                     }
@@ -103,23 +103,23 @@ final class StepSplitter {
                 if (end > from || commit > traced) {
                     StateFields between =
                             whole.after().without(TraceEvent.VOTERS).commitIndex(commit);
-                    parts.add(new Part(deeds.subList(from, end), between, null));
+                    parts.add(new Part(effects.subList(from, end), between, null));
                 }
                 from = end;
                 traced = commit;
             }
-            log.addAll(appended(deed));
+            log.addAll(appended(current));
         }
-        parts.add(new Part(deeds.subList(from, deeds.size()), whole.after(), null));
+        parts.add(new Part(effects.subList(from, effects.size()), whole.after(), null));
         return parts;
     }
 
-    private static boolean changesVoters(List<Deed> deeds) {
-        return appended(deeds).stream().anyMatch(entry -> entry.voters() != null);
+    private static boolean changesVoters(List<Deed> effects) {
+        return appended(effects).stream().anyMatch(entry -> entry.voters() != null);
     }
 
-    /** The index that a leader must have committed to change the voters: the last change, and an entry of its term. */
-    private long neededForChange(List<Entry> log, long term) {
+    /** The commit index that a membership change requires: the previous change and an entry of this term. */
+    private long requiredCommitIndex(List<Entry> log, long term) {
         for (int index = log.size(); index > 0; index--) {
             Entry entry = log.get(index - 1);
             boolean beginsTerm =
@@ -132,7 +132,7 @@ final class StepSplitter {
     }
 
     /** Whether a step only makes the server a follower, perhaps of a newer term, which needs no message. */
-    static boolean isBeforeHandling(StateFields lastState, List<Deed> deeds, StateFields after) {
+    static boolean onlyStepsDown(StateFields lastState, List<Deed> effects, StateFields after) {
         ReportedState state = ReportedState.of(after);
         ReportedState before = ReportedState.of(lastState);
 
@@ -140,20 +140,20 @@ final class StepSplitter {
         return state.follows()
                 && state.commitIndex() == before.commitIndex()
                 && Objects.equals(state.votedFor(), isSameTerm ? before.votedFor() : "")
-                && deeds.stream()
-                        .allMatch(deed -> deed instanceof Synced
-                                || (deed instanceof Written written
+                && effects.stream()
+                        .allMatch(effect -> effect instanceof Synced
+                                || (effect instanceof Written written
                                         && written.log == null
                                         && written.snapshotIndex == 0));
     }
 
     /**
-     * The role in which a server acted before it stepped down in the same term, if these are two steps; otherwise null. A
-     * leader that has removed itself may commit and send its new commit index, a server may start an election while
-     * another thread makes it a follower, and a timer may expire during an input that cannot end a role.
+     * If a server acted and then stepped down in the same term, returns its role in between; otherwise null. This
+     * happens when a removed leader announces its last commit, when another thread demotes a new candidate, or when a
+     * timer fires during an input that cannot cause a step-down.
      */
     private static @Nullable String roleBeforeStepDown(
-            StateFields lastState, List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
+            StateFields lastState, List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
         if (!ReportedState.of(after).follows()) {
             return null;
         }
@@ -162,8 +162,8 @@ final class StepSplitter {
         if (input != null && !isNewTerm && !before.follows() && !mayEndRole(before, input)) {
             return before.role();
         }
-        for (Deed deed : deeds) {
-            ReportedMessage message = deed instanceof Sent sent ? sent.is : null;
+        for (Deed effect : effects) {
+            ReportedMessage message = effect instanceof Sent sent ? sent.description : null;
             if (message == null
                     || message.isResponse()
                     || message.term() != ReportedState.of(after).currentTerm()) {
@@ -189,8 +189,8 @@ final class StepSplitter {
         return message.isOfElection() ? !state.leads() : message.term() > own || (state.leads() && message.accepts());
     }
 
-    /** Whether a leader lowers the matchIndex at a refusal or a late response. In AnyRaft.tla, that is a separate step. */
-    private static boolean lowersMatchOfSender(StateFields lastState, ReportedMessage input, StateFields after) {
+    /** Whether a leader lowers matchIndex on a rejection or stale response. That is a separate spec step. */
+    private static boolean lowersMatchIndex(StateFields lastState, ReportedMessage input, StateFields after) {
         return input.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE
                 && ReportedState.of(after).leads()
                 && ReportedState.of(after).matchOfSender(input)
@@ -198,17 +198,17 @@ final class StepSplitter {
     }
 
     /**
-     * The state of a leader that has only counted a response, if it then does more; otherwise null. It may append
-     * entries, commit more by the voters that it has just committed, or lower the matchIndex of servers that it counted.
+     * The intermediate state of a leader that counts a response and then does more; otherwise null. It may go on to
+     * append entries, commit under a newly committed configuration, or lower a matchIndex.
      */
     private @Nullable StateFields stateAfterCounting(
-            StateFields lastState, List<Deed> deeds, StateFields after, ReportedMessage input) {
+            StateFields lastState, List<Deed> effects, StateFields after, ReportedMessage input) {
         if (!input.isResponse()
                 || input.term() != ReportedState.of(lastState).currentTerm()
                 || !ReportedState.of(after).leads()) {
             return null;
         }
-        List<Entry> appended = appended(deeds);
+        List<Entry> appended = appended(effects);
         StateFields counted = after.without(TraceEvent.VOTERS);
         long before = ReportedState.of(lastState).commitIndex();
         if (!ReportedState.of(lastState).leads()) {
@@ -226,8 +226,8 @@ final class StepSplitter {
                     .forEach((server, index) -> matches.merge(server, index, Math::max));
         }
         boolean lowers = !matches.equals(ReportedState.of(after).matchIndex());
-        // What it commits after a change that it appends now may depend on the new voters.
-        counted.commitIndex(first == commit && changesVoters(deeds) ? before : first);
+        // A commit after a newly appended membership change may depend on the new voters.
+        counted.commitIndex(first == commit && changesVoters(effects) ? before : first);
         if (lowers) {
             return counted.matchIndex(matches);
         }
@@ -235,16 +235,16 @@ final class StepSplitter {
         return doesMore ? counted : null;
     }
 
-    private static List<Entry> appended(List<Deed> deeds) {
+    private static List<Entry> appended(List<Deed> effects) {
         List<Entry> entries = new ArrayList<>();
-        for (Deed deed : deeds) {
-            LogChange change = deed instanceof Written written ? written.log : null;
+        for (Deed effect : effects) {
+            LogChange change = effect instanceof Written written ? written.log : null;
             entries.addAll(change == null ? List.of() : change.entries());
         }
         return entries;
     }
 
-    /** Where other voters take effect between two commit indexes; the higher one if they do not. */
+    /** The first index in the range whose commit activates a new configuration; {@code after} if there is none. */
     private long firstCommit(long before, long after) {
         return LongStream.range(before + 1, votersWaitForCommit ? after : 0)
                 .filter(index -> disk.log().get((int) index - 1).voters() != null)

@@ -23,8 +23,8 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Divides the actions of an existing Raft's server into steps, up to a crash, and traces each step once others can
- * know of it.
+ * Groups a server's effects into spec steps and decides when to trace each. A step is buffered until it is durable or
+ * externally visible, because a crash could otherwise still undo it.
  */
 final class StepTracer {
     private final StepEvents events;
@@ -36,17 +36,17 @@ final class StepTracer {
     private final StepSplitter splitter;
     private final ReceivedMessages received;
 
-    /** The steps that are not traced yet: a crash would lose their writes, and no other server knows of them. */
+    /** The buffered steps, which are neither durable nor externally visible. */
     private final Deque<Step> untraced = new ArrayDeque<>();
 
     /** The last state that the server reported. */
     private StateFields lastState;
 
     /** Whether a later step of the same answer may have this step's writes or its response. */
-    private boolean endsLater = false;
+    private boolean continuesLater = false;
 
-    /** Whether the server is handling a message that the spec does not have, such as a PreVote. */
-    private boolean handlesOtherMessage = false;
+    /** Whether the server is handling a message outside the spec, such as a PreVote. */
+    private boolean handlesNonSpecMessage = false;
 
     /**
      * @param firstLog the server's log after its first start
@@ -75,62 +75,66 @@ final class StepTracer {
     }
 
     /**
-     * Handles what the server did for an input.
+     * Processes the effects of one input.
      *
      * @param input the message that it handled, in terms of the spec; null for other inputs
      * @param crash where it crashed; null if it did not
      */
-    void handled(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input, @Nullable CrashWithin crash) {
+    void onEffects(
+            List<Deed> effects, StateFields after, @Nullable ReportedMessage input, @Nullable CrashWithin crash) {
         ReportedMessage handles = input;
-        int lastWrite = deeds.size() - 1;
-        while (lastWrite >= 0 && !(deeds.get(lastWrite) instanceof Written)) {
+        int lastWrite = effects.size() - 1;
+        while (lastWrite >= 0 && !(effects.get(lastWrite) instanceof Written)) {
             lastWrite--;
         }
         int from = 0;
-        for (int k = 0; k <= deeds.size(); k++) {
-            Deed deed = k == deeds.size() ? new Stepped(after) : deeds.get(k);
-            if (deed instanceof Handles next && k == from) {
-                handles = take(next); // the input itself has no effect yet
+        for (int k = 0; k <= effects.size(); k++) {
+            Deed effect = k == effects.size() ? new Stepped(after) : effects.get(k);
+            if (effect instanceof Handles next && k == from) {
+                handles = beginDeferred(next); // the input itself has no effect yet
                 from = k + 1;
-            } else if (deed instanceof Stepped || deed instanceof Handles) {
-                StateFields itsState = deed instanceof Stepped stepped ? stepped.state() : lastState;
-                List<Deed> step = deeds.subList(from, k);
-                endsLater = k < lastWrite || respondsAfterOtherMessage(deeds.subList(k, deeds.size()));
-                boolean waits = deed instanceof Stepped
+            } else if (effect instanceof Stepped || effect instanceof Handles) {
+                StateFields stepState = effect instanceof Stepped stepped ? stepped.state() : lastState;
+                List<Deed> step = effects.subList(from, k);
+                continuesLater = k < lastWrite || respondsAfterOtherMessage(effects.subList(k, effects.size()));
+                boolean waits = effect instanceof Stepped
                         && handles != null
                         && !isStrict
-                        && StepSplitter.isBeforeHandling(lastState, step, itsState)
-                        && respondsNext(deeds.subList(Math.min(k + 1, deeds.size()), deeds.size()), handles);
+                        && StepSplitter.onlyStepsDown(lastState, step, stepState)
+                        && respondsNext(effects.subList(Math.min(k + 1, effects.size()), effects.size()), handles);
                 ReportedMessage own = waits ? null : handles;
-                List<StepSplitter.Part> parts = splitter.split(lastState, new StepSplitter.Part(step, itsState, own));
-                if (crash != null && (crash.deeds() <= k || k == deeds.size())) {
+                List<StepSplitter.Part> parts = splitter.split(lastState, new StepSplitter.Part(step, stepState, own));
+                if (crash != null && (crash.deeds() <= k || k == effects.size())) {
                     traceCrashedStep(parts, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept());
                     return;
                 }
-                parts.forEach(part -> step(part.deeds(), part.after(), part.input()));
-                handles = deed instanceof Handles next ? take(next) : waits ? handles : null;
+                parts.forEach(part -> step(part.effects(), part.after(), part.input()));
+                handles = effect instanceof Handles next ? beginDeferred(next) : waits ? handles : null;
                 from = k + 1;
             }
         }
-        handlesOtherMessage = false;
+        handlesNonSpecMessage = false;
     }
 
-    private static boolean respondsAfterOtherMessage(List<Deed> deeds) {
-        return deeds.stream()
-                .dropWhile(deed -> !(deed instanceof Handles))
-                .anyMatch(deed -> deed instanceof Sent sent && sent.is != null && sent.is.isResponse());
+    private static boolean respondsAfterOtherMessage(List<Deed> effects) {
+        return effects.stream()
+                .dropWhile(effect -> !(effect instanceof Handles))
+                .anyMatch(effect ->
+                        effect instanceof Sent sent && sent.description != null && sent.description.isResponse());
     }
 
-    /** Whether the first step of these actions responds to a request, before it enters any later term. */
-    private boolean respondsNext(List<Deed> deeds, ReportedMessage request) {
-        return deeds.stream()
-                .takeWhile(deed -> !(deed instanceof Stepped)
-                        && !(deed instanceof Written written && isAfter(written.term, request))
-                        && !(deed instanceof Handles other && !isSame(request, received.find(other))))
-                .anyMatch(deed -> deed instanceof Sent sent && sent.is != null && sent.is.isResponseTo(request));
+    /** Whether the first step among these effects responds to a request, before entering a later term. */
+    private boolean respondsNext(List<Deed> effects, ReportedMessage request) {
+        return effects.stream()
+                .takeWhile(effect -> !(effect instanceof Stepped)
+                        && !(effect instanceof Written written && isAfter(written.term, request))
+                        && !(effect instanceof Handles other && !isSame(request, received.find(other))))
+                .anyMatch(effect -> effect instanceof Sent sent
+                        && sent.description != null
+                        && sent.description.isResponseTo(request));
     }
 
-    @SuppressWarnings("ReferenceEquality") // two messages with equal fields are still two
+    @SuppressWarnings("ReferenceEquality") // distinct messages may have equal fields
     private static boolean isSame(@Nullable ReportedMessage a, @Nullable ReportedMessage b) {
         return a == b;
     }
@@ -140,61 +144,60 @@ final class StepTracer {
                 && term > Math.max(request.term(), ReportedState.of(lastState).currentTerm());
     }
 
-    /** The server receives a message. */
-    void receives(Sent message) {
+    void onReceive(Sent message) {
 
-        handlesOtherMessage = message.is == null;
+        handlesNonSpecMessage = message.description == null;
     }
 
-    /** Begins to handle an earlier message, whose response then belongs to the next step, not to its arrival. */
-    private @Nullable ReportedMessage take(Handles handles) {
+    /** Starts handling a queued message. Its response then belongs to the next step, not to its delivery. */
+    private @Nullable ReportedMessage beginDeferred(Handles handles) {
         ReportedMessage message = received.find(handles);
-        handlesOtherMessage = message == null;
-        untraced.removeIf(step -> step.effect().isIdle() && step.deeds().isEmpty() && isSame(step.input(), message));
+        handlesNonSpecMessage = message == null;
+        untraced.removeIf(step -> step.outcome().isIdle() && step.effects().isEmpty() && isSame(step.input(), message));
         return message;
     }
 
-    /** Takes note of a complete step, and traces it once it may matter to others. */
-    private void step(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
-        carryOut(deeds);
-        List<Deed> own = withoutLateMessages(deeds, after);
-        Step.Effect effect = effect(own, after, input);
-        boolean hasVisibleDeed = deeds.stream().anyMatch(StepTracer::isVisible);
-        if (hasVisibleDeed) {
+    /** Buffers a complete step, and traces all steps that have become durable or visible. */
+    private void step(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
+        applyToDisk(effects);
+        List<Deed> own = withoutLateMessages(effects, after);
+        Step.Outcome outcome = classify(own, after, input);
+        boolean hasVisibleEffect = effects.stream().anyMatch(StepTracer::isVisible);
+        if (hasVisibleEffect) {
             traceUpToUnsyncedVote();
         }
-        if (own.size() == deeds.size() && isIndependent(own, after, input)) {
+        if (own.size() == effects.size() && isIndependent(own, after, input)) {
             events.traceWithoutChange(own, input);
             return;
         }
-        untraced.add(new Step(own, states.of(lastState, after, input), input, effect));
+        untraced.add(new Step(own, states.of(lastState, after, input), input, outcome));
         lastState = after;
-        if (hasVisibleDeed) {
-            traceSeenSteps();
+        if (hasVisibleEffect) {
+            traceVisibleSteps();
         }
-        boolean tracesAll = (disk.isSynced() && !endsLater) || hasVisibleDeed;
-        while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && !isStoringVote()) {
+        boolean tracesAll = (disk.isSynced() && !continuesLater) || hasVisibleEffect;
+        while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && !isPersistingVote()) {
             traceNextStep();
         }
     }
 
-    /** Traces what a message may depend on, although a vote is still being stored: idle steps, and a durable term. */
+    /** While a vote is being persisted, traces what a message may depend on: idle steps and a durable term. */
     private void traceUpToUnsyncedVote() {
-        while (!untraced.isEmpty() && untraced.element().effect().isIdle()) {
+        while (!untraced.isEmpty() && untraced.element().outcome().isIdle()) {
             traceNextStep();
         }
-        if (!isStrict && !untraced.isEmpty() && isStoringVote()) {
+        if (!isStrict && !untraced.isEmpty() && isPersistingVote()) {
             events.traceDurableTerm(untraced.element());
         }
     }
 
-    private Step.Effect effect(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
+    private Step.Outcome classify(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
         boolean lacksEntries = input != null && !disk.hasEntries(input);
-        if (deeds.stream().noneMatch(deed -> Step.isChange(deed) || isVisible(deed))
+        if (effects.stream().noneMatch(effect -> Step.isChange(effect) || isVisible(effect))
                 && after.map().equals(lastState.map())) {
-            return lacksEntries ? Step.Effect.LACKS_ENTRIES : Step.Effect.NONE;
+            return lacksEntries ? Step.Outcome.LACKS_ENTRIES : Step.Outcome.NONE;
         }
-        if (handlesOtherMessage
+        if (handlesNonSpecMessage
                 && input == null
                 && !isStrict
                 && !ReportedState.of(after).leads()
@@ -205,20 +208,18 @@ final class StepTracer {
                         .equals(ReportedState.of(lastState).role())
                 && ReportedState.of(after).commitIndex()
                         > ReportedState.of(lastState).commitIndex()) {
-            return Step.Effect.LEARNS_COMMIT_INDEX;
+            return Step.Outcome.LEARNS_COMMIT_INDEX;
         }
         boolean lacksVote =
                 input != null && input.isOfElection() && ReportedState.of(after).hasNoVote();
-        List<Deed> rest = deeds.stream().filter(deed -> !Step.isRemoval(deed)).toList();
-        boolean isUnfinished = (lacksEntries || lacksVote) && StepSplitter.isBeforeHandling(lastState, rest, after);
-        return isUnfinished ? Step.Effect.UNFINISHED : Step.Effect.SOME;
+        List<Deed> rest =
+                effects.stream().filter(effect -> !Step.isRemoval(effect)).toList();
+        boolean isUnfinished = (lacksEntries || lacksVote) && StepSplitter.onlyStepsDown(lastState, rest, after);
+        return isUnfinished ? Step.Outcome.UNFINISHED : Step.Outcome.CHANGED;
     }
 
-    /**
-     * Whether the oldest untraced step waits for the last sync of its term or vote. A crash would then leave only its
-     * earlier writes.
-     */
-    private boolean isStoringVote() {
+    /** Whether the oldest buffered step still awaits the fsync of its term or vote. */
+    private boolean isPersistingVote() {
         return untraced.element().writes().stream()
                         .anyMatch(written -> written.term != null && !disk.isDurable(written))
                 && untraced.stream()
@@ -228,10 +229,10 @@ final class StepTracer {
     }
 
     /**
-     * Whether a step only syncs, and sends messages that do not depend on a term or vote that is being stored, as
-     * another thread may do meanwhile. It is traced before that write, which a crash may still lose.
+     * Whether a step only fsyncs, or sends messages that do not depend on a pending term or vote write, as another
+     * thread may do. Such a step is traced before that write, which a crash may still lose.
      */
-    private boolean isIndependent(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
+    private boolean isIndependent(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
         if (isStrict || !waitsOnlyForTermOrVote()) {
             return false;
         }
@@ -240,47 +241,45 @@ final class StepTracer {
         boolean hasNoNewerInput = input == null || input.term() <= events.tracedTerm();
         return keepsState
                 && hasNoNewerInput
-                && deeds.stream().anyMatch(StepTracer::isVisible)
-                && deeds.stream().allMatch(this::fitsTrace);
+                && effects.stream().anyMatch(StepTracer::isVisible)
+                && effects.stream().allMatch(this::fitsTrace);
     }
 
-    /** Whether the untraced steps are storing another term or vote, and leave the log alone. */
+    /** Whether the buffered steps are persisting a new term or vote, without changing the log. */
     private boolean waitsOnlyForTermOrVote() {
         return !untraced.isEmpty()
-                && isStoringVote()
+                && isPersistingVote()
                 && events.hasOtherVote(untraced.element().after())
-                && untraced.stream().flatMap(step -> step.deeds().stream()).noneMatch(Step::changesLog);
+                && untraced.stream().flatMap(step -> step.effects().stream()).noneMatch(Step::changesLog);
     }
 
-    /** Whether an action is a sync, or a message that depends on no other term or vote than the trace has. */
-    private boolean fitsTrace(Deed deed) {
-        return deed instanceof Synced
-                || (deed instanceof Sent sent && (sent.is == null || events.fitsTracedTermAndVote(sent.is)));
+    /** Whether an effect is an fsync, or a message consistent with the last traced term and vote. */
+    private boolean fitsTrace(Deed effect) {
+        return effect instanceof Synced
+                || (effect instanceof Sent sent
+                        && (sent.description == null || events.fitsTracedTermAndVote(sent.description)));
     }
 
-    private void carryOut(List<Deed> deeds) {
-        for (Deed deed : deeds) {
-            if (!disk.fits(deed)) {
+    private void applyToDisk(List<Deed> effects) {
+        for (Deed effect : effects) {
+            if (!disk.fits(effect)) {
                 throw RunAborted.misbehaved("wrote log entries after a gap: its log has only "
                         + disk.log().size() + " entries");
             }
-            disk.carryOut(deed);
+            disk.apply(effect);
         }
     }
 
-    /** Whether a step that is not traced yet has a write that would survive a crash. */
+    /** Whether a buffered step has a durable write. */
     private boolean hasUntracedOnDisk() {
         return untraced.stream().flatMap(step -> step.writes().stream()).anyMatch(disk::isDurable);
     }
 
-    /**
-     * Moves messages to the earlier steps that caused them, if these are not traced yet. The server has sent them later,
-     * perhaps in a newer term, because it waited for its disk.
-     */
-    private List<Deed> withoutLateMessages(List<Deed> deeds, StateFields after) {
+    /** Moves messages that were held back for an fsync to the buffered steps that caused them. */
+    private List<Deed> withoutLateMessages(List<Deed> effects, StateFields after) {
         List<Deed> rest = new ArrayList<>();
-        for (Deed deed : deeds) {
-            ReportedMessage message = deed instanceof Sent sent ? sent.is : null;
+        for (Deed effect : effects) {
+            ReportedMessage message = effect instanceof Sent sent ? sent.description : null;
             Step cause = null;
             if (message != null
                     && (message.isResponse() || !ReportedState.of(after).maySend(message))) {
@@ -290,24 +289,24 @@ final class StepTracer {
                     cause = step.causes(message) && (cause == null || !isFirst) ? step : cause;
                 }
             }
-            (cause == null ? rest : cause.deeds()).add(deed);
+            (cause == null ? rest : cause.effects()).add(effect);
         }
         return rest;
     }
 
-    /** Whether no crash can undo the steps before this action. */
-    private static boolean isVisible(Deed deed) {
-        return (deed instanceof Synced synced && synced.file() == null)
-                || deed instanceof Told
-                || deed instanceof Applied
-                || (deed instanceof Sent sent && sent.is != null);
+    /** Whether an effect is externally visible, so that a crash cannot undo the steps before it. */
+    private static boolean isVisible(Deed effect) {
+        return (effect instanceof Synced synced && synced.file() == null)
+                || effect instanceof Told
+                || effect instanceof Applied
+                || (effect instanceof Sent sent && sent.description != null);
     }
 
-    /** Traces the steps up to the last one that others have seen. A crash may still undo later ones. */
-    private void traceSeenSteps() {
+    /** Traces the steps up to the last externally visible one. A crash may still undo later ones. */
+    private void traceVisibleSteps() {
         while (untraced.stream()
-                .flatMap(step -> step.deeds().stream())
-                .anyMatch(deed -> isVisible(deed) && !(deed instanceof Synced))) {
+                .flatMap(step -> step.effects().stream())
+                .anyMatch(effect -> isVisible(effect) && !(effect instanceof Synced))) {
             traceNextStep();
         }
     }
@@ -321,64 +320,65 @@ final class StepTracer {
 
     private void traceNextStep() {
         Step step = untraced.remove();
-        events.trace(step, step.deeds().size(), false);
-        events.traceReads(step.deeds(), lastState);
+        events.trace(step, step.effects().size(), false);
+        events.traceReads(step.effects(), lastState);
     }
 
     /**
      * Traces a step in which the server crashed.
      *
      * @param parts the steps of the spec that it consists of
-     * @param completedDeeds how many actions it completed before the crash
+     * @param completedEffects how many effects it completed before the crash
      * @param kept how many unsynced writes are not lost
      */
-    private void traceCrashedStep(List<StepSplitter.Part> parts, int completedDeeds, int kept) {
-        int acts = 0;
-        int end = completedDeeds;
-        int unfinished = parts.stream().mapToInt(part -> part.deeds().size()).sum();
-        for (; acts < parts.size() - 1; acts++) {
-            StepSplitter.Part part = parts.get(acts);
-            int size = part.deeds().size();
+    private void traceCrashedStep(List<StepSplitter.Part> parts, int completedEffects, int kept) {
+        int partIndex = 0;
+        int end = completedEffects;
+        int unfinished = parts.stream().mapToInt(part -> part.effects().size()).sum();
+        for (; partIndex < parts.size() - 1; partIndex++) {
+            StepSplitter.Part part = parts.get(partIndex);
+            int size = part.effects().size();
             if (size == 0 && unfinished > 0) {
-                // It remains only if some later action does.
+                // This step survives only if a later effect does.
                 StateFields traced = states.of(lastState, part.after(), part.input());
-                untraced.add(new Step(new ArrayList<>(), traced, part.input(), Step.Effect.SOME));
+                untraced.add(new Step(new ArrayList<>(), traced, part.input(), Step.Outcome.CHANGED));
                 lastState = part.after();
             } else if (size < end) {
-                step(part.deeds(), part.after(), part.input());
+                step(part.effects(), part.after(), part.input());
             } else {
                 break;
             }
             end -= size;
             unfinished -= size;
         }
-        List<Deed> deeds = parts.get(acts).deeds();
-        StateFields after = parts.get(acts).after();
-        ReportedMessage input = parts.get(acts).input();
-        carryOut(deeds.subList(0, end));
+        List<Deed> effects = parts.get(partIndex).effects();
+        StateFields after = parts.get(partIndex).after();
+        ReportedMessage input = parts.get(partIndex).input();
+        applyToDisk(effects.subList(0, end));
         StateFields tracedAfter = states.of(lastState, after, input);
         disk.syncOldest(kept);
-        List<Deed> completed = withoutLateMessages(deeds.subList(0, end), after);
-        // The confirmation of a read may leave in a message that the spec does not have.
-        boolean hasConfirmed =
-                completed.stream().dropWhile(deed -> !(deed instanceof Told)).anyMatch(Sent.class::isInstance);
-        boolean hasShown = hasConfirmed || completed.stream().anyMatch(this::outlivesCrash);
-        traceSeenSteps();
+        List<Deed> completed = withoutLateMessages(effects.subList(0, end), after);
+        // A read confirmation may be sent in a message outside the spec.
+        boolean hasConfirmed = completed.stream()
+                .dropWhile(effect -> !(effect instanceof Told))
+                .anyMatch(Sent.class::isInstance);
+        boolean isObservable = hasConfirmed || completed.stream().anyMatch(this::survivesCrash);
+        traceVisibleSteps();
         if (completed.stream().anyMatch(StepTracer::isVisible)) {
             traceSteps();
         }
         List<Deed> last = new ArrayList<>(completed);
-        last.addAll(deeds.subList(end, deeds.size()));
-        untraced.add(new Step(last, tracedAfter, input, Step.Effect.SOME));
-        // The last step remains if it has shown. Otherwise, the steps up to the last write on disk remain.
-        while (!untraced.isEmpty() && (hasShown || hasUntracedOnDisk())) {
+        last.addAll(effects.subList(end, effects.size()));
+        untraced.add(new Step(last, tracedAfter, input, Step.Outcome.CHANGED));
+        // The last step survives if it is observable. Otherwise, the steps up to the last durable write do.
+        while (!untraced.isEmpty() && (isObservable || hasUntracedOnDisk())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();
             List<Written> writes = step.writes();
-            boolean isStored = writes.stream().allMatch(disk::isDurable);
-            if ((hasShown && isLast) || isStored || hasUntracedOnDisk()) {
-                events.trace(step, isLast ? completed.size() : step.deeds().size(), isStored && !writes.isEmpty());
-                events.traceReads(isLast ? completed : step.deeds(), lastState);
+            boolean isDurable = writes.stream().allMatch(disk::isDurable);
+            if ((isObservable && isLast) || isDurable || hasUntracedOnDisk()) {
+                events.trace(step, isLast ? completed.size() : step.effects().size(), isDurable && !writes.isEmpty());
+                events.traceReads(isLast ? completed : step.effects(), lastState);
             } else {
                 events.traceDurableWrites(step);
                 break;
@@ -386,14 +386,14 @@ final class StepTracer {
         }
     }
 
-    /** Whether an action shows its whole step: a message that others may get, or a higher commit index on disk. */
-    private boolean outlivesCrash(Deed deed) {
-        return deed instanceof Written written
+    /** Whether an effect makes its whole step observable: a sent message, or a higher durable commit index. */
+    private boolean survivesCrash(Deed effect) {
+        return effect instanceof Written written
                 ? written.commitIndex > events.tracedCommit() && disk.isDurable(written)
-                : deed instanceof Sent sent && sent.is != null;
+                : effect instanceof Sent sent && sent.description != null;
     }
 
-    /** Whether a leader has reported a higher commit index than the trace has, so that a client may have its answer. */
+    /** Whether a buffered step advances a leader's commit index, which a client may already have seen. */
     private boolean hasUntracedCommit() {
         return untraced.stream()
                 .anyMatch(step -> ReportedState.of(step.after()).leads()
@@ -408,14 +408,14 @@ final class StepTracer {
         crash();
     }
 
-    /** Traces a crash. The steps that are not traced yet are lost, except for their durable writes. */
+    /** Traces a crash. Buffered steps are lost, except for their durable writes. */
     void crash() {
         if (hasUntracedOnDisk()) {
             events.traceDurableWrites(untraced.element());
         }
         events.crash();
         disk.crash();
-        handlesOtherMessage = false;
+        handlesNonSpecMessage = false;
         untraced.clear();
     }
 }

@@ -13,31 +13,31 @@ import java.util.Objects;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Selects what the trace gets of a server's reported states. */
+/** Normalizes a server's reported states for the trace, hiding harmless differences from the spec. */
 final class TracedStates {
     private final String name;
     private final SimulatedDisk disk;
 
-    /** The voters before any change; null if they do not change in this run. */
-    private final @Nullable Voters firstVoters;
+    /** The initial voters; null if this run has no membership changes. */
+    private final @Nullable Voters initialVoters;
 
-    /** Whether a change of voters takes effect only once it is committed. */
+    /** Whether a membership change takes effect only once it is committed. */
     private final boolean votersWaitForCommit;
 
     private final boolean isStrict;
 
     /**
-     * The least commit index in the trace since the last restart, whatever the server reports: that of its stored voters,
-     * or all that it had committed if it continues to lead.
+     * A lower bound on the traced commit index since the last restart: the index of the persisted configuration, or the
+     * previous commit index if the server resumed as leader.
      */
-    private long leastCommit = 0;
+    private long minCommitIndex = 0;
 
     /** A server's term, and the server in its votedFor. */
     private record Vote(long term, String server) {}
 
     /**
-     * Votes that nobody requested: the server has recorded its leader, or a vote that it heard of. They only keep it from
-     * voting for others, so the trace omits them, and the spec checks each grant against the votes that were requested.
+     * Votes that no candidate requested, as when a server records its leader in votedFor. They only prevent other
+     * votes, so the trace omits them. The spec still checks each granted vote.
      */
     private final Set<Vote> unrequested = new HashSet<>();
 
@@ -45,7 +45,7 @@ final class TracedStates {
         this.isStrict = isStrict;
         this.name = name;
         this.disk = disk;
-        firstVoters = membership == null ? null : membership.voters();
+        initialVoters = membership == null ? null : membership.voters();
         votersWaitForCommit = membership != null && !membership.onAppend();
     }
 
@@ -57,17 +57,17 @@ final class TracedStates {
         while (index > 0 && !Objects.equals(voters, log.get(index - 1).voters())) {
             index--;
         }
-        leastCommit = index;
+        minCommitIndex = index;
     }
 
-    /** The server restarts as the leader that it was, with this commit index. */
+    /** Records that the server resumes as leader after a restart, with this commit index. */
     void resumed(long committed) {
-        leastCommit = committed;
+        minCommitIndex = committed;
     }
 
     /** How far the trace's commit index is ahead of one that the server reports; 0 if it is not. */
     long forgottenCommits(StateFields reported) {
-        return Math.max(0, leastCommit - ReportedState.of(reported).commitIndex());
+        return Math.max(0, minCommitIndex - ReportedState.of(reported).commitIndex());
     }
 
     boolean isUnrequested(long term, @Nullable String vote) {
@@ -96,39 +96,39 @@ final class TracedStates {
     /**
      * The fields of a state that go into the trace: voters only if they change in this run, otherwise matchIndex. The
      * trace format cannot express that a leader drops the matchIndex of a removed server. The validator then derives
-     * matchIndex from acknowledgements, so it is only traced where a refusal raises it.
+     * matchIndex from acknowledgements, so it is only traced where a rejection raises it.
      *
      * @param input the message that the server handled since {@code before}; null if none
      */
     StateFields of(StateFields before, StateFields reported, @Nullable ReportedMessage input) {
         StateFields state = withoutUnrequestedVote(before, reported, input);
-        if (isStoringOwnVote(reported)) {
+        if (isPersistingOwnVote(reported)) {
             state = state.without("votedFor").votedFor(name);
         }
         if (forgottenCommits(reported) > 0) {
-            state = state.without("commitIndex").commitIndex(leastCommit);
+            state = state.without("commitIndex").commitIndex(minCommitIndex);
         }
-        if (firstVoters == null) {
+        if (initialVoters == null) {
             return state.without(TraceEvent.VOTERS);
-        } else if (hasUnusedVoters(before, reported) || mayBeStoringVoters(before, reported)) {
+        } else if (hasUnusedVoters(before, reported) || mayBePersistingVoters(before, reported)) {
             state = state.without(TraceEvent.VOTERS);
         }
-        boolean countsRefusal = input != null
+        boolean countsRejection = input != null
                 && input.refuses()
                 && !input.isOfElection()
                 && ReportedState.of(reported).matchOfSender(input)
                         > ReportedState.of(before).matchOfSender(input);
-        return countsRefusal ? state : state.without("matchIndex");
+        return countsRejection ? state : state.without("matchIndex");
     }
 
-    /** Whether a candidate has no vote while it waits for its disk. It stores its term first, and then its own vote. */
-    private boolean isStoringOwnVote(StateFields state) {
+    /** Whether a candidate is between persisting its term and persisting its own vote. */
+    private boolean isPersistingOwnVote(StateFields state) {
         ReportedState fields = ReportedState.of(state);
         return !isStrict && !disk.isSynced() && fields.role().equals("Candidate") && fields.hasNoVote();
     }
 
-    /** Whether a server keeps its voters while it waits for its disk. It may adopt new ones once they are stored. */
-    private boolean mayBeStoringVoters(StateFields before, StateFields state) {
+    /** Whether a server keeps its old configuration while writes are pending, and may switch after the fsync. */
+    private boolean mayBePersistingVoters(StateFields before, StateFields state) {
         return !isStrict
                 && !disk.isSynced()
                 && Objects.equals(
@@ -137,9 +137,8 @@ final class TracedStates {
     }
 
     /**
-     * Whether a follower reports voters that may differ from its log: its state machine applies changes later, or it has
-     * learned them when it was invited to join. It does not use them before it starts an election, and they are checked
-     * then.
+     * Whether a follower's configuration may differ from its log, because it applies changes late or learned them on
+     * joining. It does not use the configuration until it campaigns, which is when it is checked.
      */
     private boolean hasUnusedVoters(StateFields before, StateFields state) {
         ReportedState fields = ReportedState.of(state);
@@ -149,7 +148,7 @@ final class TracedStates {
         }
         return votersWaitForCommit
                 && (!voters.include(name)
-                        || Objects.equals(voters, firstVoters)
+                        || Objects.equals(voters, initialVoters)
                         || disk.snapshotEnd() > 0 // the voters before it are unknown
                         || Objects.equals(voters, ReportedState.of(before).voters())
                         || disk.log().stream()

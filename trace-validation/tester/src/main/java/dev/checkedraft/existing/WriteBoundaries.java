@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Finds the crashes within an input that leave different states on disk. */
+/** Enumerates the crash points within one input that leave distinct states on disk. */
 final class WriteBoundaries {
     private WriteBoundaries() {}
 
@@ -20,15 +20,15 @@ final class WriteBoundaries {
      *
      * @param unsynced the number of unsynced writes after each effect
      */
-    static List<CrashPoint> of(Input input, List<Deed> deeds, int[] unsynced) {
-        String shape = deeds.stream().map(WriteBoundaries::shape).collect(Collectors.joining());
+    static List<CrashPoint> of(Input input, List<Deed> effects, int[] unsynced) {
+        String shape = effects.stream().map(WriteBoundaries::shape).collect(Collectors.joining());
         List<CrashPoint> points = new ArrayList<>();
         boolean hasJustWritten = false;
-        for (int k = 0; k < deeds.size(); k++) {
-            Deed deed = deeds.get(k);
-            boolean writes = deed instanceof Written;
+        for (int k = 0; k < effects.size(); k++) {
+            Deed effect = effects.get(k);
+            boolean writes = effect instanceof Written;
             if (unsynced[k] > 0
-                    && (writes || deed instanceof Synced || (hasJustWritten && deed instanceof Deeds.Sent))) {
+                    && (writes || effect instanceof Synced || (hasJustWritten && effect instanceof Deeds.Sent))) {
                 points.add(
                         new CrashPoint(shape + points.size(), new CrashWithin(input, k + 1, writes ? unsynced[k] : 0)));
                 hasJustWritten = writes;
@@ -38,12 +38,12 @@ final class WriteBoundaries {
     }
 
     /** Numbered files, such as log segments, have the same shape. */
-    private static String shape(Deed deed) {
-        if (deed instanceof Written written) {
+    private static String shape(Deed effect) {
+        if (effect instanceof Written written) {
             return String.valueOf(written.file).replaceAll("[0-9]", "")
                     + (written.snapshotIndex > 0 ? "+snapshot" : "")
                     + (written.term != null ? "+term " : " ");
         }
-        return deed instanceof Synced ? "fsync " : "";
+        return effect instanceof Synced ? "fsync " : "";
     }
 }

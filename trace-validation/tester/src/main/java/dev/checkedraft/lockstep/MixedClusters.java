@@ -3,8 +3,8 @@ package dev.checkedraft.lockstep;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.JavaServer;
-import dev.checkedraft.lockstep.scenario.Dice;
-import dev.checkedraft.lockstep.scenario.ScenarioCluster;
+import dev.checkedraft.lockstep.scenario.SeededRandom;
+import dev.checkedraft.lockstep.scenario.SimulatedCluster;
 import dev.checkedraft.lockstep.scenario.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs clusters of Java servers and ports. At each start, a server is the one or the other, so that each also opens the
- * other's records. No answer is compared with the Java server's: only the checks of the {@link ScenarioCluster} count.
+ * Tests interoperability in clusters of Java servers and ports. Each restart picks an implementation at random, so each
+ * also reads the other's records. Only the {@link SimulatedCluster}'s checks apply; answers are not compared.
  */
 public final class MixedClusters implements AutoCloseable {
     private final ServerPort port;
@@ -42,8 +42,8 @@ public final class MixedClusters implements AutoCloseable {
     public void run(long seed) {
         transcript.clear();
         Map<String, ServerPort> used = new HashMap<>();
-        Dice choice = new Dice(~seed);
-        ScenarioCluster.runToRecovery(new Dice(seed), features, id -> {
+        SeededRandom choice = new SeededRandom(~seed);
+        SimulatedCluster.runToRecovery(new SeededRandom(seed), features, id -> {
             if (choice.oneIn(2)) {
                 return recorded(id + " (Java)", new JavaServer()::answer);
             }
@@ -57,7 +57,7 @@ public final class MixedClusters implements AutoCloseable {
 
     private ServerPort process(int number) {
         if (number == processes.size()) {
-            processes.add(port.another());
+            processes.add(port.newInstance());
         }
         return processes.get(number);
     }

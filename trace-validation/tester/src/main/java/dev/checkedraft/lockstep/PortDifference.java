@@ -2,7 +2,7 @@ package dev.checkedraft.lockstep;
 
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.lockstep.scenario.TestCase;
 import dev.checkedraft.port.Failure;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,44 +12,44 @@ import java.util.function.BooleanSupplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A life in which a port does not answer as the Java server does.
+ * A test case in which a port's answer differs from the Java server's.
  *
- * @param life it ends with the input whose answer differs, or with the batch in which the port has hung
- * @param answer the port's answer to that input; empty if it has failed
- * @param failure why there is no answer; null if there is one
+ * @param testCase the case, truncated after the differing input or the batch in which the port hung
+ * @param answer the port's answer to that input; empty if the port failed
+ * @param failure the reason for a missing answer; otherwise null
  */
-public record PortDifference(Life life, String answer, ServerPort.@Nullable Failed failure) {
-    /** So many bytes of inputs are sent without waiting for an answer. Every system's pipes hold them. */
+public record PortDifference(TestCase testCase, String answer, ServerPort.@Nullable Failed failure) {
+    /** The number of input bytes to pipeline. It fits the pipe buffer of every operating system. */
     private static final int BATCH_BYTES = 4_000;
 
     private static final int REPLAYS = 5;
 
-    /** Gives a port the inputs of a life. Returns the first difference; null if there is none. */
-    public static @Nullable PortDifference find(ServerPort port, Life life) {
-        PortDifference found = find(port, life, BATCH_BYTES);
+    /** Runs a test case on a port. Returns the first difference; null if there is none. */
+    public static @Nullable PortDifference find(ServerPort port, TestCase testCase) {
+        PortDifference found = find(port, testCase, BATCH_BYTES);
         if (found == null || !found.hasDied()) {
             return found;
         }
-        // The answers before its death were lost with their batch.
-        PortDifference exact = find(port, found.life, 0);
+        // The crash lost the whole batch's answers, so retry without batching.
+        PortDifference exact = find(port, found.testCase, 0);
         return exact == null ? found : exact;
     }
 
-    private static @Nullable PortDifference find(ServerPort port, Life life, int batchBytes) {
+    private static @Nullable PortDifference find(ServerPort port, TestCase testCase, int batchBytes) {
         int from = 0;
-        while (from < life.size()) {
-            int to = endOfBatch(life.inputs(), from, batchBytes);
+        while (from < testCase.size()) {
+            int to = endOfBatch(testCase.inputs(), from, batchBytes);
             List<String> answers;
             try {
-                answers = port.askAll(life.inputs().subList(from, to));
+                answers = port.askAll(testCase.inputs().subList(from, to));
             } catch (ServerPort.Failed e) {
-                return new PortDifference(life.first(to), "", e);
+                return new PortDifference(testCase.prefix(to), "", e);
             }
             for (int k = from; k < to; k++) {
                 String answer = answers.get(k - from);
-                String expected = life.answers().get(k);
+                String expected = testCase.answers().get(k);
                 if (!answer.equals(expected) && !Line.withoutComment(answer).equals(expected)) {
-                    return new PortDifference(life.first(k + 1), answer, null);
+                    return new PortDifference(testCase.prefix(k + 1), answer, null);
                 }
             }
             from = to;
@@ -71,55 +71,55 @@ public record PortDifference(Life life, String answer, ServerPort.@Nullable Fail
         return failure != null && failure.kind() == Failure.Kind.DIED;
     }
 
-    /** Whether the port has hung or written garbage. Each attempt to shorten that could take a whole deadline. */
+    /** Whether the port hung or wrote garbage. This is not shrunk, since each attempt could hit the timeout. */
     public boolean breaksProtocol() {
         return failure != null && !hasDied();
     }
 
     /**
-     * Removes inputs, first many at once, for as long as the port fails in the same way at the same kind of input.
+     * Shrinks the case while the port still fails in the same way on the same kind of input.
      *
-     * @param features those that the shorter life may need
-     * @param isOver whether to return the shortest one so far
+     * @param features those that the shorter test case may need
+     * @param shouldStop whether to return the shortest one so far
      */
-    public PortDifference shortened(ServerPort port, Set<Feature> features, BooleanSupplier isOver) {
+    public PortDifference shrink(ServerPort port, Set<Feature> features, BooleanSupplier shouldStop) {
         List<PortDifference> found = new ArrayList<>(List.of(this));
         if (!breaksProtocol()) {
-            Shortening.shorten(life.inputs(), isOver, fewer -> {
-                PortDifference other = find(port, Life.validPrefix(fewer, features));
-                if (other == null || !isLike(other)) {
+            InputShrinker.shrink(testCase.inputs(), shouldStop, fewer -> {
+                PortDifference other = find(port, TestCase.validPrefix(fewer, features));
+                if (other == null || !isSameFailure(other)) {
                     return null;
                 }
                 found.set(0, other);
-                return other.life.inputs();
+                return other.testCase.inputs();
             });
         }
         return found.get(0);
     }
 
-    /** Whether new processes of the port answer this life differently from one another. */
-    public boolean varies(ServerPort port) {
+    /** Whether fresh processes of the port disagree with each other on this case. */
+    public boolean isNondeterministic(ServerPort port) {
         Set<String> outcomes = new HashSet<>();
         for (int k = 0; k < REPLAYS && outcomes.size() < 2 && !breaksProtocol(); k++) {
-            try (ServerPort fresh = port.another()) {
-                PortDifference again = find(fresh, life);
+            try (ServerPort fresh = port.newInstance()) {
+                PortDifference again = find(fresh, testCase);
                 if (again == null) {
                     outcomes.add("agrees");
                 } else if (!again.breaksProtocol()) { // A timeout may be the machine's fault.
-                    outcomes.add(again.life.size() + " " + Line.withoutComment(again.answer));
+                    outcomes.add(again.testCase.size() + " " + Line.withoutComment(again.answer));
                 }
             }
         }
         return outcomes.size() > 1;
     }
 
-    private boolean isLike(PortDifference other) {
+    private boolean isSameFailure(PortDifference other) {
         return !other.breaksProtocol()
                 && hasDied() == other.hasDied()
                 && lastInput().equals(other.lastInput());
     }
 
     private String lastInput() {
-        return Line.of(life.inputs().get(life.size() - 1)).head();
+        return Line.of(testCase.inputs().get(testCase.size() - 1)).head();
     }
 }

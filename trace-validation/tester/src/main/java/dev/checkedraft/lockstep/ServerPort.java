@@ -3,8 +3,8 @@ package dev.checkedraft.lockstep;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.scenario.Life;
 import dev.checkedraft.lockstep.scenario.LongLines;
+import dev.checkedraft.lockstep.scenario.TestCase;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The process of a port of the server. It is started when it is needed, and again after it has failed. */
+/** The connection to a port of the whole server. Its process starts on demand, and restarts after a failure. */
 public final class ServerPort implements AutoCloseable {
     /** Interpreters, JVMs and build tools may take this long for their first answer. */
-    private static final Duration FIRST_ANSWER = Duration.ofSeconds(30);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     /** The length of the longest lines, for a port that can read them. */
     public static final int LONG_LINE = 1_000_000;
 
-    static final Life LONG_LINES = LongLines.of(LONG_LINE);
+    static final TestCase LONG_LINES = LongLines.of(LONG_LINE);
 
-    /** Thrown if the process hangs, ends or writes what is no answer. The message completes "the port ...". */
+    /** Thrown if the process hangs, exits or writes an invalid line. The message completes "the port ...". */
     public static final class Failed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -44,7 +44,7 @@ public final class ServerPort implements AutoCloseable {
             return kind;
         }
 
-        /** One line that says what has happened, and then the first and last that the process wrote to stderr. */
+        /** The error message, followed by the head and tail of the process's stderr. */
         public List<String> lines() {
             List<String> lines = new ArrayList<>(List.of("the port " + getMessage()));
             stderr.lines().forEach(line -> lines.add("  " + line));
@@ -56,22 +56,22 @@ public final class ServerPort implements AutoCloseable {
     private final Duration deadline;
     private @Nullable Pipe pipe = null;
 
-    /** The answer to the first input, which each process gets once. */
+    /** The answer to {@code features}, which is each process's first input. */
     private String listedFeatures = "";
 
     /** 0 until it is known. */
-    private int longestLine = 0;
+    private int maxLineLength = 0;
 
     private @Nullable String longLineFailure = null;
 
-    /** @param deadline how long it may take for an answer */
+    /** @param deadline the response timeout */
     public ServerPort(Pipe.Launcher launcher, Duration deadline) {
         this.launcher = launcher;
         this.deadline = deadline;
     }
 
-    /** The same port in a process of its own. */
-    ServerPort another() {
+    /** The same port in a separate process. */
+    ServerPort newInstance() {
         return new ServerPort(launcher, deadline);
     }
 
@@ -88,16 +88,16 @@ public final class ServerPort implements AutoCloseable {
         }
     }
 
-    /** The longest line that the port gets. A fixed line buffer is no bug of its server, so this tries a long line first. */
-    public int longestLine() {
-        if (longestLine == 0) {
+    /** Probes the maximum line length. A fixed buffer is a limit of the port's driver, not a server bug. */
+    public int maxLineLength() {
+        if (maxLineLength == 0) {
             longLineFailure = tryLongLines();
-            longestLine = longLineFailure == null ? LONG_LINE : Life.LONGEST_INPUT;
+            maxLineLength = longLineFailure == null ? LONG_LINE : TestCase.MAX_INPUT_LENGTH;
             if (longLineFailure != null) {
                 close(); // The rest of that line may still be in its pipe.
             }
         }
-        return longestLine;
+        return maxLineLength;
     }
 
     /** Looks only for what a fixed buffer can cause. {@link Lockstep} reports any other wrong answer as a difference. */
@@ -108,7 +108,7 @@ public final class ServerPort implements AutoCloseable {
                 String expected = LONG_LINES.answers().get(k);
                 if (!ask("features").equals(listedFeatures)) {
                     return "answered more than once";
-                } else if (expected.startsWith(Line.OK) && isCutShort(answer, expected)) {
+                } else if (expected.startsWith(Line.OK) && isTruncated(answer, expected)) {
                     return "answered only \"" + JsonFields.shorten(answer) + "\"";
                 }
             }
@@ -118,12 +118,12 @@ public final class ServerPort implements AutoCloseable {
         }
     }
 
-    /** A port rejects an input that it has cut short, and a cut answer is a prefix of the right one. */
-    private static boolean isCutShort(String answer, String expected) {
+    /** A truncated input is rejected, and a truncated answer is a prefix of the expected one. */
+    private static boolean isTruncated(String answer, String expected) {
         return !answer.startsWith(Line.OK) || (expected.startsWith(answer) && !expected.equals(answer));
     }
 
-    /** Why {@link #longestLine} is short, in words that complete "the port ..."; null if it is not. */
+    /** Why the port cannot handle long lines, as a phrase to follow "the port"; null if it can. */
     public @Nullable String longLineFailure() {
         return longLineFailure;
     }
@@ -132,15 +132,15 @@ public final class ServerPort implements AutoCloseable {
         return askAll(List.of(input)).get(0);
     }
 
-    /** Sends inputs together, and returns their answers. */
+    /** Sends a batch of inputs and returns their answers. */
     List<String> askAll(List<String> inputs) {
         try {
             Pipe running = pipe;
             if (running == null) {
                 running = launcher.launch();
                 pipe = running;
-                Duration patience = deadline.compareTo(FIRST_ANSWER) > 0 ? deadline : FIRST_ANSWER;
-                listedFeatures = running.ask("features", patience);
+                Duration timeout = deadline.compareTo(STARTUP_TIMEOUT) > 0 ? deadline : STARTUP_TIMEOUT;
+                listedFeatures = running.ask("features", timeout);
                 checkIsAnswer("features", listedFeatures);
             }
             List<String> answers = inputs.isEmpty() ? List.of() : running.askAll(inputs, deadline);

@@ -6,21 +6,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Sentences that an adapter asks a report to print, each on its occasion. */
+/** Notes that an adapter supplies for reports, keyed by the condition under which each is printed. */
 public record AdapterNotes(Map<Occasion, String> texts) {
     public static final AdapterNotes NONE = new AdapterNotes(Map.of());
 
-    private static final int MOST_CHARACTERS = 600;
+    private static final int MAX_CHARACTERS = 600;
 
     /** When a note is printed. */
     public enum Occasion {
         /** In every verdict. */
         ALWAYS,
-        /** The check of the adapter fails. The note takes the place of the advice to check the adapter. */
+        /** The adapter smoke test fails. The note replaces the advice to check the adapter. */
         BASICS,
-        /** A message arrives more often than it was sent. */
+        /** The network duplicates a message. */
         REPEAT,
-        /** A request arrives after a timer has made its sender send again. */
+        /** A request is delayed until after its sender has retried. */
         DELAY,
         /** The cluster has an even number of servers. */
         EVEN;
@@ -35,7 +35,7 @@ public record AdapterNotes(Map<Occasion, String> texts) {
         Map<Occasion, String> texts = new EnumMap<>(Occasion.class);
         for (Occasion occasion : Occasion.values()) {
             if (notes.has(occasion.label())) {
-                texts.put(occasion, JsonFields.shorten(notes.string(occasion.label()), MOST_CHARACTERS));
+                texts.put(occasion, JsonFields.shorten(notes.string(occasion.label()), MAX_CHARACTERS));
             }
         }
         return new AdapterNotes(texts);

@@ -29,10 +29,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param error the reason for refusing the input; null if it was accepted
  * @param reuse whether this process can be started again; relevant in the answer to {@code start}
  * @param numbered whether this process repeats the number of each input; relevant in the answer to {@code start}
- * @param protocol the version of the protocol that the port speaks; relevant in the answer to {@code start}
+ * @param protocol the protocol version that the port speaks; relevant in the answer to {@code start}
  * @param with the optional features that the port supports; relevant in the answer to {@code start}
  * @param reads the reads answered now, from the state of the applied entries
- * @param refuses whether a leader may refuse proposals for a while; relevant in the answer to {@code start}
+ * @param refuses whether a leader may reject proposals for a while; relevant in the answer to {@code start}
  */
 public record Answer(
         boolean saysAction,
@@ -51,7 +51,7 @@ public record Answer(
     /** The latest version of the protocol. */
     public static final int PROTOCOL = 2;
 
-    /** The greatest term and index in version 1. */
+    /** The maximum term and index in protocol version 1. */
     public static final long GREATEST_IN_1 = (1L << 30) - 1;
 
     private static final List<String> FIELDS = List.of(
@@ -106,7 +106,7 @@ public record Answer(
         }
     }
 
-    /** An answer of a port that speaks version 1 of the protocol. */
+    /** An answer of a port that speaks protocol version 1. */
     public Answer(
             boolean saysAction,
             @Nullable Action action,
@@ -154,59 +154,56 @@ public record Answer(
 
     // Creating answers ------------------------------------------------------------------------------------------------
 
-    /**
-     * An answer that the port took this action; null if none, as after a tick that only advances the timer, or a
-     * heartbeat.
-     */
+    /** Creates an answer with this action; null for none, as after an idle tick or a heartbeat. */
     public static Answer did(@Nullable Action action) {
         return new Answer(true, action, Persist.NOTHING, List.of(), null, Map.of(), null, false, false);
     }
 
-    /** An answer that the input was refused and nothing has changed. */
+    /** Creates an answer that rejects the input and changes nothing. */
     public static Answer refused(String why) {
         return new Answer(false, null, Persist.NOTHING, List.of(), null, Map.of(), why, false, false);
     }
 
-    /** An answer that does not name the action, which then follows from the input. */
+    /** Creates an answer without an action. The tester infers the action from the input. */
     public static Answer silent() {
         return new Answer(false, null, Persist.NOTHING, List.of(), null, Map.of(), null, false, false);
     }
 
-    /** Adds that term and vote were persisted. */
+    /** Returns a copy that also persists the term and vote. */
     public Answer persisting(HardState stored) {
         return persisting(
                 new Persist(stored.currentTerm(), true, stored.votedFor(), persist.log(), persist.snapshot()));
     }
 
-    /** Adds that this change to the log was persisted. */
+    /** Returns a copy that also persists a log change. */
     public Answer persisting(LogChange stored) {
         return persisting(
                 new Persist(persist.currentTerm(), persist.saysVote(), persist.votedFor(), stored, persist.snapshot()));
     }
 
-    /** Adds that the log begins with this snapshot from now on. */
+    /** Returns a copy that also persists a snapshot, which replaces the log's prefix. */
     public Answer persisting(Snapshot stored) {
         return persisting(
                 new Persist(persist.currentTerm(), persist.saysVote(), persist.votedFor(), persist.log(), stored));
     }
 
     private Answer persisting(Persist all) {
-        return copy(all, send, apply, state, reads);
+        return withEffects(all, send, apply, state, reads);
     }
 
-    /** Adds that these messages were sent, once everything was persisted. */
+    /** Returns a copy that sends these messages after persisting. */
     public Answer sending(List<? extends Message> messages) {
-        return copy(persist, messages.stream().map(Message::fields).toList(), apply, state, reads);
+        return withEffects(persist, messages.stream().map(Message::fields).toList(), apply, state, reads);
     }
 
-    /** Adds that these entries were handed to the state machine. */
+    /** Returns a copy that applies these entries to the state machine. */
     public Answer applying(LogChange applied) {
-        return copy(persist, send, applied, state, reads);
+        return withEffects(persist, send, applied, state, reads);
     }
 
-    /** Adds the server's current state. */
+    /** Returns a copy that reports the server's current state. */
     public Answer state(StateFields now) {
-        return copy(persist, send, apply, now.map(), reads);
+        return withEffects(persist, send, apply, now.map(), reads);
     }
 
     /** This answer without the server's own entry in its matchIndex, which is never checked. */
@@ -222,23 +219,22 @@ public record Answer(
         });
         Map<String, Object> rest = new LinkedHashMap<>(state);
         rest.put("matchIndex", others);
-        return copy(persist, send, apply, rest, reads);
+        return withEffects(persist, send, apply, rest, reads);
     }
 
-    /** Adds {@linkplain OptionMessages messages of optional features}, after the others. */
+    /** Returns a copy that also sends these {@linkplain OptionMessages optional-feature messages}. */
     public Answer advising(List<Map<String, Object>> optionMessages) {
         List<Map<String, Object>> all = new ArrayList<>(send);
         all.addAll(optionMessages);
-        return copy(persist, all, apply, state, reads);
+        return withEffects(persist, all, apply, state, reads);
     }
 
-    /** Adds that these reads are answered now. */
+    /** Returns a copy that completes these reads. */
     public Answer reading(List<Long> answered) {
-        return copy(persist, send, apply, state, answered);
+        return withEffects(persist, send, apply, state, answered);
     }
 
-    /** This answer with other effects. */
-    private Answer copy(
+    private Answer withEffects(
             Persist persist,
             List<Map<String, Object>> send,
             @Nullable LogChange apply,
@@ -260,7 +256,7 @@ public record Answer(
                 refuses);
     }
 
-    /** Adds that the process can be started again, and the optional features that it supports, unless it refused. */
+    /** Adds the handshake fields, process reuse and supported features, unless the answer is an error. */
     Answer reusable(Set<Extra> extras) {
         if (error != null) {
             return this;
@@ -296,14 +292,14 @@ public record Answer(
         }
     }
 
-    /** The messages sent that are part of the algorithm. */
+    /** The sent messages that belong to the core algorithm. */
     public List<Map<String, Object>> messages() {
         return send.stream()
                 .filter(message -> OptionMessages.named(message.get("type")) == null)
                 .toList();
     }
 
-    /** The messages sent that only optional features have. */
+    /** The sent messages that belong to optional features. */
     public List<Map<String, Object>> advice() {
         return send.stream()
                 .filter(message -> OptionMessages.named(message.get("type")) != null)
@@ -319,13 +315,13 @@ public record Answer(
 
     /** Whether another answer differs only in the order of the messages sent. */
     public boolean isReordered(Answer other) {
-        return copy(persist, other.send, apply, state, reads).equals(other)
+        return withEffects(persist, other.send, apply, state, reads).equals(other)
                 && send.size() == other.send.size()
                 && send.containsAll(other.send)
                 && other.send.containsAll(send);
     }
 
-    /** The answer on one line, for people to read. */
+    /** A human-readable, one-line summary. */
     public String summary() {
         return "action " + (action == null ? "null" : action.label()) + ", persist " + persist + ", send "
                 + send.stream()

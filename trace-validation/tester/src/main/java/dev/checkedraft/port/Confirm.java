@@ -1,9 +1,9 @@
 package dev.checkedraft.port;
 
 /**
- * A leader's request to confirm that its term is still the newest, sent before it answers reads; or the response.
+ * A ReadIndex request, with which a leader confirms its leadership before serving reads, or its response.
  *
- * @param round the number of the request, which the response repeats
+ * @param round the request number, which the response echoes
  * @param isAnswer whether this is the response
  */
 public record Confirm(long term, String from, String to, long round, boolean isAnswer) {}

@@ -29,9 +29,7 @@ public interface FullPort extends Port {
         return start(config, durable, Set.of());
     }
 
-    /**
-     * Appends a configuration. Refused unless this node leads and {@code spec/RaftMembership.tla} allows the change.
-     */
+    /** Appends a configuration. Rejected unless this node leads and {@code spec/RaftMembership.tla} allows the change. */
     default Answer changeVoters(Voters next) {
         return Answer.refused("this port does not support membership changes");
     }
@@ -56,7 +54,7 @@ public interface FullPort extends Port {
         return Answer.refused("this port does not support reads");
     }
 
-    /** A leader asks this node to confirm that its term is still the newest, or a node confirms that to this leader. */
+    /** A ReadIndex confirmation request or response arrived. */
     default Answer receive(Confirm message) {
         return Answer.refused("this port does not support reads");
     }

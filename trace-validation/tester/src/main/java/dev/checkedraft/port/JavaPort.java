@@ -33,24 +33,24 @@ import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The Java core as a port. It serves to test the driver with a known-good implementation, and to generate test vectors.
+ * The Java core as a port: a known-good implementation for testing the tester and generating test vectors.
  *
- * <p>{@link Guard} decides its reads, as it does for {@code RaftServer}. It is not that server, because the protocol leaves
- * to the driver what the server decides itself: each option can be off, a change of the voters and a transfer are begun
- * whether or not the others respond, and joint consensus ends only by a further input.
+ * <p>{@link Guard} decides its reads, as it does for {@code RaftServer}. It cannot wrap that server, because the port
+ * protocol gives the tester more control: each option can be disabled, membership changes and leadership transfers
+ * start even if peers are unresponsive, and leaving joint consensus takes a separate input.
  */
 @SuppressWarnings("deprecation") // the protocol needs each option on its own
 public final class JavaPort implements FullPort {
     private @Nullable RunningNode current;
 
-    /** The node from one start to the next, and its answer to the last input. */
+    /** One incarnation of the node, and its answer to the last input. */
     private static final class RunningNode implements NodeWithOptions.Host {
         final RaftNode node;
         final Set<Extra> with;
         final NodeWithOptions full;
 
-        /** The reads that are in no round yet, and those of each round that is not confirmed yet. */
-        final List<Long> freshReads = new ArrayList<>();
+        /** The reads that await a confirmation round, and the reads of each unconfirmed round. */
+        final List<Long> unassignedReads = new ArrayList<>();
 
         final Map<Guard.Round, List<Long>> rounds = new LinkedHashMap<>();
         Answer answer = Answer.did(Action.RESTART);
@@ -110,13 +110,13 @@ public final class JavaPort implements FullPort {
         /** Starts a confirmation round if reads need one, and adds the confirmed reads and the state to the answer. */
         Answer completeAnswer() {
             if (!node.isLeader()) {
-                freshReads.clear();
+                unassignedReads.clear();
                 rounds.clear();
             }
-            Guard.Round begun = freshReads.isEmpty() ? null : Guard.begin(node);
-            if (begun != null) {
-                rounds.put(begun, List.copyOf(freshReads));
-                freshReads.clear();
+            Guard.Round newRound = unassignedReads.isEmpty() ? null : Guard.begin(node);
+            if (newRound != null) {
+                rounds.put(newRound, List.copyOf(unassignedReads));
+                unassignedReads.clear();
                 requestConfirmation();
             }
             List<Long> done = new ArrayList<>();
@@ -173,7 +173,7 @@ public final class JavaPort implements FullPort {
             if (stepsDown && running.with.contains(Extra.CHECK_QUORUM)) {
                 return run(RaftNode.restart(running.node.config(), running.node.durableState()), running.with);
             }
-            boolean hasReads = !running.freshReads.isEmpty() || !running.rounds.isEmpty();
+            boolean hasReads = !running.unassignedReads.isEmpty() || !running.rounds.isEmpty();
             if (hasReads && !running.answer.messages().isEmpty()) {
                 running.requestConfirmation();
             }
@@ -236,7 +236,7 @@ public final class JavaPort implements FullPort {
             if (!running.node.isLeader()) {
                 return Answer.refused(running.node.id() + " does not lead and answers no reads");
             }
-            running.freshReads.add(id);
+            running.unassignedReads.add(id);
             return running.completeAnswer();
         });
     }
@@ -248,8 +248,8 @@ public final class JavaPort implements FullPort {
                 Guard.confirmed(running.node, new Guard.ConfirmResponse(m.term(), m.from(), m.to(), m.round(), 0, 0));
                 return;
             }
-            Guard.Confirm question = new Guard.Confirm(m.term(), m.from(), m.to(), m.round(), 0, 0);
-            Guard.ConfirmResponse response = Guard.confirm(running.node, question, 0, 0);
+            Guard.Confirm request = new Guard.Confirm(m.term(), m.from(), m.to(), m.round(), 0, 0);
+            Guard.ConfirmResponse response = Guard.confirm(running.node, request, 0, 0);
             if (response != null) {
                 running.sends(
                         new Confirm(response.term(), response.from(), m.from(), response.round(), true), m.from());

@@ -15,10 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/**
- * The fields of a JSON object from a port, or from a client or peer of the cluster. A field of the wrong type throws an
- * exception that says where it is.
- */
+/** Typed access to the fields of a JSON object. A missing or mistyped field throws an exception with its path. */
 public final class JsonFields {
     /** The largest integer that JavaScript and others with 64-bit floating-point numbers represent exactly. */
     private static final long MAX_INTEGER = (1L << 53) - 1;
@@ -54,9 +51,9 @@ public final class JsonFields {
     }
 
     /**
-     * Reads the object at the position of a line's parser, without its fields that are null.
+     * Reads the object at the parser's position, omitting null fields.
      *
-     * @param asText the fields whose values are not parsed, but become strings
+     * @param asText the fields whose values are kept as raw JSON text
      */
     public static JsonFields read(JsonParser json, String line, Set<String> asText, String path) throws IOException {
         Map<String, Object> object = new LinkedHashMap<>();
@@ -70,7 +67,7 @@ public final class JsonFields {
         return new JsonFields(path, object);
     }
 
-    /** Checks that there are no fields with other names. */
+    /** Rejects any field that is not listed. */
     public JsonFields only(List<String> names) throws ProtocolException {
         for (Object name : object.keySet()) {
             if (!names.contains(String.valueOf(name))) {
@@ -85,7 +82,7 @@ public final class JsonFields {
         return object.keySet().stream().map(String::valueOf).toList();
     }
 
-    /** Whether there is such a field. Except in nullable fields, null counts as missing: many languages write it. */
+    /** Whether the field is present. Null counts as absent, except in nullable fields. */
     public boolean has(String name) {
         return object.get(name) != null || (NULLABLE_FIELDS.contains(name) && object.containsKey(name));
     }
@@ -95,11 +92,11 @@ public final class JsonFields {
     }
 
     /** A term or an index. */
-    public long number(String name, int least) throws ProtocolException {
-        return number(name, least, MAX_INTEGER);
+    public long number(String name, int min) throws ProtocolException {
+        return number(name, min, MAX_INTEGER);
     }
 
-    /** A number of up to 63 bits; 0 if there is no such field, not even with null. */
+    /** A non-negative 64-bit integer; 0 if the field is absent. */
     public long numberOrZero(String name) throws ProtocolException {
         return object.containsKey(name) ? number(name, 0, Long.MAX_VALUE) : 0;
     }
@@ -109,11 +106,11 @@ public final class JsonFields {
         return (int) number(name, 1, Integer.MAX_VALUE);
     }
 
-    public long number(String name, int least, long most) throws ProtocolException {
-        if (value(name) instanceof Long number && number >= least && number <= most) {
+    public long number(String name, int min, long max) throws ProtocolException {
+        if (value(name) instanceof Long number && number >= min && number <= max) {
             return number;
         }
-        throw wrong(name, "an integer from " + least + " to " + most);
+        throw typeError(name, "an integer from " + min + " to " + max);
     }
 
     /** A 64-bit integer. */
@@ -147,7 +144,7 @@ public final class JsonFields {
     public String oneOf(String name, List<String> strings) throws ProtocolException {
         String string = string(name);
         if (!strings.contains(string)) {
-            throw wrong(name, "one of " + String.join(", ", strings));
+            throw typeError(name, "one of " + String.join(", ", strings));
         }
         return string;
     }
@@ -180,7 +177,7 @@ public final class JsonFields {
         List<T> elements = new ArrayList<>();
         for (Object element : list(name)) {
             if (!type.isInstance(element)) {
-                throw wrong(name, expected);
+                throw typeError(name, expected);
             }
             elements.add(type.cast(element));
         }
@@ -213,7 +210,7 @@ public final class JsonFields {
         List<List<String>> lists = new ArrayList<>();
         for (Object element : list(name)) {
             if (!(element instanceof List<?> strings) || !strings.stream().allMatch(String.class::isInstance)) {
-                throw wrong(name, "an array of arrays of strings");
+                throw typeError(name, "an array of arrays of strings");
             }
             lists.add(strings.stream().map(String::valueOf).toList());
         }
@@ -229,7 +226,7 @@ public final class JsonFields {
         }
     }
 
-    /** The snapshot at the beginning of a log, in place of discarded entries. */
+    /** Snapshot metadata: the last index, its term and the configuration. */
     Snapshot snapshot(String name) throws ProtocolException {
         JsonFields snapshot = object(name).only(List.of("index", "term", "voters"));
         return new Snapshot(snapshot.number("index", 1), snapshot.number("term", 1), snapshot.voters("voters"));
@@ -253,7 +250,7 @@ public final class JsonFields {
     private <T> T value(String name, Class<T> type, String expected) throws ProtocolException {
         Object value = value(name);
         if (!type.isInstance(value)) {
-            throw wrong(name, expected);
+            throw typeError(name, expected);
         }
         return type.cast(value);
     }
@@ -262,7 +259,7 @@ public final class JsonFields {
         return new ProtocolException((path.isEmpty() ? "the line" : path) + " has no field " + name);
     }
 
-    private ProtocolException wrong(String name, String expected) {
+    private ProtocolException typeError(String name, String expected) {
         return new ProtocolException(path(name) + " must be " + expected + ", not " + show(object.get(name)));
     }
 
@@ -274,14 +271,14 @@ public final class JsonFields {
         return shorten(PortJson.write(value));
     }
 
-    /** Shortens text to fit on one line of a report. */
+    /** Truncates text to fit on one line of a report. */
     public static String shorten(String text) {
         return shorten(text, 80);
     }
 
-    /** Shortens text to the given length and replaces unprintable characters. */
-    public static String shorten(String text, int most) {
+    /** Truncates text to the given length and replaces control characters. */
+    public static String shorten(String text, int max) {
         String printable = CONTROL.matcher(text).replaceAll(" ");
-        return printable.length() <= most ? printable : printable.substring(0, most - 3) + "...";
+        return printable.length() <= max ? printable : printable.substring(0, max - 3) + "...";
     }
 }

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * Messages between servers as maps of fields, as in the protocol and in traces.
- */
+/** Converts Raft messages between JSON, field maps and Java records. */
 public final class Messages {
     private static final List<String> SNAPSHOT_FIELDS = NamedFields.names("snapshot", "leaderCommit");
 
@@ -28,7 +26,7 @@ public final class Messages {
 
     private Messages() {}
 
-    /** Parses a well-formed message. Whether it makes sense is left to the spec or the receiver. */
+    /** Parses a message and checks its syntax. The spec or the recipient checks its semantics. */
     public static Map<String, Object> read(JsonFields fields) throws ProtocolException {
         String type = fields.oneOf("type", TYPES);
         MessageKind kind = MessageKind.named(type);
@@ -52,7 +50,7 @@ public final class Messages {
     }
 
     /**
-     * Parses a message for a port in Java; the inverse of {@link #fields}.
+     * Parses a message for a Java port; the inverse of {@link #fields}.
      *
      * @throws ProtocolException if it is malformed, or no Raft server could send it
      */
@@ -82,7 +80,7 @@ public final class Messages {
         };
     }
 
-    /** The fields of a message as in the protocol. It is a record with the name of its type, or a {@link Confirm}. */
+    /** Converts a message to protocol fields. It must be a record named after its type, or a {@link Confirm}. */
     public static Map<String, Object> fields(Object message) {
         if (message instanceof Confirm m) {
             OptionMessages kind = m.isAnswer() ? OptionMessages.CONFIRM_RESPONSE : OptionMessages.CONFIRM;

@@ -9,12 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/**
- * Translates node names. The driver, its schedules and its traces call the nodes n1 to n9; the port may use other
- * names.
- */
+/** Translates between the tester's node names, n1 to n9, and the names that the port is given. */
 public final class NodeNames {
-    /** The fields besides those of a server's state whose strings are names. */
+    /** The fields that hold node names, apart from state fields. */
     private static final Set<String> NAME_FIELDS = Set.of("id", "from", "to", "servers", "voters");
 
     private final boolean isIdentity;
@@ -42,10 +39,7 @@ public final class NodeNames {
         }
     }
 
-    /**
-     * Translates an answer to the driver's names. An answer that is not JSON, or names a field twice, is returned as
-     * is.
-     */
+    /** Translates an answer to the tester's names. Invalid JSON is returned unchanged. */
     public String answerFromPort(String answer) {
         try {
             return isIdentity ? answer : PortJson.write(translate("", PortJson.read(answer), fromPort));

@@ -4,19 +4,17 @@ import dev.checkedraft.core.NamedFields;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/**
- * The message types that only optional features have. No safety argument depends on them, so the specs omit them.
- */
+/** The message types of optional features. The specs omit them, since no safety argument depends on them. */
 public enum OptionMessages {
-    /** Asks whether the receiver would vote for the sender. */
+    /** Asks whether the recipient would vote for the sender. */
     PRE_VOTE(Extra.PRE_VOTE, "PreVote", "lastLogIndex", "lastLogTerm"),
     /** Answers a PreVote. */
     PRE_VOTE_RESPONSE(Extra.PRE_VOTE, "PreVoteResponse", "voteGranted"),
-    /** Asks the receiver to start an election at once. */
+    /** Asks the recipient to start an election at once. */
     TIMEOUT_NOW(Extra.TRANSFER, "TimeoutNow"),
     /** Asks whether the leader's term is still the newest. */
     CONFIRM(Extra.READS, "Confirm", "round"),
-    /** Confirms that. A node that knows a newer term does not respond. */
+    /** Confirms the leader's term. A node in a newer term does not respond. */
     CONFIRM_RESPONSE(Extra.READS, "ConfirmResponse", "round");
 
     private final Extra extra;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The connection to a node of a port: one line in, one line out. */
+/** A request-response connection to a port's node: one line in, one line out. */
 public interface Pipe extends AutoCloseable {
     /** Starts a node's process, or its equivalent. */
     @FunctionalInterface
@@ -30,7 +30,7 @@ public interface Pipe extends AutoCloseable {
      */
     String ask(String input, Duration patience) throws PortException, InterruptedException;
 
-    /** Sends inputs together, and waits for an answer to each, in their order. */
+    /** Sends a batch of inputs and returns their answers in order. */
     default List<String> askAll(List<String> inputs, Duration patience) throws PortException, InterruptedException {
         List<String> answers = new ArrayList<>();
         for (String input : inputs) {
@@ -39,12 +39,12 @@ public interface Pipe extends AutoCloseable {
         return answers;
     }
 
-    /** Whether it only repeats recorded answers, and has no more of them. */
+    /** Whether this pipe plays back a transcript and has reached its end. */
     default boolean isExhausted() {
         return false;
     }
 
-    /** Fails if the node has written a line that answers no input. */
+    /** Fails if the node has written unsolicited output. */
     void checkQuiet() throws PortException;
 
     /**
@@ -63,7 +63,7 @@ public interface Pipe extends AutoCloseable {
     /** Kills the node at once. */
     void kill();
 
-    /** Ends the node. */
+    /** Shuts the node down. */
     @Override
     void close();
 }

@@ -11,7 +11,7 @@ import dev.checkedraft.core.Message;
  * <p>Whatever an answer does not report by {@link Answer#persisting} is lost in a crash: the node is discarded, and
  * another is started from what was persisted. The same inputs and the same seed must give the same answers. Each node
  * is used by one thread at a time, but several nodes may be in use concurrently. An exception counts as a bug in the
- * node; to refuse an input, return {@link Answer#refused}.
+ * node; to reject an input, return {@link Answer#refused}.
  */
 public interface Port {
     /**
@@ -28,7 +28,7 @@ public interface Port {
      */
     Answer tick();
 
-    /** The election timeout elapses now. A leader may refuse. */
+    /** The election timeout elapses now. A leader may reject. */
     Answer electionTimeout();
 
     /**
@@ -36,9 +36,9 @@ public interface Port {
      */
     Answer heartbeat();
 
-    /** A message arrived. One from an unknown server, or for another server, must be refused. */
+    /** A message arrived. One from an unknown server, or for another server, must be rejected. */
     Answer receive(Message message);
 
-    /** A client proposes a value. A server that is not the leader must refuse. */
+    /** A client proposes a value. A server that is not the leader must reject. */
     Answer propose(String value);
 }

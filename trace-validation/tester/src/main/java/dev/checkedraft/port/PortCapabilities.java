@@ -7,17 +7,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The capabilities that a port of protocol version 3 reports in its first answer. Such a port wraps an existing Raft
- * implementation.
+ * The capabilities that the adapter of an existing implementation declares in its handshake (protocol version 3).
  *
- * @param with the optional features that it supports, out of {@link #NAMES}
- * @param reuse whether its process can be started again
+ * @param with the supported optional features, a subset of {@link #NAMES}
+ * @param reuse whether its process can be reused after a restart
  * @param many whether one process can host several nodes
- * @param onAppend whether a membership change takes effect when it is appended to a node's log; otherwise, when it is
- *     committed
- * @param orderedLinks whether it relies on links that keep the order of messages and deliver none twice
- * @param settings the adapter's own text, which each later {@code start} has; empty if there is none
- * @param quorums by the number of voters; majorities for the others
+ * @param onAppend whether a membership change takes effect when appended, as opposed to when committed
+ * @param orderedLinks whether it needs FIFO links without duplication
+ * @param settings opaque text that is passed back in each later {@code start}; may be empty
+ * @param quorums quorum sizes by voter count; the default is a majority
  */
 public record PortCapabilities(
         List<String> with,
@@ -28,24 +26,24 @@ public record PortCapabilities(
         String settings,
         AdapterNotes notes,
         Map<Integer, Quorums> quorums) {
-    /** The version of the protocol in which a port reports each write, message and applied entry in order. */
+    /** The adapter protocol's version. Its answers list each write, send and applied entry in order. */
     public static final int PROTOCOL = 3;
 
     public static final String MEMBERS = Extra.MEMBERS.label();
 
-    /** The port accepts AppendEntries that the driver composes from any slice of a leader's log. */
+    /** The adapter accepts synthetic AppendEntries with any slice of a leader's log. */
     public static final String SLICES = "slices";
 
-    /** The Raft is not meant for a cluster of one server. */
+    /** The implementation does not support single-node clusters. */
     public static final String NOT_ALONE = "not-alone";
 
-    /** The port's voters may be changed to a single one. */
+    /** A membership change may leave a single voter. */
     public static final String ONE_VOTER = "one-voter";
 
     /** Each server that is not a voter is a learner: the leader replicates its log to it. */
     public static final String LEARNERS = "learners";
 
-    /** A server that does not lead may be asked for a read, too. */
+    /** Followers serve reads too. */
     public static final String FOLLOWER_READS = "follower-reads";
 
     /** All names that {@link #with} may contain. */
@@ -84,29 +82,29 @@ public record PortCapabilities(
         return all;
     }
 
-    /** Thrown when a port turns out to speak version 3, or corrects its first answer. The test then begins again. */
-    public static final class Found extends RuntimeException {
+    /** Thrown when a process turns out to be an adapter, or revises its handshake. The test then restarts. */
+    public static final class Detected extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         private final transient PortCapabilities capabilities;
 
-        Found(PortCapabilities capabilities) {
+        Detected(PortCapabilities capabilities) {
             super("the port speaks version " + PROTOCOL + " of the protocol", null, false, false);
             this.capabilities = capabilities;
         }
 
-        public PortCapabilities abilities() {
+        public PortCapabilities capabilities() {
             return capabilities;
         }
     }
 
     /**
-     * Checks whether an answer to the first {@code start} is one of version 3.
+     * Checks whether the answer to the first {@code start} is an adapter's handshake.
      *
-     * @throws Found if it is
-     * @throws ProtocolException if it is, but malformed
+     * @throws Detected if it is
+     * @throws ProtocolException if it is a malformed handshake
      */
-    public static void lookAt(String answer) throws ProtocolException {
+    public static void detect(String answer) throws ProtocolException {
         JsonFields fields;
         try {
             fields = JsonFields.of(PortJson.read(answer), "");
@@ -130,7 +128,7 @@ public record PortCapabilities(
         AdapterNotes notes = fields.has("notes") ? AdapterNotes.read(fields.object("notes")) : AdapterNotes.NONE;
         Map<Integer, Quorums> quorums = fields.has("quorums") ? quorums(fields.object("quorums")) : Map.of();
         try {
-            throw new Found(new PortCapabilities(with, reuse, many, onAppend, ordered, settings, notes, quorums));
+            throw new Detected(new PortCapabilities(with, reuse, many, onAppend, ordered, settings, notes, quorums));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));
         }

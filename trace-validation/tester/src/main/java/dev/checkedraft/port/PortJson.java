@@ -26,7 +26,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class PortJson {
     private static final int MAX_DEPTH = 200;
 
-    /** The most characters of a number, or of the name of a field. */
+    /** The maximum length of a number or field name. */
     private static final int MAX_TOKEN = 1000;
 
     private static final JsonFactory JSON = factory();
@@ -48,7 +48,7 @@ public final class PortJson {
     /** Parses a line that consists of exactly one value. */
     public static @Nullable Object read(String line) throws ProtocolException {
         try (JsonParser parser = parser(line)) {
-            return whole(parser, "an empty line");
+            return readSingleValue(parser, "an empty line");
         } catch (IOException e) {
             throw notJson(e);
         }
@@ -57,13 +57,14 @@ public final class PortJson {
     /** Parses bytes that consist of exactly one value. */
     public static @Nullable Object read(byte[] json) throws ProtocolException {
         try (JsonParser parser = JSON.createParser(json)) {
-            return whole(parser, "expected JSON, found nothing");
+            return readSingleValue(parser, "expected JSON, found nothing");
         } catch (IOException e) {
             throw notJson(e);
         }
     }
 
-    private static @Nullable Object whole(JsonParser parser, String ifEmpty) throws IOException, ProtocolException {
+    private static @Nullable Object readSingleValue(JsonParser parser, String ifEmpty)
+            throws IOException, ProtocolException {
         if (parser.nextToken() == null) {
             throw new ProtocolException(ifEmpty);
         }
@@ -75,7 +76,7 @@ public final class PortJson {
         return value;
     }
 
-    /** Describes an exception of a parser. */
+    /** Converts a parser exception to a one-line protocol error. */
     public static ProtocolException notJson(IOException e) {
         if (e instanceof StreamConstraintsException) {
             return new ProtocolException("the JSON exceeds a limit: a nesting depth of " + MAX_DEPTH + ", or "
@@ -104,7 +105,7 @@ public final class PortJson {
         }
     }
 
-    /** Skips the value at the position of a line's parser, and returns its text. */
+    /** Skips the value at the parser's position and returns its raw text. */
     public static String text(JsonParser json, String line) throws IOException {
         int from = (int) json.currentTokenLocation().getCharOffset();
         json.skipChildren();
@@ -138,10 +139,7 @@ public final class PortJson {
         };
     }
 
-    /**
-     * Reads 1.0 as the integer 1, as JSON Schema does. A number that is no 64-bit integer is kept as it was written, for
-     * the message that says what its field must be.
-     */
+    /** Reads 1.0 as 1, as JSON Schema does. Other non-integers keep their text, for the error message. */
     private static Object number(JsonParser parser) throws IOException {
         if (parser.currentToken() == JsonToken.VALUE_NUMBER_FLOAT) {
             double number = parser.getDoubleValue();

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Speaks the line protocol for a port in Java: parses each input and formats its answer. */
+/** Serves the line protocol for a Java port: parses each input, calls the port and formats its answer. */
 public final class PortLines {
     private static final List<String> START_FIELDS = List.of(
             "id",

@@ -12,15 +12,14 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A message of the protocol, which may belong to an optional feature.
+ * A Raft message in the port protocol, as a map of fields. It may belong to an optional feature.
  *
- * <p>The protocol has one more message that the spec lacks, InstallSnapshot. To the spec, it is an AppendEntries with all
- * entries from the beginning of the log up to the snapshot's index.
+ * <p>The spec has no InstallSnapshot, so a snapshot is traced as an AppendEntries with all entries up to its index.
  *
- * @param fields as {@link Answer} and trace events have them
+ * @param fields in the format of {@link Answer} and trace events
  */
 public record PortMessage(Map<String, Object> fields) {
-    /** Stands for no message, or one without a description. */
+    /** A placeholder for an absent or undescribed message. */
     public static final PortMessage NONE = new PortMessage(Map.of());
 
     public static List<PortMessage> all(List<Map<String, Object>> messages) {
@@ -65,19 +64,19 @@ public record PortMessage(Map<String, Object> fields) {
         return fields.get("snapshot") instanceof Snapshot snapshot ? snapshot : null;
     }
 
-    /** This message without its type, sender and receiver. */
+    /** This message without its type, sender and recipient. */
     public PortMessage contents() {
         Map<String, Object> contents = new LinkedHashMap<>(fields);
         contents.keySet().removeAll(List.of("type", "from", "to"));
         return new PortMessage(contents);
     }
 
-    /** The contents in words, such as {@code (term 2, voteGranted true)}. */
+    /** The contents as text, such as {@code (term 2, voteGranted true)}. */
     public String text() {
         return PortText.fields(fields);
     }
 
-    // To the spec -----------------------------------------------------------------------------------------------------
+    // Conversion to the spec's messages -------------------------------------------------------------------------------
 
     /** The message's type in the spec, which has none for {@link OptionMessages}. */
     public MessageKind kind() {
@@ -88,7 +87,7 @@ public record PortMessage(Map<String, Object> fields) {
         return kind;
     }
 
-    /** The message as the rules see it; null if the spec has no such message. */
+    /** The message in the form that the safety rules check; null if the spec has no such message. */
     public @Nullable ReportedMessage reported() {
         Snapshot snapshot = snapshot();
         return ReportedMessage.of(
@@ -107,7 +106,7 @@ public record PortMessage(Map<String, Object> fields) {
      *
      * @param committed the committed entries, for an InstallSnapshot at least up to its index
      */
-    public Map<String, Object> inSpec(List<Entry> committed) {
+    public Map<String, Object> traceFields(List<Entry> committed) {
         Snapshot snapshot = snapshot();
         return snapshot == null
                 ? fields

@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Formats values for people to read, briefly and in the paper's terms. */
+/** Formats messages, entries and other protocol values for reports. */
 public final class PortText {
-    /** So much of a Raft's own message or record is shown. */
-    private static final int MOST_CHARACTERS = 240;
+    /** An implementation's native message or record is truncated to this length. */
+    private static final int MAX_CHARACTERS = 240;
 
-    /** A longer string without spaces, within a Raft's own JSON, is taken for encoded bytes. */
-    private static final int LONGEST_WORD = 40;
+    /** In native JSON, a longer string without spaces is assumed to be encoded bytes, and is truncated. */
+    private static final int MAX_TOKEN_LENGTH = 40;
 
     private PortText() {}
 
-    /** The type of a message. A snapshot is described as an AppendEntries, but is not called that. */
+    /** The message type for display. A snapshot is shown as such, although it is traced as an AppendEntries. */
     public static String type(Map<String, Object> message) {
         return message.get("entries") instanceof LogSize ? "a snapshot" : String.valueOf(message.get("type"));
     }
@@ -38,28 +38,28 @@ public final class PortText {
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 
-    /** An adapter's words on something that it also describes; empty if it has none. */
+    /** The adapter's display text in brackets; empty if it supplied none. */
     public static String remark(String text) {
-        return text.isEmpty() ? "" : " [" + JsonFields.shorten(text, MOST_CHARACTERS) + "]";
+        return text.isEmpty() ? "" : " [" + JsonFields.shorten(text, MAX_CHARACTERS) + "]";
     }
 
     /**
-     * A Raft's own message or record.
+     * Formats an implementation's native message or record.
      *
-     * @param own JSON as text, or an object of a Raft in Java
-     * @param text the adapter's words for it; empty if it has none
+     * @param value JSON text, or an object from a Java adapter
+     * @param text the adapter's display text, which takes precedence; may be empty
      */
-    public static String own(Object own, String text) {
-        return JsonFields.shorten(text.isEmpty() ? readable(own) : text, MOST_CHARACTERS);
+    public static String nativeText(Object value, String text) {
+        return JsonFields.shorten(text.isEmpty() ? readable(value) : text, MAX_CHARACTERS);
     }
 
-    private static String readable(Object own) {
-        String text = String.valueOf(own);
-        if (text.equals(own.getClass().getName() + "@" + Integer.toHexString(own.hashCode()))) {
-            return own.getClass().getSimpleName(); // the address differs between runs
+    private static String readable(Object value) {
+        String text = String.valueOf(value);
+        if (text.equals(value.getClass().getName() + "@" + Integer.toHexString(value.hashCode()))) {
+            return value.getClass().getSimpleName(); // the address differs between runs
         }
         try {
-            Object json = own instanceof String ? PortJson.read(text) : text;
+            Object json = value instanceof String ? PortJson.read(text) : text;
             return json instanceof String string ? string : plain(json);
         } catch (ProtocolException e) {
             return text;
@@ -75,7 +75,9 @@ public final class PortText {
         } else if (json instanceof List<?> array) {
             return array.stream().map(PortText::plain).collect(Collectors.joining(", ", "[", "]"));
         } else if (json instanceof String string) {
-            return string.isEmpty() ? "\"\"" : string.contains(" ") ? string : JsonFields.shorten(string, LONGEST_WORD);
+            return string.isEmpty()
+                    ? "\"\""
+                    : string.contains(" ") ? string : JsonFields.shorten(string, MAX_TOKEN_LENGTH);
         }
         return PortJson.write(json);
     }

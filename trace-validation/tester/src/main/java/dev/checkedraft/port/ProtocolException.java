@@ -1,6 +1,6 @@
 package dev.checkedraft.port;
 
-/** Thrown for JSON that violates its format, such as that in TEST-A-RAFT.md. The message is one line and says where. */
+/** Thrown for JSON that violates the protocol. The one-line message gives the location of the error. */
 public final class ProtocolException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -11,14 +11,14 @@ import java.util.concurrent.TimeoutException;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A process that runs the servers of several runs at once. Inputs of concurrent runs are sent together, because waking
- * up a process takes longer than most answers.
+ * Multiplexes the servers of several concurrent runs over one process. Inputs are batched, because waking a process
+ * takes longer than computing most answers.
  */
 public final class SharedProcess implements Pipe.Launcher {
     /** The number of runs that share a process. */
     public static final int RUNS = 8;
 
-    /** How long an input waits for those of the other runs. */
+    /** The maximum time to wait for a batch to fill. */
     private static final long BATCH_MILLIS = 5;
 
     private record Request(String input, CompletableFuture<String> answer) {}
@@ -37,12 +37,12 @@ public final class SharedProcess implements Pipe.Launcher {
         this.launcher = launcher;
     }
 
-    /** A run begins. Until {@link #endRun}, inputs of other runs wait for those of this run. */
+    /** Registers a run. Until {@link #endRun}, batches wait for an input from it. */
     public synchronized void beginRun() {
         runs++;
     }
 
-    /** A run has ended. */
+    /** Unregisters a run. */
     public synchronized void endRun() {
         runs--;
     }
@@ -66,7 +66,7 @@ public final class SharedProcess implements Pipe.Launcher {
         }
     }
 
-    /** Adds an input. Returns all waiting inputs if no further run is expected to add one, otherwise none. */
+    /** Queues an input. Returns the batch if it is now full, or else an empty list. */
     private synchronized List<Request> add(Request request) {
         waiting.add(request);
         return waiting.size() < runs ? List.of() : takeWaiting();

@@ -4,7 +4,7 @@ import dev.checkedraft.core.Config;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Builds the input {@code start}, beginning with the fields that all versions of the protocol have. */
+/** Builds a {@code start} input, beginning with the fields common to all protocol versions. */
 public final class StartInput {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 

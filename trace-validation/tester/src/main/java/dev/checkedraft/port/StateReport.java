@@ -9,12 +9,12 @@ import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Some fields of the state of a port's node.
+ * The state fields that a port's node has reported. Any field may be absent.
  *
- * @param fields as {@link Answer} and trace events have them
+ * @param fields in the format of {@link Answer} and trace events
  */
 public record StateReport(Map<String, Object> fields) {
-    /** What a node has persisted. The log is a list of entries for the input {@code start}, or a change for an event. */
+    /** A node's durable state. The log is an entry list for {@code start}, or a log change for a trace event. */
     public static StateReport persisted(long term, Optional<String> vote, Object log, @Nullable Snapshot snapshot) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("currentTerm", term);
@@ -27,14 +27,14 @@ public record StateReport(Map<String, Object> fields) {
     }
 
     /** These fields, updated by those of an answer. */
-    public StateReport then(Answer answer) {
+    public StateReport updatedBy(Answer answer) {
         Map<String, Object> both = new LinkedHashMap<>(fields);
         answer.state().forEach((field, value) -> both.put(field, overlay(fields.get(field), value)));
         return new StateReport(both);
     }
 
-    /** These fields with a log, unless they have one. */
-    public StateReport orLog(LogChange log) {
+    /** Adds a log unless one was reported. */
+    public StateReport withDefaultLog(LogChange log) {
         Map<String, Object> all = new LinkedHashMap<>(fields);
         all.putIfAbsent("log", log);
         return new StateReport(all);
@@ -50,13 +50,13 @@ public record StateReport(Map<String, Object> fields) {
         return both;
     }
 
-    /** Describes the first field that an answer changes; null if there is none. The log has so many entries. */
-    public @Nullable String changeBy(Answer answer, int length) {
+    /** Describes the first field that an answer changes; null if it changes none. */
+    public @Nullable String describeChange(Answer answer, int logLength) {
         for (Map.Entry<String, Object> field : answer.state().entrySet()) {
             Object before = fields.get(field.getKey());
             Object now = field.getValue();
             boolean isSame = now instanceof LogChange change
-                    ? change.from() == length + 1L && change.entries().isEmpty()
+                    ? change.from() == logLength + 1L && change.entries().isEmpty()
                     : before == null || overlay(before, now).equals(overlay(now, before));
             if (!isSame) {
                 return field.getKey() + " from " + PortText.value(before) + " to " + PortText.value(now);

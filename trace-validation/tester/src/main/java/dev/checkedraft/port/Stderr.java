@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 final class Stderr {
     private static final int MAX_BYTES = 4096;
     private static final int LINES_SHOWN = 3;
-    private static final int LINES_OF_PANIC = 10;
+    private static final int PANIC_LINES = 10;
 
-    /** The output so far, of which the middle is dropped if there is more than a head and a tail of MAX_BYTES each. */
+    /** The output so far, cut down to a head and a tail of MAX_BYTES each. */
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
 
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -92,12 +92,12 @@ final class Stderr {
         return isShort ? first : excerpt(first, lines(all, all.length - part, part));
     }
 
-    /** The first and the last lines; for a panic of Go or Rust, the lines from its message on, which name the place. */
+    /** The first and last lines or, for a Go or Rust panic, its message and the top of its stack trace. */
     private static List<String> excerpt(List<String> first, List<String> last) {
         for (List<String> text : List.of(last, first)) {
             for (int k = 0; k < text.size(); k++) {
                 if (text.get(k).startsWith("panic: ") || text.get(k).contains(" panicked at ")) {
-                    return text.subList(k, Math.min(text.size(), k + LINES_OF_PANIC));
+                    return text.subList(k, Math.min(text.size(), k + PANIC_LINES));
                 }
             }
         }

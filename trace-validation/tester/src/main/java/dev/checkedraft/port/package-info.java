@@ -1,5 +1,5 @@
 /**
- * The porting protocol: ports as processes or Java objects, with their messages and answers.
+ * The port protocol: its messages and answers, and connections to ports in processes or in this JVM.
  *
  * <p>What API.md does not list is internal.
  */

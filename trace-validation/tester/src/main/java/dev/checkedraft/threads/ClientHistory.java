@@ -14,7 +14,7 @@ import java.util.Set;
 final class ClientHistory {
     private final List<String> servers;
     private final StateMachineCheck machines;
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
 
     /** For each proposed value, the number of values acknowledged before. These precede it in the log. */
     private final Map<String, Integer> proposed = new HashMap<>();
@@ -45,9 +45,9 @@ final class ClientHistory {
 
     synchronized void applied(String server, long index, String value) {
         indexes.putIfAbsent(value, index);
-        StateMachineCheck.Fault fault = machines.applies(number(server), index, value, Long.MAX_VALUE);
-        if (fault != null) {
-            wrong.add(server + " " + fault.text());
+        StateMachineCheck.Problem problem = machines.onApply(number(server), index, value, Long.MAX_VALUE);
+        if (problem != null) {
+            violations.add(server + " " + problem.text());
         }
     }
 
@@ -71,8 +71,8 @@ final class ClientHistory {
     synchronized void read(String server, long before, long last) {
         reads++;
         if (last < before) {
-            wrong.add(server + " answered a read with the values up to index " + last + ", after the write at index "
-                    + before + " was acknowledged");
+            violations.add(server + " answered a read with the values up to index " + last
+                    + ", after the write at index " + before + " was acknowledged");
         }
     }
 
@@ -91,22 +91,22 @@ final class ClientHistory {
      * Checks a server's final state machine for lost writes: if it has a value, it must also have all values that were
      * acknowledged before that one was proposed.
      */
-    synchronized void checkFinalValues(String server, Set<String> has) {
-        int required = has.stream()
+    synchronized void checkFinalValues(String server, Set<String> values) {
+        int required = values.stream()
                 .mapToInt(value -> proposed.getOrDefault(value, 0))
                 .max()
                 .orElse(0);
         List<String> lost = acknowledged.subList(0, required).stream()
-                .filter(value -> !has.contains(value))
+                .filter(value -> !values.contains(value))
                 .toList();
         if (!lost.isEmpty()) {
-            wrong.add(server + " has lost writes that were acknowledged: " + String.join(", ", lost));
+            violations.add(server + " has lost writes that were acknowledged: " + String.join(", ", lost));
         }
     }
 
     /** Records an exception of a server that was handling a message. */
-    synchronized void failed(String server, RuntimeException how) {
-        wrong.add(server + " failed: " + how);
+    synchronized void failed(String server, RuntimeException exception) {
+        violations.add(server + " failed: " + exception);
     }
 
     synchronized int acknowledged() {
@@ -117,7 +117,7 @@ final class ClientHistory {
         return reads;
     }
 
-    synchronized List<String> wrong() {
-        return List.copyOf(wrong);
+    synchronized List<String> violations() {
+        return List.copyOf(violations);
     }
 }

@@ -10,10 +10,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 final class FaultInjector {
     /** The number of rounds between the start and the end of a fault. */
-    private static final int CALM_ROUNDS = 12;
+    private static final int FAULT_ROUNDS = 12;
 
     /** The number of rounds after which the first leader is reconnected. */
-    private static final int FIRST_ROUNDS = 20;
+    private static final int FIRST_LEADER_ROUNDS = 20;
 
     /** The number of rounds that a step of {@link Faults#TAILS} takes. */
     private static final int TAIL_ROUNDS = 10;
@@ -37,7 +37,7 @@ final class FaultInjector {
     int round(int round) throws IOException {
         Faults faults = run.faults;
         if (faults == Faults.TAILS || faults == Faults.LOST_WRITES) {
-            leaveTail(faults == Faults.LOST_WRITES);
+            leaveUncommittedTail(faults == Faults.LOST_WRITES);
             return TAIL_ROUNDS;
         }
         WallClock.sleep(random.nextInt(2 * timeout / 3));
@@ -45,58 +45,56 @@ final class FaultInjector {
         if (random.nextInt(4) == 0) {
             run.read();
         }
-        if (faults == Faults.FIRST_ENTRY && round == FIRST_ROUNDS) {
+        if (faults == Faults.FIRST_ENTRY && round == FIRST_LEADER_ROUNDS) {
             heal();
         }
-        if (round % CALM_ROUNDS == 0) {
+        if (round % FAULT_ROUNDS == 0) {
             fault(faults);
         }
         return 0;
     }
 
     private void fault(Faults faults) throws IOException {
-        Surroundings any =
+        Surroundings randomServer =
                 run.server(run.servers().get(random.nextInt(run.servers().size())));
-        boolean isLeaders = random.nextBoolean();
-        boolean isFirst = random.nextBoolean();
-        int how = random.nextInt(4);
+        boolean targetsLeader = random.nextBoolean();
+        boolean prefersPartition = random.nextBoolean();
+        int mode = random.nextInt(4);
         Surroundings leader = run.leader();
-        Surroundings victim = isLeaders && leader != null ? leader : any;
+        Surroundings victim = targetsLeader && leader != null ? leader : randomServer;
         switch (faults) {
-            case PARTITIONS -> partition(victim, how);
-            case CRASHES -> crashOrRestart(victim, how);
+            case PARTITIONS -> partition(victim, mode);
+            case CRASHES -> crashOrRestart(victim, mode);
             case SNAPSHOTS -> {
-                if (isFirst) {
-                    partition(victim, how);
+                if (prefersPartition) {
+                    partition(victim, mode);
                 } else {
-                    crashOrRestart(victim, how);
+                    crashOrRestart(victim, mode);
                 }
             }
             case TRANSFERS -> {
-                if (leader != null && leader != any) {
-                    run.decisions.add(leader.name() + " is asked to transfer leadership to " + any.name());
-                    leader.server().transfer(any.name());
+                if (leader != null && leader != randomServer) {
+                    run.decisions.add(leader.name() + " is asked to transfer leadership to " + randomServer.name());
+                    leader.server().transfer(randomServer.name());
                 }
             }
             case CALM, TAILS, LOST_WRITES, FIRST_ENTRY -> {}
         }
     }
 
-    private void partition(Surroundings victim, int how) {
+    private void partition(Surroundings victim, int mode) {
         if (network.isHealed()) {
-            disconnect(victim, how);
+            disconnect(victim, mode);
         } else {
             heal();
         }
     }
 
-    /**
-     * @param how 0: the server receives nothing; 1: it can send nothing; 2: its messages are delayed; 3: it is cut off
-     */
-    private void disconnect(Surroundings victim, int how) {
+    /** @param mode 0 drops inbound messages, 1 drops outbound ones, 2 delays outbound ones, and 3 drops all */
+    private void disconnect(Surroundings victim, int mode) {
         String name = victim.name();
         run.decisions.add(name
-                + switch (how) {
+                + switch (mode) {
                     case 0 -> " receives no messages";
                     case 1 -> " can send no messages";
                     case 2 -> " sends with a delay";
@@ -104,20 +102,20 @@ final class FaultInjector {
                 });
         for (String other : run.servers()) {
             if (!other.equals(name)) {
-                if (how == 2) {
+                if (mode == 2) {
                     network.stall(name, other, 2 * timeout);
                 }
-                if (how == 0 || how == 3) {
+                if (mode == 0 || mode == 3) {
                     network.cut(other, name);
                 }
-                if (how == 1 || how == 3) {
+                if (mode == 1 || mode == 3) {
                     network.cut(name, other);
                 }
             }
         }
     }
 
-    private void cutOff(Surroundings server) {
+    private void isolate(Surroundings server) {
         disconnect(server, 3);
     }
 
@@ -126,8 +124,8 @@ final class FaultInjector {
         network.heal();
     }
 
-    /** @param how 0 or 1: the server crashes at one of its next writes; 2 or 3: it crashes at once */
-    private void crashOrRestart(Surroundings victim, int how) throws IOException {
+    /** @param mode 0 or 1: the server crashes at one of its next writes; 2 or 3: it crashes at once */
+    private void crashOrRestart(Surroundings victim, int mode) throws IOException {
         int write = 1 + random.nextInt(5);
         for (Surroundings server : run.all()) {
             if (server.start()) {
@@ -135,7 +133,7 @@ final class FaultInjector {
                 return;
             }
         }
-        if (how < 2) {
+        if (mode < 2) {
             run.decisions.add(victim.name() + " will crash within its next " + write + " writes");
             victim.crashAt(write);
         } else {
@@ -144,11 +142,9 @@ final class FaultInjector {
         }
     }
 
-    /**
-     * Cuts off a leader with writes that no other server has, and reconnects it at about the time of the next election.
-     */
-    private void leaveTail(boolean losesWrites) {
-        int late = random.nextInt(timeout);
+    /** Isolates a leader with unreplicated writes, and reconnects it around the time of the next election. */
+    private void leaveUncommittedTail(boolean losesWrites) {
+        int extraDelay = random.nextInt(timeout);
         WallClock.sleep(timeout / 2);
         Surroundings leader = run.leader();
         if (leader == null) {
@@ -156,9 +152,9 @@ final class FaultInjector {
         }
         run.write(1);
         WallClock.sleep(timeout / 4);
-        cutOff(leader);
+        isolate(leader);
         run.write(4);
-        WallClock.sleep(timeout + late);
+        WallClock.sleep(timeout + extraDelay);
         heal();
         Surroundings next = waitForNextLeader(leader);
         if (next != null && losesWrites) {
@@ -180,13 +176,13 @@ final class FaultInjector {
     }
 
     /**
-     * Lets the next leader reach only the old one, and then cuts it off. If it wrongly counts the uncommitted
-     * entries of the old leader as copies of its own, it acknowledges writes that only it has, and that are then lost.
+     * Lets the new leader reach only the old one, and then isolates it. If it mistakes the old leader's uncommitted
+     * entries for replicas of its own, it acknowledges writes that are then lost.
      */
     private void loseWrites(Surroundings old, Surroundings next) {
         for (Surroundings third : run.all()) {
             if (third != old && third != next) {
-                cutOff(third);
+                isolate(third);
             }
         }
         for (int k = 0; k < 3; k++) {
@@ -194,7 +190,7 @@ final class FaultInjector {
             WallClock.sleep(timeout / 8);
         }
         heal();
-        cutOff(next);
+        isolate(next);
         WallClock.sleep(4L * timeout);
         run.write(3);
         WallClock.sleep(timeout);

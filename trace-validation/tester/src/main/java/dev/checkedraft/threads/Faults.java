@@ -1,10 +1,10 @@
 package dev.checkedraft.threads;
 
-/** The kinds of faults in a run. In all but {@link #CALM}, messages are also lost. */
+/** The fault profile of a {@link ThreadedRun}. All but {@link #CALM} also drop messages. */
 public enum Faults {
     /** No faults. */
     CALM,
-    /** Servers are cut off in one or both directions, and links stall. */
+    /** Servers are partitioned in one or both directions, and links stall. */
     PARTITIONS,
     /** Servers crash, at any time or at a write. */
     CRASHES,
@@ -12,12 +12,10 @@ public enum Faults {
     SNAPSHOTS,
     /** Leadership is transferred. */
     TRANSFERS,
-    /** A leader with writes that no other server has is cut off, and returns. */
+    /** A leader with an unreplicated log tail is isolated and later reconnected. */
     TAILS,
-    /** Like {@link #TAILS}. Then the next leader can only reach the old one, and is cut off later. */
+    /** Like {@link #TAILS}, but the next leader can reach only the old one, and is then isolated too. */
     LOST_WRITES,
-    /**
-     * The first leader is cut off before any other server has its first entry, and returns when there is a new leader.
-     */
+    /** The first leader is isolated before replicating its first entry, until there is a new leader. */
     FIRST_ENTRY
 }

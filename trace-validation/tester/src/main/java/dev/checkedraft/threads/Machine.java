@@ -3,7 +3,7 @@ package dev.checkedraft.threads;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The state machine of a server since its last start: the applied values, by their index in the log. */
+/** The state machine of one server incarnation: a map from log index to applied value. */
 public final class Machine {
     private final String server;
     private final ClientHistory history;

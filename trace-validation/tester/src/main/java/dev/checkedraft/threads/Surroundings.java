@@ -25,7 +25,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Emitter#observed} derives the events of the trace.
  */
 public final class Surroundings {
-    /** The maximum time that a message waits for the server to handle the one before, in milliseconds. */
+    /** The maximum time to wait for the server to finish handling the previous message, in milliseconds. */
     private static final int MAX_WAIT = 300;
 
     /** A write to the disk. */
@@ -37,10 +37,10 @@ public final class Surroundings {
      * A message that is sent once its event is in the trace.
      *
      * @param traced the message as it appears in the trace; null if it is not traced
-     * @param leave sends the message
-     * @param lost notifies the sender if the message can no longer be sent
+     * @param transmit sends the message
+     * @param onLoss notifies the sender if the message can no longer be sent
      */
-    private record PendingMessage(@Nullable MessageFields traced, Runnable leave, Consumer<IOException> lost) {}
+    private record PendingMessage(@Nullable MessageFields traced, Runnable transmit, Consumer<IOException> onLoss) {}
 
     private final String name;
     private final ThreadedRun run;
@@ -63,10 +63,10 @@ public final class Surroundings {
     private volatile boolean isUp = false;
 
     /** Whether writes to the disk fail, because the server has crashed. */
-    private boolean isFrozen = true;
+    private boolean isDiskFailed = true;
 
     /** Whether the server has stopped, and its trace has ended until the next start. */
-    private volatile boolean isOver = true;
+    private volatile boolean isStopped = true;
 
     /** The state when it was last observed. */
     private volatile Map<String, Object> observed = Map.of();
@@ -99,10 +99,7 @@ public final class Surroundings {
         return run.faults;
     }
 
-    /**
-     * Receives the server's changes of its log and durable state for the trace. The server must report nothing else
-     * there.
-     */
+    /** The trace emitter, to which the server reports its log and durable-state changes, and nothing else. */
     public Emitter emitter() {
         return emitter;
     }
@@ -113,20 +110,20 @@ public final class Surroundings {
     }
 
     /**
-     * Writes to the disk. Instead, the run may have the server crash: then this write and all later ones fail.
+     * Performs a disk write, unless a crash is injected here. In that case, this and all later writes fail.
      *
      * @throws IOException if the write fails, or if the server is down
      */
-    public void write(Write what) throws IOException {
+    public void write(Write action) throws IOException {
         synchronized (disk) {
             if (writesUntilCrash > 0 && --writesUntilCrash == 0) {
                 isUp = false;
-                isFrozen = true;
+                isDiskFailed = true;
             }
-            if (isFrozen) {
+            if (isDiskFailed) {
                 throw new IOException(name + " is down");
             }
-            what.run();
+            action.run();
         }
     }
 
@@ -138,30 +135,30 @@ public final class Surroundings {
      */
     public CompletableFuture<Object> send(String to, Object message, @Nullable MessageFields traced) {
         CompletableFuture<Object> answer = new CompletableFuture<>();
-        Consumer<IOException> lost = answer::completeExceptionally;
-        Runnable arrives = () -> run.server(to).receive(name, message, traced, answer);
+        Consumer<IOException> onLoss = answer::completeExceptionally;
+        Runnable deliver = () -> run.server(to).receive(name, message, traced, answer);
         PendingMessage packet =
-                new PendingMessage(traced, () -> run.network.send(name, to, false, arrives, lost), lost);
+                new PendingMessage(traced, () -> run.network.send(name, to, false, deliver, onLoss), onLoss);
         if (inbox.isHeldByCurrentThread()) {
             pending.add(packet);
             return answer;
         }
         try {
-            mustBeUp();
+            requireUp();
             if (traced == null) {
-                packet.leave.run();
+                packet.transmit.run();
             } else {
                 whileIdle(() -> trace(null, List.of(packet)));
             }
         } catch (IOException e) {
-            lost.accept(e);
+            onLoss.accept(e);
         }
         return answer;
     }
 
     // Messages --------------------------------------------------------------------------------------------------------
 
-    private void mustBeUp() throws IOException {
+    private void requireUp() throws IOException {
         if (!isUp) {
             throw new IOException(name + " is down");
         }
@@ -171,7 +168,7 @@ public final class Surroundings {
      * Runs an action while the server handles no message, so that each change is traced with the message that caused
      * it.
      */
-    private void whileIdle(Write what) throws IOException {
+    private void whileIdle(Write action) throws IOException {
         try {
             if (!inbox.tryLock(MAX_WAIT, TimeUnit.MILLISECONDS)) {
                 throw new IOException(name + " is busy");
@@ -181,18 +178,15 @@ public final class Surroundings {
             throw new InterruptedIOException();
         }
         try {
-            what.run();
+            action.run();
         } finally {
             inbox.unlock();
         }
     }
 
-    /**
-     * Traces the server's current state, with the message that it has handled, if any, and those that it sends. Then
-     * sends these.
-     */
+    /** Traces the current state with the handled message, if any, and the outgoing ones. Then sends those. */
     private void trace(@Nullable MessageFields handled, List<PendingMessage> sent) throws IOException {
-        if (isOver) {
+        if (isStopped) {
             throw new IOException(name + " is down");
         }
         StateFields state = server.state();
@@ -214,18 +208,18 @@ public final class Surroundings {
         }
         for (PendingMessage message : sent) {
             if (message.traced == null || inTrace.contains(message)) {
-                message.leave.run();
+                message.transmit.run();
             } else {
-                message.lost.accept(new IOException(name + " has changed its state since it sent this message"));
+                message.onLoss.accept(new IOException(name + " has changed its state since it sent this message"));
             }
         }
     }
 
     /** Handles an arriving message or response; returns whether the server was up and handled it. */
-    private boolean handleArrival(Write what, CompletableFuture<Object> answer) {
+    private boolean handleArrival(Write action, CompletableFuture<Object> answer) {
         try {
-            mustBeUp();
-            whileIdle(what);
+            requireUp();
+            whileIdle(action);
             return true;
         } catch (IOException e) {
             answer.completeExceptionally(e);
@@ -246,10 +240,10 @@ public final class Surroundings {
                     try {
                         Reply reply = server.receive(message);
                         if (reply != null) {
-                            Consumer<IOException> lost = answer::completeExceptionally;
-                            Runnable returns = () -> run.server(from).receiveResponse(reply, answer);
-                            Runnable leave = () -> run.network.send(name, from, true, returns, lost);
-                            pending.add(new PendingMessage(reply.told(), leave, lost));
+                            Consumer<IOException> onLoss = answer::completeExceptionally;
+                            Runnable deliverResponse = () -> run.server(from).receiveResponse(reply, answer);
+                            Runnable transmit = () -> run.network.send(name, from, true, deliverResponse, onLoss);
+                            pending.add(new PendingMessage(reply.told(), transmit, onLoss));
                         }
                     } finally {
                         trace(traced, List.copyOf(pending)); // without a response if the server failed
@@ -265,7 +259,7 @@ public final class Surroundings {
                 && TraceMessage.REQUEST_VOTE_RESPONSE
                         .label()
                         .equals(traced.map().get("type"));
-        // Other responses are not traced: the changes of the state that they cause are enough.
+        // Other responses are not traced, since their state changes are enough.
         if (handleArrival(() -> trace(isVote ? traced : null, List.of()), answer)) {
             answer.complete(reply.message());
         }
@@ -295,7 +289,7 @@ public final class Surroundings {
         Map<String, Object> before = observed;
         machine = new Machine(name, run.history);
         synchronized (disk) {
-            isFrozen = false;
+            isDiskFailed = false;
         }
         server.start(this);
         inbox.lock();
@@ -306,7 +300,7 @@ public final class Surroundings {
             }
             emitter.observed(now);
             observed = now.map();
-            isOver = false;
+            isStopped = false;
             isUp = true;
             return true;
         } finally {
@@ -341,18 +335,18 @@ public final class Surroundings {
      * threads. Does nothing if it has stopped.
      */
     void crash() throws IOException {
-        if (isOver) {
+        if (isStopped) {
             return;
         }
         synchronized (disk) {
             isUp = false;
-            isFrozen = true;
+            isDiskFailed = true;
             writesUntilCrash = 0;
         }
         inbox.lock();
         try {
             trace(null, List.of());
-            isOver = true;
+            isStopped = true;
         } finally {
             inbox.unlock();
         }

@@ -12,18 +12,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The network between multi-threaded servers. Between two servers there are separate links in each direction, for
- * requests and for responses. A link delivers messages in order, in a thread of its own, in which the receiver handles
- * them.
+ * A lossy in-memory network for multi-threaded servers. Each ordered pair of servers has one link for requests and one
+ * for responses. A link is FIFO and has its own thread, on which the recipient handles the messages.
  */
 final class ThreadedNetwork implements AutoCloseable {
-    /** Identifies a link; {@code answers} is true for the link of responses. */
-    private record LinkId(String from, String to, boolean answers) {}
+    private record LinkId(String from, String to, boolean isResponse) {}
 
     private static final class Link {
         private final Random random;
-        private final ExecutorService thread = Executors.newSingleThreadExecutor(its -> {
-            Thread thread = new Thread(its, "link");
+        private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "link");
             thread.setDaemon(true);
             return thread;
         });
@@ -34,53 +32,53 @@ final class ThreadedNetwork implements AutoCloseable {
     }
 
     private final long seed;
-    private final double loss;
+    private final double lossRate;
 
-    /** The time after which a message on a cut link is reported as lost, in milliseconds. */
+    /** The delay before a message on a partitioned link is reported as lost, in milliseconds. */
     private final int lossDelay;
 
     private final Map<LinkId, Link> links = new ConcurrentHashMap<>();
     private final Set<LinkId> cut = ConcurrentHashMap.newKeySet();
 
-    ThreadedNetwork(long seed, double loss, int lossDelay) {
+    ThreadedNetwork(long seed, double lossRate, int lossDelay) {
         this.seed = seed;
-        this.loss = loss;
+        this.lossRate = lossRate;
         this.lossDelay = lossDelay;
     }
 
     private Link link(LinkId id) {
-        return links.computeIfAbsent(id, its -> new Link(31 * seed + (its.from + its.to + its.answers).hashCode()));
+        return links.computeIfAbsent(id, key -> new Link(31 * seed + (key.from + key.to + key.isResponse).hashCode()));
     }
 
     /**
      * Sends a message.
      *
-     * @param arrives handles the message at the receiver
-     * @param lost notifies the sender's transport if the message is lost
+     * @param deliver handles the message at the recipient
+     * @param onLoss notifies the sender's transport if the message is lost
      */
-    void send(String from, String to, boolean answers, Runnable arrives, Consumer<IOException> lost) {
-        Link link = link(new LinkId(from, to, answers));
+    void send(String from, String to, boolean isResponse, Runnable deliver, Consumer<IOException> onLoss) {
+        Link link = link(new LinkId(from, to, isResponse));
         try {
             link.thread.execute(() -> {
                 boolean isLate = link.random.nextInt(100) < 3;
                 int delay = link.random.nextInt(3);
-                boolean isLost = link.random.nextDouble() < loss;
+                boolean isLost = link.random.nextDouble() < lossRate;
                 boolean isCut = cut.contains(new LinkId(from, to, false));
                 if (WallClock.sleep(isCut ? lossDelay : isLate ? 80 : delay) && !isCut && !isLost) {
-                    arrives.run();
+                    deliver.run();
                 } else {
-                    lost.accept(new IOException("message lost between " + from + " and " + to));
+                    onLoss.accept(new IOException("message lost between " + from + " and " + to));
                 }
             });
         } catch (RejectedExecutionException e) {
-            lost.accept(new IOException("the run is over", e));
+            onLoss.accept(new IOException("the run is over", e));
         }
     }
 
     /** Delays all later messages from one server to another, without changing their order. */
     void stall(String from, String to, int millis) {
-        for (boolean answers : List.of(false, true)) {
-            link(new LinkId(from, to, answers)).thread.execute(() -> WallClock.sleep(millis));
+        for (boolean isResponse : List.of(false, true)) {
+            link(new LinkId(from, to, isResponse)).thread.execute(() -> WallClock.sleep(millis));
         }
     }
 

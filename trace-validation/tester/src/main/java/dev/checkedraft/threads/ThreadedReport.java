@@ -42,12 +42,12 @@ public record ThreadedReport(
         List<TraceEvent> events) {
 
     /**
-     * Lists all failures, except for known divergences and the divergences that may follow from them. As in {@code raft
-     * validate --known}, a trace with a divergence also fails if it breaks a rule, or does not show that it keeps all. What
-     * clients and state machines observed always counts.
+     * Lists all failures, except known divergences and their possible consequences. As in {@code raft validate
+     * --known}, a diverging trace also fails unless it demonstrably satisfies the safety rules. Client-visible
+     * violations always count.
      *
-     * @param isKnown whether a divergence or a rule with this name is known, such as {@code HandleAppendEntriesResponse:
-     *     matchIndex}
+     * @param isKnown whether a divergence or a rule with this name is known, such as
+     *     {@code HandleAppendEntriesResponse: matchIndex}
      */
     public List<String> failures(Predicate<String> isKnown) {
         Set<String> known = Stream.concat(
@@ -68,7 +68,7 @@ public record ThreadedReport(
                 .ofEvents(nameOf(header), header, events);
     }
 
-    /** The name of a run's trace in locations. */
+    /** The trace's name in error locations. */
     private static String nameOf(TraceHeader header) {
         return header.about().getOrDefault("faults", "trace") + "-"
                 + header.about().getOrDefault("seed", "0");

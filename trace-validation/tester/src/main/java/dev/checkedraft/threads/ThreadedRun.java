@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Runs a cluster of multi-threaded servers under faults and client load, and validates its trace. A seed repeats the decisions
+ * Runs a cluster of multi-threaded servers under faults and client load, and validates its trace. A seed fixes the decisions
  * about faults and clients, but not the run, which also depends on the scheduling of threads.
  *
  * <pre>{@code
@@ -41,8 +41,8 @@ public final class ThreadedRun {
     private final Map<String, Surroundings> servers = new LinkedHashMap<>();
     private final List<TraceEvent> events = new ArrayList<>();
 
-    /** Whether the first leader will be cut off, before any of its messages can leave. */
-    private final AtomicBoolean cutsOffFirstLeader;
+    /** Whether to isolate the first leader before it can send any message. */
+    private final AtomicBoolean isolatesFirstLeader;
 
     /** The trace. All emitters use it as their lock. */
     private final TraceSink sink = events::add;
@@ -52,25 +52,26 @@ public final class ThreadedRun {
      *
      * @param size the number of servers; their names are n1, n2 and so on
      * @param timeout the shortest election timeout, in milliseconds
-     * @param each creates a server; the same object is started again after a crash
+     * @param factory creates a server; the same object is started again after a crash
      */
-    public ThreadedRun(Faults faults, int size, long seed, int timeout, Supplier<? extends ThreadedServer> each) {
+    public ThreadedRun(Faults faults, int size, long seed, int timeout, Supplier<? extends ThreadedServer> factory) {
         this.faults = faults;
         this.seed = seed;
         this.timeout = timeout;
         List<String> names =
                 IntStream.rangeClosed(1, size).mapToObj(k -> "n" + k).toList();
-        List<ThreadedServer> made = new ArrayList<>();
-        names.forEach(name -> made.add(each.get()));
+        List<ThreadedServer> instances = new ArrayList<>();
+        names.forEach(name -> instances.add(factory.get()));
         Map<String, String> about = Map.of("faults", faults.name(), "seed", Long.toString(seed));
-        header = new TraceHeader(TraceHeader.ANY_RAFT, names, made.get(0).observes(), about, Set.of(), null, Map.of());
+        header = new TraceHeader(
+                TraceHeader.ANY_RAFT, names, instances.get(0).observes(), about, Set.of(), null, Map.of());
         network = new ThreadedNetwork(
                 seed, faults == Faults.CALM ? 0 : 0.02, faults == Faults.FIRST_ENTRY ? timeout / 2 : 10);
         history = new ClientHistory(names);
-        cutsOffFirstLeader = new AtomicBoolean(faults == Faults.FIRST_ENTRY);
+        isolatesFirstLeader = new AtomicBoolean(faults == Faults.FIRST_ENTRY);
         for (int k = 0; k < size; k++) {
             String name = names.get(k);
-            servers.put(name, new Surroundings(name, this, made.get(k), new Emitter(name, header, sink)));
+            servers.put(name, new Surroundings(name, this, instances.get(k), new Emitter(name, header, sink)));
         }
     }
 
@@ -108,7 +109,7 @@ public final class ThreadedRun {
                 history.acknowledged(),
                 history.reads(),
                 behind,
-                history.wrong(),
+                history.violations(),
                 trace.verdict(),
                 trace.divergences(),
                 header,
@@ -152,7 +153,7 @@ public final class ThreadedRun {
 
     /** Called when a server has become leader, before its first messages as a leader are sent. */
     void onLeader(String leader) {
-        if (cutsOffFirstLeader.compareAndSet(true, false)) {
+        if (isolatesFirstLeader.compareAndSet(true, false)) {
             for (String other : servers()) {
                 network.cut(leader, other);
                 network.cut(other, leader);
@@ -160,7 +161,7 @@ public final class ThreadedRun {
         }
     }
 
-    /** Writes to every server that considers itself leader, since some clients still use a leader that is cut off. */
+    /** Writes to every server that considers itself leader, since clients may still use an isolated leader. */
     void write(int count) {
         for (Surroundings server : servers.values()) {
             for (int k = 0; k < count && server.leads(); k++) {
@@ -168,7 +169,7 @@ public final class ThreadedRun {
                 try {
                     var unused = server.server().write(value).thenRun(() -> history.acknowledged(value));
                 } catch (IOException e) {
-                    break; // it does not lead any more
+                    break; // it is no longer leader
                 }
             }
         }
@@ -182,7 +183,7 @@ public final class ThreadedRun {
                 try {
                     var unused = server.server().read().thenAccept(last -> history.read(server.name(), before, last));
                 } catch (IOException e) {
-                    // It does not lead any more.
+                    // It is no longer leader.
                 }
             }
         }

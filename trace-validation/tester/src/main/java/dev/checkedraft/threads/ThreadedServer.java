@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A server of a Raft with its own threads and clock. To test an existing Raft, implement this interface with one of its
- * servers, and replace its transport by {@link Surroundings#send}. {@link ThreadedRun} then provides the network,
- * injects faults, plays the clients, and validates the trace.
+ * The adapter interface for a Raft implementation with its own threads and clock. Wrap one server, and replace its
+ * transport with {@link Surroundings#send}. {@link ThreadedRun} then provides the network, injects faults, generates
+ * client load and validates the trace.
  *
  * <p>The methods are called by several threads, {@link #receive} by one at a time.
  */
@@ -26,7 +26,7 @@ public interface ThreadedServer {
      * Starts the server from its disk, which is empty at first. Called again after each crash. The server applies
      * entries to {@link Surroundings#machine}, which is empty after each start.
      */
-    void start(Surroundings around) throws IOException;
+    void start(Surroundings environment) throws IOException;
 
     /** Ends all threads of the server. It is already disconnected from its peers. */
     void stop() throws IOException;

@@ -2,7 +2,7 @@ package dev.checkedraft.threads;
 
 import java.util.concurrent.TimeUnit;
 
-/** The real time, which is used only to wait. No check depends on it. */
+/** Sleeps in real time. No check depends on the clock. */
 final class WallClock {
     private WallClock() {}
 

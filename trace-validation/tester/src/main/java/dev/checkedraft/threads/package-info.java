@@ -1,5 +1,5 @@
 /**
- * Tests multi-threaded Raft servers: injects faults, plays the clients, and validates the trace.
+ * Tests multi-threaded Raft servers: injects faults, generates client load and validates the trace.
  *
  * <p>What API.md does not list is internal.
  */

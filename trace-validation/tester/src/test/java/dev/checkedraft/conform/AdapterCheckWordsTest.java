@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Plants mistakes in the smallest adapter, whose Raft is correct, and bugs in that Raft, whose adapter is. */
+/** Checks that reports distinguish mistakes injected into an adapter from bugs injected into its implementation. */
 class AdapterCheckWordsTest {
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT
             .withPatience(PortingKit.PATIENCE, Duration.ZERO)

@@ -55,7 +55,7 @@ class AnswerTest {
                 Answer.read(answer.replace("%s", "7"), SERVERS), Answer.read(answer.replace("%s", "7.0"), SERVERS));
     }
 
-    /** Otherwise a port that reports its own matchIndex would fail when it refuses a proposal. */
+    /** Otherwise a port that reports its own matchIndex would fail when it rejects a proposal. */
     @Test
     void changedAnswerStillAllowsRefusals() throws ProtocolException {
         Answer answer = Answer.read("{\"refuses\":true,\"state\":{\"matchIndex\":{\"n1\":0,\"n2\":0}}}", SERVERS);

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that conform with default options finds every bug that is planted in the example ports. */
+/** Checks that conform with default options finds every bug that is injected into the example ports. */
 class BrokenPortsTest {
-    /** Most shortened schedules have at most this many steps. Some bugs need many ticks, or a long log. */
+    /** Most shrunk schedules have at most this many steps. Some bugs need many ticks, or a long log. */
     private static final int LONG_SCHEDULE = 25;
 
-    private static final int LONGEST_SCHEDULE = 75;
+    private static final int MAX_SCHEDULE = 75;
 
     @TempDir
     Path folder;
@@ -60,7 +60,7 @@ class BrokenPortsTest {
                         .withExtras(with));
     }
 
-    /** Carries out a single run of a test with default options, and returns its failure; null if there is none. */
+    /** Executes a single run of a test with default options, and returns its failure; null if there is none. */
     private static Failure failureOfRun(Pipe.Launcher nodes, Set<Extra> with, int run) throws InterruptedException {
         try (TestCluster cluster = PortingKit.cluster(nodes, with)) {
             return cluster.run(new RandomRun(ConformOptions.DEFAULT.withExtras(with), run))
@@ -137,7 +137,7 @@ class BrokenPortsTest {
             assertEquals(bugs.get(k).id(), row.bug());
             assertEquals(bugs.get(k).about(), row.about());
             int steps = row.steps().isEmpty() ? 0 : Integer.parseInt(row.steps());
-            assertTrue(steps <= LONGEST_SCHEDULE, row.toString());
+            assertTrue(steps <= MAX_SCHEDULE, row.toString());
             isLong += steps > LONG_SCHEDULE ? 1 : 0;
         }
         assertTrue(isLong <= rows.size() / 8, isLong + " schedules are long");

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Bugs of Rafts in use, planted in the port in Python, are found by as many runs as {@code conform} makes by default. */
+/** Checks that a default {@code conform} test finds real-world bugs that are injected into the Python port. */
 @Tag("planted") // a process for each bug
 class BugsInUseTest {
     @TempDir

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The causes that reports name, for bugs that are planted in the port in Python, and for losses of other Rafts. */
+/** Checks the reported root causes of bugs injected into the Python port, and of recorded data losses. */
 @Tag("saved") // some twenty schedules
 class CauseWordsTest {
     @TempDir
@@ -48,7 +48,7 @@ class CauseWordsTest {
 
     @Test
     void saysIfRunIsTooLongForACause() throws IOException, InterruptedException, ProtocolException {
-        String schedule = "nodes 3\n" + "propose n3 x\n".repeat(Cause.MOST_MOMENTS)
+        String schedule = "nodes 3\n" + "propose n3 x\n".repeat(Cause.MAX_EVENTS)
                 + "timeout n1\ntimeout n2\ndeliver n1 n3 RequestVote\ndeliver n2 n3 RequestVote";
         ConformReport report = ofPlantedBug("vote-twice", schedule);
         assertTrue(

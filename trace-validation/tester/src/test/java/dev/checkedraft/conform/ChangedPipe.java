@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A connection to a node that changes its answers. */
+/** A {@link Pipe} decorator that rewrites a node's answers. */
 class ChangedPipe implements Pipe {
     private final Pipe pipe;
     private final UnaryOperator<String> change;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Some programs store a client's value in another form, because it looks like something else. */
+/** Checks that {@code conform} detects ports that alter a client's value, for example by parsing it as a number. */
 class ChangedValuesTest {
     private static final int RUNS = 60;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the adapters for the two courses with small Rafts of this project, which have the courses' interfaces. */
+/** Tests the two course adapters with our own small implementations of the courses' interfaces. */
 @Tag("rafts") // compiles Go, and drives processes
 class CoursesTest {
     /** A version with testing/synctest. */
@@ -345,7 +345,7 @@ class CoursesTest {
         check(OPTIONS, "-snapshots").mustConform();
     }
 
-    /** Each Raft is correct. It has a field that only agrees with the adapter's guess as long as the probe lasts. */
+    /** Each implementation is correct, but has a field that fits the adapter's guess only during the probe. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             term | min(rf.Epoch, 9)                    | -field currentTerm=NAME
@@ -440,7 +440,7 @@ class CoursesTest {
         check(OPTIONS.withRuns(2, 100)).mustConform();
     }
 
-    /** Each Raft is correct, but a field is not what its name suggests. */
+    /** Each implementation is correct, but a field is not what its name suggests. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             VotedFor             | Ballot                        | messages, but no state | name it with -field votedFor=NAME

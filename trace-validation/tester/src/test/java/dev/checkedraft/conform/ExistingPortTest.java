@@ -29,9 +29,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests conform with a process that speaks version 3 of the protocol, which wraps the port in Python. */
+/** Tests conform with a process that speaks protocol version 3, which wraps the Python port. */
 class ExistingPortTest {
-    private static final Path DEEDS = PortingKit.MODULE.resolve("tester/src/test/resources/deeds.py");
+    private static final Path ADAPTER = PortingKit.MODULE.resolve("tester/src/test/resources/deeds.py");
 
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT
             .withNodes(3)
@@ -44,7 +44,7 @@ class ExistingPortTest {
 
     private static Conformance test(ConformOptions options, String... how) {
         assumeTrue(PortingKit.hasPython(), "no python3 here");
-        List<String> command = new ArrayList<>(PortingKit.python(DEEDS));
+        List<String> command = new ArrayList<>(PortingKit.python(ADAPTER));
         command.addAll(List.of(how));
         command.addAll(PortingKit.python(PortingKit.PYTHON_PORT));
         return new Conformance(() -> ExistingSchema.checked(PortProcess.start(command)), options);

@@ -14,7 +14,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 
-/** Checks lines of version 3 of the protocol against their JSON schema. */
+/** Checks lines of protocol version 3 against their JSON schema. */
 final class ExistingSchema {
     private static final Schema SCHEMA;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests conform with changes of members and options. */
+/** Tests conform with membership changes and options. */
 class ExtrasTest {
     private static final Set<Extra> ALL = EnumSet.allOf(Extra.class);
 
@@ -69,7 +69,7 @@ class ExtrasTest {
         conforms(PortingKit.check(language.command(language.extras), options(Set.of(), 20)));
     }
 
-    /** Like hashicorp/raft, the port takes no snapshot while a change of voters is pending. */
+    /** Like hashicorp/raft, the port takes no snapshot while a membership change is pending. */
     @Test
     @Tag("long") // 10 runs of processes
     void portMayDeclineToCompact(@TempDir Path folder) throws IOException, InterruptedException {

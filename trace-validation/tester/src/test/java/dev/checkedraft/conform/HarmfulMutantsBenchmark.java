@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Decides which mutants {@link MutantSearchTest} counts as harmful: it adds those to the list in which a test with twenty
- * times the budget finds harm. This takes hours. A mutant whose harm the search never finds is not listed.
+ * Generates the list of unsafe mutants for {@link MutantSearchTest}: those in which a test with twenty times the
+ * default budget finds a safety violation. This takes hours.
  *
  * <p>{@code -Draft.budget=} sets another factor. Mutants are selected as in that test.
  */

@@ -38,7 +38,7 @@ final class Interpreter implements AutoCloseable {
         return new Node(new Socket(InetAddress.getLoopbackAddress(), port), program);
     }
 
-    /** The processor time of this process and of all nodes that have ended; 0 if the system does not report it. */
+    /** The CPU time of this process and of all nodes that have ended; 0 if the system does not report it. */
     double processorSeconds() throws IOException {
         Path file = Path.of("/proc/" + process.pid() + "/stat");
         if (!Files.exists(file)) {

@@ -27,9 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Measures how many bugs that nobody chose a test with default options grades "unsafe" or "loses data". The bugs are the
- * {@linkplain Mutants mutants} of two Rafts that are listed as harmful. Tune the search only with {@code -Draft.tuning=true},
- * which selects the half that is not reported.
+ * Measures the detection rate of a default test: how many known-unsafe {@linkplain Mutants mutants} of two
+ * implementations it grades "unsafe" or "loses data". Tune the search only with {@code -Draft.tuning=true}, which
+ * selects the half that is not reported.
  *
  * <p>{@code -Draft.seeds=} sets the number of seeds, and {@code -Draft.bugs=} selects mutants by a regular expression.
  * {@link HarmfulMutantsBenchmark} makes the list.
@@ -39,7 +39,7 @@ class MutantSearchTest {
     private static final Path SOURCES =
             PortingKit.MODULE.resolve("tester/src/test/java/dev/checkedraft/conform/mutants");
     static final Path HARMFUL = PortingKit.MODULE.resolve("tester/src/test/resources/harmful-mutants.txt");
-    /** Marks a mutant that does harm only if members change, which an adapter without descriptions cannot ask for. */
+    /** Marks a mutant that is unsafe only with membership changes, which need an adapter with descriptions. */
     static final String NEEDS_MEMBERS = "(members) ";
 
     private static final int TRIVIAL_RUNS = 10;
@@ -47,8 +47,8 @@ class MutantSearchTest {
 
     private static final List<Mutant> ALL = new ArrayList<>();
 
-    /** @param run the run that has shown the harm; 0 if the search after a milder finding has */
-    record Harm(int run, long inputs) {}
+    /** @param run the run that found the violation; 0 if the search after a milder finding did */
+    record Detection(int run, long inputs) {}
 
     @BeforeAll
     static void compile(@TempDir Path folder) throws IOException, ReflectiveOperationException {
@@ -84,15 +84,15 @@ class MutantSearchTest {
         Set<String> everMissed = new TreeSet<>();
         for (Mutant mutant : selected()) {
             for (int seed = 1; seed <= Integer.getInteger("raft.seeds", 3) && listed.contains(mutant.name()); seed++) {
-                Harm harm = test(mutant, isDescribed, seed, 1);
-                (harm == null ? everMissed : everFound).add(mutant.name());
-                if (harm == null) {
+                Detection detection = test(mutant, isDescribed, seed, 1);
+                (detection == null ? everMissed : everFound).add(mutant.name());
+                if (detection == null) {
                     System.out.println("missed with seed " + seed + ": " + mutant.name());
                     missed++;
-                } else if (harm.run > 0 && harm.run <= TRIVIAL_RUNS) {
+                } else if (detection.run > 0 && detection.run <= TRIVIAL_RUNS) {
                     trivial++;
                 } else {
-                    inputs.add(harm.inputs);
+                    inputs.add(detection.inputs);
                 }
             }
         }
@@ -100,7 +100,7 @@ class MutantSearchTest {
         int found = inputs.size();
         String shares = String.format(
                 Locale.ROOT,
-                "%s descriptions: %d tests find harm within %d runs; of the other %d, %d find it, half of them within %,d inputs",
+                "%s descriptions: %d tests find a violation within %d runs; of the other %d, %d find it, half of them within %,d inputs",
                 isDescribed ? "with" : "without",
                 trivial,
                 TRIVIAL_RUNS,
@@ -121,8 +121,9 @@ class MutantSearchTest {
                 .toList();
     }
 
-    /** Does what a test does, but ends at the first harm, and shortens nothing. Returns null if it finds no harm. */
-    static @Nullable Harm test(Mutant mutant, boolean isDescribed, int seed, int budget) throws InterruptedException {
+    /** Runs a test up to the first safety violation, without shrinking. Returns null if there is none. */
+    static @Nullable Detection test(Mutant mutant, boolean isDescribed, int seed, int budget)
+            throws InterruptedException {
         ConformOptions options = ConformOptions.DEFAULT.withSeed(seed);
         try (TestCluster cluster = TestCluster.of(ExistingAdapter.of(mutant.servers(isDescribed)), null, options)) {
             FailureLog failures = new FailureLog(options);
@@ -131,19 +132,19 @@ class MutantSearchTest {
                 RandomRun plan = new RandomRun(options, ++run);
                 failures.add(run, cluster.run(plan));
                 if (!failures.hasEnded()) {
-                    cluster.stories(plan).forEach(story -> failures.add(plan.number(), story));
+                    cluster.scenarios(plan).forEach(scenario -> failures.add(plan.number(), scenario));
                 }
             }
             List<FailedRun> findings = failures.findings();
             if (findings.isEmpty()) {
                 return null;
             } else if (findings.get(0).failure().isAtLeast(Grade.UNSAFE)) {
-                return new Harm(run, cluster.cost());
+                return new Detection(run, cluster.cost());
             }
-            HarmSearch search = new HarmSearch(cluster, options);
-            findings.forEach(failed -> search.mayContinue(failed.result(), failed.failure()));
+            ViolationSearch search = new ViolationSearch(cluster, options);
+            findings.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
             boolean isFound = search.search(Grade.DIES, Grade.UNSAFE, (long) budget * SEARCH_INPUTS) != null;
-            return isFound ? new Harm(0, cluster.cost()) : null;
+            return isFound ? new Detection(0, cluster.cost()) : null;
         }
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Bugs that only show if a change of members overlaps with another event. */
+/** Bugs that only show if a membership change overlaps with another event. */
 @Tag("long") // runs of processes
 class OverlappingChangeStepsTest {
     private static final int RUNS = 12;

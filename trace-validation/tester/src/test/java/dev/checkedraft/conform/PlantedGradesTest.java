@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures how many of the bugs that break safety in the port in Python get the grade that they deserve. */
+/** Measures how many safety bugs injected into the Python port get the correct grade. */
 @Tag("planted") // a search for each bug
 class PlantedGradesTest {
     private static final PortingKit.Language PYTHON = PortingKit.Language.PYTHON;
@@ -66,15 +66,15 @@ class PlantedGradesTest {
         return ids;
     }
 
-    /** Does what a test does, except that it shortens nothing, and plays no stories between its runs. */
+    /** Runs a test without shrinking or follow-up scenarios. */
     private static Grade grade(TestCluster cluster, PortingKit.Bug bug) throws InterruptedException {
         ConformOptions options = ConformOptions.DEFAULT.withExtras(bug.with());
         for (int run = 1; run <= options.runs(); run++) {
             RunResult result = cluster.run(new RandomRun(options, run));
             Failure failure = result.failure();
             if (failure != null && failure.grade() != null) {
-                HarmSearch search = new HarmSearch(cluster, options);
-                result.findings().all().forEach(finding -> search.mayContinue(result, finding));
+                ViolationSearch search = new ViolationSearch(cluster, options);
+                result.findings().all().forEach(finding -> search.addPrefix(result, finding));
                 RunResult worse = search.search(failure.grade(), Grade.LOSES_DATA, INPUTS);
                 Failure worst = worse == null ? failure : worse.failure();
                 System.out.printf(

@@ -6,7 +6,7 @@ import dev.checkedraft.port.ProtocolException;
 import java.io.IOException;
 import java.util.Set;
 
-/** Tests the Java core as a port, within this JVM, to find planted bugs. */
+/** Tests the Java core as a port, within this JVM, to find injected bugs. */
 public final class PortDetectors {
     private PortDetectors() {}
 

@@ -34,7 +34,7 @@ public final class PortingKit {
     /** The folder trace-validation. Maven runs the tests there; others have to set the property. */
     static final Path MODULE = Path.of(System.getProperty("kit.module", "")).toAbsolutePath();
 
-    /** Bugs of Rafts in use, as edits of the port in Python. */
+    /** Real-world bugs, as edits of the Python port. */
     static final Path BUGS_IN_USE = MODULE.resolve("tester/src/test/resources/bugs-in-use.json");
 
     static final Path PYTHON_PORT = MODULE.resolve("ports/python/raft.py");
@@ -43,7 +43,7 @@ public final class PortingKit {
     static final Path VECTORS = MODULE.resolve("vectors");
     static final Path WRITING = MODULE.resolveSibling("docs/WRITE-A-PORT.md");
     static final Path TRANSCRIPT = MODULE.resolve("ports/transcript.in");
-    /** The table of the bugs that are planted in the port in Python. */
+    /** The table of the bugs that are injected into the Python port. */
     static final Path BROKEN = MODULE.resolve("tester/src/test/resources/broken-python.txt");
 
     static final Path SCHEMA = MODULE.resolve("port.schema.json");
@@ -84,7 +84,7 @@ public final class PortingKit {
     record Edit(String find, String replace) {}
 
     /**
-     * A common mistake in implementations of Raft, planted in a port.
+     * A common mistake in implementations of Raft, injected into a port.
      *
      * @param vectors whether the vectors find it, too. They cannot find most bugs that depend on randomness or long
      *     runs
@@ -151,7 +151,7 @@ public final class PortingKit {
         return bugs;
     }
 
-    /** Writes a port with a bug planted. */
+    /** Writes a port with a bug injected. */
     static Path broken(Language language, Bug bug, Path folder) throws IOException {
         Path port = bug.port(language);
         String text = Files.readString(port);
@@ -210,7 +210,7 @@ public final class PortingKit {
                 ConformOptions.DEFAULT.withPatience(PATIENCE, PATIENCE).withExtras(with));
     }
 
-    /** Carries out 200 random steps, with the number of the run as their seed. */
+    /** Executes 200 random steps, with the number of the run as their seed. */
     static RunResult randomRun(TestCluster cluster, int run, boolean probes) throws InterruptedException {
         Setup setup = new RandomRun(ConformOptions.DEFAULT.withSeed(0), run).setup(Answer.PROTOCOL);
         Scheduler steps = its -> {

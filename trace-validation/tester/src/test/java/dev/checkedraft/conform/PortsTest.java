@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that correct ports conform, and that broken ones fail with a short schedule that can be replayed. */
 class PortsTest {
-    private static final int LONGEST_SCHEDULE = 25;
+    private static final int MAX_SCHEDULE = 25;
     private static final Path BROKEN = PortingKit.BROKEN;
 
     @TempDir
@@ -129,7 +129,7 @@ class PortsTest {
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report.toString());
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
         ConformReport.Finding first = report.findings().get(report.findings().size() - 1);
-        assertTrue(first.steps().size() <= LONGEST_SCHEDULE, first.steps()::toString);
+        assertTrue(first.steps().size() <= MAX_SCHEDULE, first.steps()::toString);
         System.out.printf(
                 "%s: caught in run %d after %.1f s, %d steps%n",
                 bug, report.run(), report.totals().seconds(), report.schedule().size());

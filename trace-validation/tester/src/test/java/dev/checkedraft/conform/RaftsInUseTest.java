@@ -52,7 +52,7 @@ class RaftsInUseTest {
     /** A version with testing/synctest. */
     private static final Path GO = Path.of(System.getenv().getOrDefault("RAFT_GO", "/usr/lib/go-1.25/bin/go"));
 
-    /** Shared by all tests, so that Go compiles its standard library and each Raft only once. */
+    /** Shared by all tests, so that Go compiles its standard library and each implementation only once. */
     private static final String GO_CACHE =
             Path.of("target/go-cache").toAbsolutePath().toString();
 
@@ -73,7 +73,7 @@ class RaftsInUseTest {
         assertTrue(report.lines().toString().contains("AnyRaft.tla"), report::text);
     }
 
-    /** A run in which changes of members overlap with other events finds this. */
+    /** A run in which membership changes overlap with other events finds this. */
     @Test
     void etcdRefusesSnapshotAsOutgoingVoter() throws IOException, InterruptedException {
         List<String> command = List.of(etcd("full").toString());

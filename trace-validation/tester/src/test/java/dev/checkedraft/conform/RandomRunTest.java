@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the clusters that random runs choose for an existing Raft. */
+/** Tests the clusters that random runs choose for an existing implementation. */
 class RandomRunTest {
     private static List<Setup> setups(String... with) {
         PortCapabilities capabilities = new PortCapabilities(List.of(with), false, false, true, false);
@@ -30,9 +30,9 @@ class RandomRunTest {
             combinations.add(List.of(
                     setup.nodes(),
                     setup.maxEntries(),
-                    plan.withoutStory(setup, false).getClass()));
+                    plan.randomSteps(setup, false).getClass()));
         }
-        // A server that is alone only gets runs without crashes.
+        // A single-node cluster gets only runs without crashes.
         assertEquals(4 * 3 * 2 + 3, combinations.size());
     }
 

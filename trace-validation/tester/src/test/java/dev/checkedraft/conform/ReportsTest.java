@@ -182,7 +182,7 @@ class ReportsTest {
     }
 
     @Test
-    @Tag("long") // shortens a run with many replays
+    @Tag("long") // shrinks a run with many replays
     void reportSuggestsHashMapOrder() throws InterruptedException {
         Set<String> answers = new HashSet<>();
         ConformReport report = check(1, answer -> {
@@ -246,7 +246,7 @@ class ReportsTest {
                 report.details()::toString);
     }
 
-    /** The runs only show a deviation. The test is stopped when it begins to shorten what the search has found. */
+    /** The runs only show a deviation. The test is stopped when it begins to shrink what the search has found. */
     @Test
     @Tag("planted") // searches
     void stoppedTestReportsWhatItsSearchHasFound(@TempDir Path folder) throws Exception {
@@ -284,14 +284,14 @@ class ReportsTest {
                 TestCluster unused = TestCluster.ofPort(port, options)) {
             FailureLog failures = new FailureLog(options);
             failures.add(1, used.run(new RandomRun(options, 1)));
-            used.executeWithoutSteps(Setup.of(3, 1), run -> {}); // leaves its processes running
+            used.executeWithoutSpecCheck(Setup.of(3, 1), run -> {}); // leaves its processes running
             List<List<String>> notes = new ArrayList<>();
             List<Long> costs = new ArrayList<>();
             for (TestCluster cluster : List.of(used, unused)) {
                 Investigation investigation = new Investigation(cluster, options, line -> {});
                 long before = cluster.cost();
                 notes.add(investigation
-                        .of(failures.findings(), failed -> "")
+                        .investigate(failures.findings(), failed -> "")
                         .get(0)
                         .notes());
                 costs.add(cluster.cost() - before);

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plants each bug in the port in Python, and replays the schedule that was saved for it. */
+/** Injects each bug into the Python port, and replays its saved schedule. */
 @Tag("saved")
 class SavedPortBugsTest {
     /** These bugs have no schedule: they show by chance, in the statistics of all runs, or before the first step. */
     private static final Set<String> WITHOUT_SCHEDULE = Set.of("unseeded", "same-in-every-term", "name-numbered");
 
-    /** The time for shortening a schedule before it is saved. */
+    /** The time for shrinking a schedule before it is saved. */
     private static final Duration SHORTENING = Duration.ofSeconds(2);
 
     private static final int SEEDS = 5;
@@ -72,7 +72,7 @@ class SavedPortBugsTest {
             return fails(correct, schedule);
         }
 
-        /** A shortened schedule does not fix which messages of options are lost, so not every one fails again. */
+        /** A shrunk schedule does not fix which optional-feature messages are lost, so it may not reproduce. */
         @Override
         public String search() throws InterruptedException {
             for (int seed = 1; seed <= SEEDS; seed++) {

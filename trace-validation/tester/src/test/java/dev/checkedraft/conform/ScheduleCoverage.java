@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.drive.RunHistory.Moment;
+import dev.checkedraft.drive.RunHistory.NodeEvent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,19 +24,19 @@ public final class ScheduleCoverage {
             ScheduleGenerator.Sample sample = generator.generate(seed);
             assertFalse(
                     sample.fails(), () -> "seed " + seed + ": " + sample.run().failure());
-            List<Moment> run = sample.run().history().upTo(Integer.MAX_VALUE);
+            List<NodeEvent> run = sample.run().history().upTo(Integer.MAX_VALUE);
             coverage.add(commits(run), changesLeader(run), truncates(run));
         }
         return coverage;
     }
 
-    private static boolean commits(List<Moment> run) {
+    private static boolean commits(List<NodeEvent> run) {
         return run.stream()
                 .flatMap(at -> at.applied.stream())
                 .anyMatch(applied -> !applied.value().isEmpty());
     }
 
-    private static boolean changesLeader(List<Moment> run) {
+    private static boolean changesLeader(List<NodeEvent> run) {
         return run.stream()
                         .filter(at -> at.state().leads())
                         .map(at -> at.node)
@@ -46,9 +46,9 @@ public final class ScheduleCoverage {
     }
 
     /** Entries that a crash loses or a snapshot replaces do not count. */
-    private static boolean truncates(List<Moment> run) {
+    private static boolean truncates(List<NodeEvent> run) {
         Map<Integer, Long> lastIndexes = new HashMap<>();
-        for (Moment at : run) {
+        for (NodeEvent at : run) {
             LogChange change = at.log();
             if (change != null) {
                 boolean overwrites = at.state().snapshotEnd() < change.from()

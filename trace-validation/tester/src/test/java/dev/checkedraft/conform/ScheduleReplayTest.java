@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
-/** Tests how often a schedule is replayed with an existing Raft that makes random choices. */
+/** Tests how often a schedule is replayed with an existing implementation that makes random choices. */
 class ScheduleReplayTest {
     private int ticks = 0;
 
@@ -28,7 +28,7 @@ class ScheduleReplayTest {
             private StateFields state = StateFields.initial();
 
             @Override
-            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {}
+            public void start(Config config, List<String> with, List<?> disk, Deeds effects) {}
 
             @Override
             public void tick() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Measures how soon {@code conform} finds bugs of Rafts in use, and common mistakes, each planted in the port in Python.
+ * Measures how soon {@code conform} finds bugs of real implementations, and common mistakes, each injected into the Python port.
  * Prints one table. Compare it before and after a change to the random runs:
  *
  * <pre>mvn test -pl trace-validation/tester -am -Dtest=SearchBenchmark -Dsurefire.failIfNoSpecifiedTests=false</pre>
@@ -38,7 +38,7 @@ class SearchBenchmark {
      * The search for a bug with one seed.
      *
      * @param run the first run that fails; above {@link #RUNS} if none does
-     * @param seconds the processor time until then, including that of the port
+     * @param seconds the CPU time until then, including that of the port
      */
     private record Search(int run, double seconds) {}
 

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A bug that shows in many runs does not hide the harm of rarer ones. */
+/** Checks that a frequent bug does not hide the safety violations of rarer ones. */
 class SeveralBugsTest {
     private static final ConformOptions OPTIONS =
             ConformOptions.DEFAULT.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(5));
@@ -63,10 +63,10 @@ class SeveralBugsTest {
             assertEquals(Grade.DEVIATES, log.findings().get(0).failure().grade());
 
             FailedRun worst = new Investigation(cluster, OPTIONS, line -> {})
-                    .pursued(log.findings())
+                    .searchFrom(log.findings())
                     .get(0);
             assertEquals(Grade.LOSES_DATA, worst.failure().grade());
-            assertTrue(new Account(worst).lines().toString().contains(OF_VOTE), worst.failure()::text);
+            assertTrue(new Diagnosis(worst).lines().toString().contains(OF_VOTE), worst.failure()::text);
             assertTrue(worst.notes().toString().contains("loses data: StaleRead"), worst.notes()::toString);
         }
     }
@@ -77,10 +77,10 @@ class SeveralBugsTest {
         for (Supplier<RaftServer> raft : List.<Supplier<RaftServer>>of(JointRaft::new, PipelinedRaft::new)) {
             try (TestCluster cluster = TestCluster.of(ExistingAdapter.of(raft), null, OPTIONS)) {
                 for (int seed = 0; seed < 20; seed++) {
-                    TestCluster.SituationStory drawn = cluster.drawSituation(new Rng(seed));
+                    TestCluster.DirectedRun drawn = cluster.drawDirectedRun(new Rng(seed));
                     if (drawn != null) {
                         played++;
-                        assertNull(cluster.executeWithoutSteps(drawn.setup(), drawn.story())
+                        assertNull(cluster.executeWithoutSpecCheck(drawn.setup(), drawn.scenario())
                                 .failure());
                     }
                 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the adapter with which TEST-A-RAFT.md begins, around the Raft in Python. */
+/** Tests the minimal adapter from TEST-A-RAFT.md, which wraps the Python implementation. */
 class SmallestAdapterTest {
     private static final PortingKit.Language PYTHON = PortingKit.Language.PYTHON;
     private static final Path SMALLEST = PYTHON.folder.resolve("smallest.py");

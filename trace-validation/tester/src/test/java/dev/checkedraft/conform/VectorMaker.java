@@ -28,7 +28,7 @@ final class VectorMaker {
     record Scenario(
             String file, String title, int node, Set<Extra> with, Schedule schedule, Map<Integer, List<Raw>> raw) {}
 
-    /** An extra input for a node before a step, which the node must refuse. */
+    /** An extra input for a node before a step, which the node must reject. */
     record Raw(int node, String input) {}
 
     private VectorMaker() {}
@@ -112,7 +112,7 @@ final class VectorMaker {
                     }
                 }
                 if (k < steps.size()) {
-                    run.carryOut(steps.get(k));
+                    run.execute(steps.get(k));
                 }
             }
         };

@@ -10,7 +10,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node has applied the indexes 1 to 4, and then installs a snapshot up to index 2. */
+/** Tests applied values around snapshots. The fixture applies indexes 1 to 4, then installs a snapshot at 2. */
 class StateMachineCheckTest {
     private final StateMachineCheck check = new StateMachineCheck(1, true);
 
@@ -23,7 +23,7 @@ class StateMachineCheckTest {
     }
 
     private @Nullable String apply(int index) {
-        StateMachineCheck.Fault fault = check.applies(1, index, "v" + index, 9);
+        StateMachineCheck.Problem fault = check.onApply(1, index, "v" + index, 9);
         return fault == null ? null : fault.text();
     }
 
@@ -71,58 +71,58 @@ class StateMachineCheckTest {
         assertNull(apply(5));
         check.restarted(1);
         assertNull(apply(1));
-        assertTrue(check.applies(1, 5, "v5", 9).isLoss());
+        assertTrue(check.onApply(1, 5, "v5", 9).isLoss());
     }
 
     @Test
     void stateMachineThatIsKnownToStartEmptyMustNotResume() {
         check.restarted(1);
         check.startsWith(1, 0);
-        assertTrue(check.applies(1, 5, "v5", 9).isLoss());
+        assertTrue(check.onApply(1, 5, "v5", 9).isLoss());
     }
 
     @Test
     void oldValueThatIsAppliedAgainIsNoLossOfTheLaterOnes() {
         StateMachineCheck plain = new StateMachineCheck(1, false);
         for (int index : new int[] {1, 2, 3, 1}) {
-            plain.applies(1, index, "v" + index, 9);
+            plain.onApply(1, index, "v" + index, 9);
         }
-        assertFalse(plain.applies(1, 4, "v4", 9).isLoss());
+        assertFalse(plain.onApply(1, 4, "v4", 9).isLoss());
     }
 
     @Test
     void skippedIndexDoesNotHideDifferentValues() {
         StateMachineCheck three = new StateMachineCheck(3, false);
-        three.applies(1, 1, null, 9);
-        assertEquals("SkippedValue", three.applies(2, 1, "x", 9).loss());
-        assertEquals("DifferentValues", three.applies(3, 1, "y", 9).loss());
+        three.onApply(1, 1, null, 9);
+        assertEquals("SkippedValue", three.onApply(2, 1, "x", 9).loss());
+        assertEquals("DifferentValues", three.onApply(3, 1, "y", 9).loss());
     }
 
     /** Three nodes, of which the first has applied x and y. */
     private static StateMachineCheck withTwoValues() {
         StateMachineCheck three = new StateMachineCheck(3, true);
-        three.applies(1, 1, "x", 9);
-        three.applies(1, 2, "y", 9);
+        three.onApply(1, 1, "x", 9);
+        three.onApply(1, 2, "y", 9);
         return three;
     }
 
     @Test
     void gapBeforeASkippedIndexIsChecked() {
-        assertEquals("SkippedValue", withTwoValues().applies(2, 3, null, 9).loss());
+        assertEquals("SkippedValue", withTwoValues().onApply(2, 3, null, 9).loss());
     }
 
     @Test
     void snapshotExcusesNoGapBeforeOneOfItsOwnValues() {
         StateMachineCheck three = withTwoValues();
         three.isOffered(2, 2);
-        assertEquals("SkippedValue", three.applies(2, 2, "y", 9).loss());
+        assertEquals("SkippedValue", three.onApply(2, 2, "y", 9).loss());
     }
 
     @Test
     void gapThatOnlyAnArrivedSnapshotExplainsIsNotCountedAsChecked() {
         StateMachineCheck three = withTwoValues();
         three.isOffered(2, 2);
-        assertNull(three.applies(2, 3, "z", 9));
+        assertNull(three.onApply(2, 3, "z", 9));
         String lines = String.join("\n", three.checked().lines());
         assertTrue(lines.contains("1 of 3 applied values, because a server may have installed a snapshot"), lines);
     }
@@ -131,33 +131,33 @@ class StateMachineCheckTest {
     void onlyASenderThatMayHaveTheValueExcusesARead() {
         StateMachineCheck three = withTwoValues();
         three.expectHiddenSnapshots();
-        three.readArrives("r1", 2);
+        three.onReadStart("r1", 2);
         three.mayGetSnapshot(2, three.reach(3));
-        assertEquals("y at index 2, which n1 had applied before the read arrived", three.missedBy("r1", 2, 0));
+        assertEquals("y at index 2, which n1 had applied before the read arrived", three.missedValue("r1", 2, 0));
         three.mayGetSnapshot(3, three.reach(1));
         three.mayGetSnapshot(2, three.reach(3));
-        assertNull(three.missedBy("r1", 2, 0));
+        assertNull(three.missedValue("r1", 2, 0));
         assertEquals(1, three.checked().checked(Subject.READS));
     }
 
     @Test
     void readThatOnlyADurableStateMachineExplainsIsNotCountedAsChecked() {
         check.restarted(1);
-        check.readArrives("r1", 1);
-        assertNull(check.missedBy("r1", 1, 0));
+        check.onReadStart("r1", 1);
+        assertNull(check.missedValue("r1", 1, 0));
         assertEquals(0, check.checked().checked(Subject.READS));
     }
 
-    /** The Raft goes through its whole log again, and the state machine leaves out the values that it has stored. */
+    /** The server replays its whole log, and the state machine skips the values that it has persisted. */
     @Test
     void durableStateMachineMayApplyOnlyItsNoOpsAgain() {
         StateMachineCheck plain = new StateMachineCheck(1, false);
-        plain.applies(1, 1, "", 9);
-        plain.applies(1, 2, "x", 9);
+        plain.onApply(1, 1, "", 9);
+        plain.onApply(1, 2, "x", 9);
         plain.restarted(1);
-        plain.applies(1, 1, "", 9);
-        plain.readArrives("r1", 1);
-        assertNull(plain.missedBy("r1", 1, 0));
-        assertFalse(plain.applies(1, 3, "y", 9).isLoss());
+        plain.onApply(1, 1, "", 9);
+        plain.onReadStart("r1", 1);
+        assertNull(plain.missedValue("r1", 1, 0));
+        assertFalse(plain.onApply(1, 3, "y", 9).isLoss());
     }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks an example's adapter.py, which converts the log of another Raft to a trace, by validating the trace. */
+/** Tests an example's log converter, adapter.py, by validating the trace that it produces. */
 abstract class AdapterTest {
     static final ValidatorOptions ANY = ValidatorOptions.DEFAULT.anyRaft();
 

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The schedules in the folders of {@code rafts}. Each begins with its verdict on that Raft: the grade and the name of
+ * The schedules in the folders of {@code rafts}. Each begins with its verdict on that implementation: the grade and the name of
  * the worst finding, and then the names of the deviations that lead there. {@code -Draft.rewrite=true} writes these
  * lines anew.
  *
@@ -32,7 +32,7 @@ public final class ExampleSchedules {
     private static final String CAUSE = "# after ";
 
     /** Later deviations mostly follow from the first ones. */
-    private static final int MOST_CAUSES = 2;
+    private static final int MAX_CAUSES = 2;
 
     private ExampleSchedules() {}
 
@@ -81,7 +81,7 @@ public final class ExampleSchedules {
         Stream<String> causes = report.findings().stream()
                 .skip(1)
                 .filter(finding -> worst.grade() != Grade.DEVIATES && finding.grade() == Grade.DEVIATES)
-                .limit(MOST_CAUSES)
+                .limit(MAX_CAUSES)
                 .map(finding -> CAUSE + finding.name());
         return Stream.concat(Stream.of("# " + worst.grade().label() + ": " + worst.name()), causes)
                 .toList();

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that the pages about other Rafts claim exactly the grades of their schedules. Other tests check that a replay
- * of each schedule has the grade with which it begins.
+ * Checks that the pages about other implementations claim exactly the grades of their schedules. Other tests check that
+ * a replay of each schedule has the grade with which it begins.
  */
 class FoundPagesTest {
     /** Such as {@code **loses data**: [voters.schedule](voters.schedule)}. Nothing else on these pages is bold. */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the schedules of the Rafts whose tested version no registry has, with the recorded answers of their servers. */
+/** Replays the recorded transcripts of implementations whose tested version is in no package registry. */
 @Tag("saved") // some forty schedules
 class TranscriptsTest {
     static List<Path> schedules() throws IOException {
@@ -44,7 +44,7 @@ class TranscriptsTest {
         ExampleSchedules.assertVerdict(file, report);
     }
 
-    /** That of a stall is long, and compressed. */
+    /** A stall's transcript is long, and therefore compressed. */
     private static String transcript(Path schedule) throws IOException {
         String name = schedule.toString().replaceFirst("schedule$", "transcript");
         Path file = Path.of(Files.exists(Path.of(name)) ? name : name + ".gz");

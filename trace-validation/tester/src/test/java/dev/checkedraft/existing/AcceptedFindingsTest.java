@@ -152,7 +152,7 @@ class AcceptedFindingsTest {
         assertTesterFails(() -> failsTheTester(true), FEW.withKnown(Set.of("undecided")));
     }
 
-    /** Only the servers of the fixed run make it fail. */
+    /** Only the smoke test's servers trigger the failure. */
     @Test
     void soIsATestInWhoseCheckOfTheAdapterItThrows() {
         AtomicInteger starts = new AtomicInteger();
@@ -164,7 +164,7 @@ class AcceptedFindingsTest {
     @Test
     void soIsATestInWhoseSearchItThrows() {
         AtomicInteger starts = new AtomicInteger();
-        // These stall, which is accepted, and makes the test search for harm.
+        // These stall, which is accepted but starts the violation search.
         Supplier<RaftServer> servers = () -> starts.incrementAndGet() > 30
                 ? failsTheTester(true)
                 : new SlowServer(0, true) {

@@ -13,12 +13,12 @@ class AnswerBudgetTest {
     private static final int MANY = 2_000;
 
     /** How many equal answers are accepted, up to {@link #MANY}. */
-    private static int accepted(List<String> disk, int bytes, int actions, Deed deed) {
+    private static int accepted(List<String> disk, int bytes, int actions, Deed effect) {
         AnswerBudget budget = new AnswerBudget(disk);
         String answer = "x".repeat(bytes);
         for (int k = 0; k < MANY; k++) {
             try {
-                budget.spend("{}", answer, Collections.nCopies(actions, deed));
+                budget.spend("{}", answer, Collections.nCopies(actions, effect));
             } catch (ProtocolException e) {
                 assertTrue(String.valueOf(e.getMessage()).contains("too many writes or sends"), e.getMessage());
                 return k;

@@ -78,7 +78,7 @@ class AppliedValuesTest {
         private final Style style;
         private final UnaryOperator<String> applied;
         private RaftNode node;
-        private Deeds deeds;
+        private Deeds effects;
         private long count = 0;
 
         Server(Style style, UnaryOperator<String> applied) {
@@ -99,7 +99,7 @@ class AppliedValuesTest {
                 }
             }
             node = RaftNode.restart(config, new DurableState(hardState, log));
-            deeds = did;
+            effects = did;
         }
 
         @Override
@@ -131,8 +131,8 @@ class AppliedValuesTest {
 
         private void report(Ready ready) {
             if (ready.mustPersist()) {
-                describe(deeds.wrote(ready), ready);
-                deeds.synced();
+                describe(effects.wrote(ready), ready);
+                effects.synced();
             }
             for (Message message : ready.messages()) {
                 if (style == Style.DESCRIBES_NOTHING
@@ -140,9 +140,9 @@ class AppliedValuesTest {
                         || style == Style.DESCRIBES_SHORT_VALUES
                         || style == Style.OMITS_LONG_VALUES
                         || style == Style.DESCRIBES_BATCH) {
-                    deeds.sent(message, message.to());
+                    effects.sent(message, message.to());
                 } else {
-                    deeds.sent(message, MessageFields.of(message));
+                    effects.sent(message, MessageFields.of(message));
                 }
             }
             long index = ready.committedFrom();
@@ -152,7 +152,7 @@ class AppliedValuesTest {
                         ? null
                         : applied.apply(entry.value());
                 if (value != null) {
-                    deeds.applied(style == Style.COUNTS_VALUES ? ++count : index, value);
+                    effects.applied(style == Style.COUNTS_VALUES ? ++count : index, value);
                 }
                 index++;
             }

@@ -50,11 +50,11 @@ final class BlockingServer implements RaftServer {
     }
 
     @Override
-    public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+    public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
         disk.forEach(this::apply);
         node = RaftNode.restart(config, new DurableState(written, log));
         random = new Random(config.seed() + disk.size());
-        did = deeds;
+        did = effects;
     }
 
     private void apply(Object record) {

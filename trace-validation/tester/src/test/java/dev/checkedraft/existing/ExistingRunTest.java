@@ -42,9 +42,9 @@ class ExistingRunTest {
         }
 
         @Override
-        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+        public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
             name = config.id();
-            did = deeds;
+            did = effects;
         }
 
         @Override
@@ -132,7 +132,7 @@ class ExistingRunTest {
         assertTrue(report.text().contains("message storm after"), report.text());
     }
 
-    /** Each tick starts an endless exchange, as if a follower refused every request and the leader repeated it at once. */
+    /** Each tick starts an endless exchange, as if a leader immediately retried every rejected request. */
     @Test
     void stallWithEndlessExchangesEndsBeforeItFillsTheMemory() {
         int[] inputs = {0};
@@ -206,7 +206,7 @@ class ExistingRunTest {
         assertTrue(report.details().get(0).startsWith("likely: no node started an election"), report::toString);
     }
 
-    /** Runs with changes of members do not trace matchIndex in other steps. */
+    /** Runs with membership changes do not trace matchIndex in other steps. */
     @Test
     void leaderCountsEntryThatRefusalNames() {
         Schedule schedule = Schedule.parse("""
@@ -277,9 +277,9 @@ class ExistingRunTest {
         assertEquals(Map.of("n2", 0L), events.get(events.size() - 1).state().get("matchIndex"));
     }
 
-    /** The core. A follower sends a refusal at each tick, and its leader then reports that it matches nothing. */
+    /** The core. A follower sends a rejection at each tick, and its leader then reports that it matches nothing. */
     private static final class ForgettingServer extends SlowServer {
-        private Deeds deeds = new Deeds();
+        private Deeds effects = new Deeds();
         private boolean wasRefused = false;
 
         ForgettingServer() {
@@ -289,12 +289,12 @@ class ExistingRunTest {
         @Override
         public void start(Config config, List<String> with, List<?> disk, Deeds did) {
             super.start(config, with, disk, did);
-            deeds = did;
+            effects = did;
         }
 
         @Override
         public void tick() {
-            deeds.sent("refusal", MessageFields.appendEntriesResponse(1, "n2", "n1", false, 0));
+            effects.sent("refusal", MessageFields.appendEntriesResponse(1, "n2", "n1", false, 0));
         }
 
         @Override
@@ -314,7 +314,7 @@ class ExistingRunTest {
 
     /** The core, which sends its first commit index at once, and is a follower from then on. */
     private static final class ResigningServer extends SlowServer {
-        private Deeds deeds = new Deeds();
+        private Deeds effects = new Deeds();
 
         ResigningServer() {
             super(0, true);
@@ -323,14 +323,14 @@ class ExistingRunTest {
         @Override
         public void start(Config config, List<String> with, List<?> disk, Deeds did) {
             super.start(config, with, disk, did);
-            deeds = did;
+            effects = did;
         }
 
         @Override
         public void receive(Object message) {
             super.receive(message);
             if (message instanceof AppendEntriesResponse) {
-                deeds.sent("commit", MessageFields.appendEntries(1, "n1", "n2", 1, 1, List.of(), 1));
+                effects.sent("commit", MessageFields.appendEntries(1, "n1", "n2", 1, 1, List.of(), 1));
             }
         }
 
@@ -342,7 +342,7 @@ class ExistingRunTest {
         }
     }
 
-    /** The core, with each acknowledgement described as a refusal that names the last entry. */
+    /** The core, with each acknowledgement described as a rejection that names the last entry. */
     private static final class RefusingServer extends SlowServer {
         RefusingServer() {
             super(0, true);

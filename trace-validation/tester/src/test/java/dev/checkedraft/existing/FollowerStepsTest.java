@@ -67,8 +67,8 @@ class FollowerStepsTest {
         }
 
         @Override
-        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-            super.start(config, with, disk, deeds);
+        public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+            super.start(config, with, disk, effects);
             term = disk.size();
         }
 
@@ -114,9 +114,9 @@ class FollowerStepsTest {
 
     @Test
     void crashDuringBatchMayLoseWhatIsOnlyInMemory() {
-        for (int deeds = 0; deeds < 11; deeds++) {
+        for (int effects = 0; effects < 11; effects++) {
             List<Decision> decisions = new ArrayList<>(Schedule.parse(BATCH).decisions());
-            decisions.add(new Decision.CrashWithin(new Decision.Tick(3), deeds, 0));
+            decisions.add(new Decision.CrashWithin(new Decision.Tick(3), effects, 0));
             decisions.add(new Decision.Restart(3));
             Schedule schedule = new Schedule(Schedule.parse(BATCH).setup(), decisions);
             run(schedule.text(), () -> new BatchServer(true)).mustConform();

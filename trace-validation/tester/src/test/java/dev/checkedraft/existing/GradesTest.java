@@ -17,7 +17,7 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
-import dev.checkedraft.existing.HabitServer.Habit;
+import dev.checkedraft.existing.QuirkServer.Quirk;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import java.time.Duration;
@@ -30,15 +30,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that findings are graded by their evidence: harmless habits are never unsafe, and hide no harmful one. */
+/** Checks that harmless quirks are never graded unsafe, and do not hide unsafe ones. */
 class GradesTest {
     private static final ConformOptions FEW =
             ConformOptions.DEFAULT.withRuns(5, 200).withWorkers(1);
     private static final ConformOptions MORE = ConformOptions.DEFAULT.withRuns(100, 200);
     private static final String FORGOTTEN_VOTE = "HandleRequestVoteResponse: votedFor";
 
-    private static ConformReport test(ConformOptions options, Habit... habits) {
-        return Conformance.drive(() -> new HabitServer(habits), options);
+    private static ConformReport test(ConformOptions options, Quirk... quirks) {
+        return Conformance.drive(() -> new QuirkServer(quirks), options);
     }
 
     private static List<String> names(ConformReport report) {
@@ -50,16 +50,16 @@ class GradesTest {
         assertFalse(grade != null && grade.isAtLeast(Grade.UNSAFE), () -> String.join("\n", report.lines()));
     }
 
-    static Stream<Habit> harmless() {
-        return Stream.of(Habit.values()).filter(habit -> habit.isHarmless);
+    static Stream<Quirk> harmless() {
+        return Stream.of(Quirk.values()).filter(quirk -> quirk.isHarmless);
     }
 
-    static Stream<Habit> harmful() {
-        return Stream.of(Habit.values()).filter(habit -> !habit.isHarmless);
+    static Stream<Quirk> harmful() {
+        return Stream.of(Quirk.values()).filter(quirk -> !quirk.isHarmless);
     }
 
     @Test
-    void serverWithoutHabitsConforms() {
+    void serverWithoutQuirksConforms() {
         test(FEW).mustConform();
     }
 
@@ -78,13 +78,13 @@ class GradesTest {
     }
 
     @Test
-    void harmlessHabitsTogetherOnlyDeviate() {
+    void harmlessQuirksTogetherOnlyDeviate() {
         ConformReport report = test(
                 FEW,
                 harmless()
-                        .filter(habit ->
-                                habit != Habit.KEEPS_VOTE_IN_NEWER_TERM && habit != Habit.ADVERTISES_NEXT_INDEX)
-                        .toArray(Habit[]::new));
+                        .filter(quirk ->
+                                quirk != Quirk.KEEPS_VOTE_IN_NEWER_TERM && quirk != Quirk.ADVERTISES_NEXT_INDEX)
+                        .toArray(Quirk[]::new));
         assertEquals(Grade.DEVIATES, report.grade(), report::text);
         assertTrue(
                 report.details().toString().contains("found no safety violation or data loss"),
@@ -94,8 +94,8 @@ class GradesTest {
     @ParameterizedTest
     @MethodSource("harmless")
     @Tag("planted") // a whole search for each habit
-    void harmlessHabitIsNeverUnsafe(Habit habit) {
-        ConformReport report = test(MORE.withFailOn(Grade.UNSAFE), habit);
+    void harmlessQuirkIsNeverUnsafe(Quirk quirk) {
+        ConformReport report = test(MORE.withFailOn(Grade.UNSAFE), quirk);
         assertNotUnsafe(report);
         report.mustConform();
     }
@@ -103,33 +103,33 @@ class GradesTest {
     @ParameterizedTest
     @MethodSource("harmful")
     @Tag("planted") // a search for each habit
-    void harmfulHabitIsReportedBeforeHarmlessOne(Habit habit) {
-        assertLosesData(MORE, habit);
+    void harmfulQuirkIsReportedBeforeHarmlessOne(Quirk quirk) {
+        assertLosesData(MORE, quirk);
     }
 
     @Test
     void lossIsReportedFirstWithItsCauseItsRuleAndItsDeviation() {
         List<String> details =
-                assertLosesData(FEW.withRuns(20, 200), Habit.COUNTS_OLD_VOTES).details();
+                assertLosesData(FEW.withRuns(20, 200), Quirk.COUNTS_OLD_VOTES).details();
         assertTrue(details.get(0).startsWith("cause, step "), details::toString);
         for (String title : List.of("lost", "unsafe", "deviation")) {
             assertTrue(details.stream().anyMatch(line -> line.startsWith(title + ", step ")), details::toString);
         }
     }
 
-    /** The schedule must show the loss again, and nothing of that kind without the harmful habit. */
-    private static ConformReport assertLosesData(ConformOptions options, Habit habit) {
-        ConformReport report = test(options, Habit.LEADER_FORGETS_VOTE, habit);
+    /** The schedule must reproduce the data loss, but only with the unsafe quirk. */
+    private static ConformReport assertLosesData(ConformOptions options, Quirk quirk) {
+        ConformReport report = test(options, Quirk.LEADER_FORGETS_VOTE, quirk);
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
-        // A Raft that never syncs cannot be told from an adapter that reports no syncs.
-        String headline = habit == Habit.NEVER_SYNCS ? "check the adapter: " : "loses data: seed 1, ";
+        // An implementation that never syncs cannot be told from an adapter that reports no syncs.
+        String headline = quirk == Quirk.NEVER_SYNCS ? "check the adapter: " : "loses data: seed 1, ";
         assertTrue(report.text().startsWith("does not conform: " + headline), report::text);
         String schedule = String.valueOf(report.replayable());
-        ConformReport again = run(schedule, () -> new HabitServer(Habit.LEADER_FORGETS_VOTE, habit));
+        ConformReport again = run(schedule, () -> new QuirkServer(Quirk.LEADER_FORGETS_VOTE, quirk));
         assertEquals(Grade.LOSES_DATA, again.grade(), again::text);
         assertEquals(report.text().replaceFirst("seed .*? nodes?, ", ""), again.text());
-        if (habit != Habit.READS_WITHOUT_QUORUM) {
-            assertNotUnsafe(run(schedule, () -> new HabitServer(Habit.LEADER_FORGETS_VOTE)));
+        if (quirk != Quirk.READS_WITHOUT_QUORUM) {
+            assertNotUnsafe(run(schedule, () -> new QuirkServer(Quirk.LEADER_FORGETS_VOTE)));
         }
         return report;
     }
@@ -138,8 +138,8 @@ class GradesTest {
     void sameSeedGivesSameReportWithAnyNumberOfWorkers() {
         ConformOptions options = FEW.withPatience(FEW.patience(), Duration.ofMillis(300));
         assertEquals(
-                test(options, Habit.FORGETS_VOTE).lines(),
-                test(options.withWorkers(3), Habit.FORGETS_VOTE).lines());
+                test(options, Quirk.FORGETS_VOTE).lines(),
+                test(options.withWorkers(3), Quirk.FORGETS_VOTE).lines());
     }
 
     @Test
@@ -152,7 +152,7 @@ class GradesTest {
             """;
         Set<String> known = Set.of("HandleHeartbeat: votedFor");
         ConformReport report = Conformance.redrive(
-                () -> new HabitServer(Habit.FORGETS_VOTE), FEW.withKnown(known), Schedule.parse(schedule));
+                () -> new QuirkServer(Quirk.FORGETS_VOTE), FEW.withKnown(known), Schedule.parse(schedule));
         assertEquals("does not conform: unsafe: step 8: n2 votes for n1 and for n3 in term 1", report.text());
         assertTrue(report.details().contains("found: HandleHeartbeat: votedFor (known)"), report.details()::toString);
     }
@@ -160,7 +160,7 @@ class GradesTest {
     @Test
     void failOnAcceptsMilderFindingsButReportsThem() {
         ConformReport report =
-                test(FEW.withFailOn(Grade.UNSAFE), Habit.LEADER_FORGETS_VOTE).mustConform();
+                test(FEW.withFailOn(Grade.UNSAFE), Quirk.LEADER_FORGETS_VOTE).mustConform();
         assertTrue(report.text().startsWith("conforms apart from accepted findings: 5 runs"), report::text);
         assertEquals(Grade.DEVIATES, report.grade());
         assertTrue(names(report).contains(FORGOTTEN_VOTE), names(report)::toString);
@@ -168,13 +168,13 @@ class GradesTest {
 
     @Test
     void goOnGivesEachFindingItsOwnSchedule() {
-        Habit[] habits = {Habit.LEADER_FORGETS_VOTE, Habit.COMMIT_IN_HEARTBEAT};
-        ConformReport report = test(FEW.withKnown(Set.of()), habits);
+        Quirk[] quirks = {Quirk.LEADER_FORGETS_VOTE, Quirk.COMMIT_IN_HEARTBEAT};
+        ConformReport report = test(FEW.withKnown(Set.of()), quirks);
         assertTrue(
                 names(report).containsAll(List.of(FORGOTTEN_VOTE, "SendHeartbeat: not allowed")),
                 names(report)::toString);
         for (Finding finding : report.findings()) {
-            ConformReport again = run(String.valueOf(finding.replayable()), () -> new HabitServer(habits));
+            ConformReport again = run(String.valueOf(finding.replayable()), () -> new QuirkServer(quirks));
             assertTrue(names(again).contains(finding.name()), again::text);
         }
     }
@@ -182,7 +182,7 @@ class GradesTest {
     @Test
     void crashCannotUndoAnAppliedValue() {
         ConformReport report = run(
-                "nodes 1\ntimeout n1\npropose n1 x\ncrash n1\nrestart n1\n", () -> new HabitServer(Habit.NEVER_SYNCS));
+                "nodes 1\ntimeout n1\npropose n1 x\ncrash n1\nrestart n1\n", () -> new QuirkServer(Quirk.NEVER_SYNCS));
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
         assertEquals(Grade.UNSAFE, report.grade());
         assertEquals(
@@ -199,9 +199,9 @@ class GradesTest {
             private Deeds did = new Deeds();
 
             @Override
-            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-                super.start(config, with, disk, deeds);
-                did = deeds;
+            public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+                super.start(config, with, disk, effects);
+                did = effects;
             }
 
             @Override

@@ -24,11 +24,11 @@ class InapplicableDecisionsTest {
 
     /** Reports no state. It sends a message for each proposal, so the tester guesses that it leads, in term 0. */
     private static final class Forwarder implements RaftServer {
-        private Deeds deeds;
+        private Deeds effects;
 
         @Override
-        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-            this.deeds = deeds;
+        public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+            this.effects = effects;
         }
 
         @Override
@@ -41,9 +41,9 @@ class InapplicableDecisionsTest {
 
         @Override
         public void propose(String value) {
-            deeds.wrote(value);
-            deeds.sent(value, "n2");
-            deeds.sent(value, "n3");
+            effects.wrote(value);
+            effects.sent(value, "n2");
+            effects.sent(value, "n3");
         }
     }
 

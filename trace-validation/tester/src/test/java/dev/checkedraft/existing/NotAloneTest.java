@@ -7,9 +7,9 @@ import dev.checkedraft.conform.Conformance;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the shortened schedules of a Raft that is not meant for a cluster of one server. */
+/** Tests shrinking for an implementation that does not support single-node clusters. */
 class NotAloneTest {
-    /** The servers in the shortened schedule of a Raft that dies at a proposal. */
+    /** The servers in the shrunk schedule of an implementation that dies at a proposal. */
     private static int serversInFinding(String... with) {
         return Conformance.drive(
                         () -> new SlowServer(0, true) {

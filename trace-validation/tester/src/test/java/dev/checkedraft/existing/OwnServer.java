@@ -98,8 +98,8 @@ final class OwnServer implements RaftServer {
     }
 
     @Override
-    public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-        did = deeds;
+    public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+        did = effects;
         snapshotNames = config.id() + "-" + disk.size() + "-";
         ServerBuilder builder = dev.checkedraft.server.RaftServer.builder(
                         config.id(), config.voters().sets().get(0))

@@ -67,8 +67,8 @@ class ProtocolFeaturesTest {
         }
 
         @Override
-        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-            super.start(config, with, disk, deeds);
+        public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+            super.start(config, with, disk, effects);
             for (Object record : disk) {
                 term = 1;
                 if (record instanceof Entry entry) {

@@ -14,14 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the quorums that an adapter declares in its first answer. */
 class QuorumsTest {
     private static void declare(String quorums) throws ProtocolException {
-        PortCapabilities.lookAt(("{'protocol':3,'quorums':" + quorums + "}").replace('\'', '"'));
+        PortCapabilities.detect(("{'protocol':3,'quorums':" + quorums + "}").replace('\'', '"'));
     }
 
     @Test
     void readsUnequalQuorums() {
-        PortCapabilities.Found found =
-                assertThrows(PortCapabilities.Found.class, () -> declare("{'5':{'election':4,'commit':2}}"));
-        assertEquals(Map.of(5, new Quorums(4, 2)), found.abilities().quorums());
+        PortCapabilities.Detected found =
+                assertThrows(PortCapabilities.Detected.class, () -> declare("{'5':{'election':4,'commit':2}}"));
+        assertEquals(Map.of(5, new Quorums(4, 2)), found.capabilities().quorums());
     }
 
     @ParameterizedTest

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests an existing Raft whose followers answer reads. */
+/** Tests an existing implementation whose followers answer reads. */
 class ReadsAtFollowersTest {
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT
             .withRuns(12, 150)
@@ -75,16 +75,16 @@ class ReadsAtFollowersTest {
         }
 
         @Override
-        public void start(Config itsConfig, List<String> with, List<?> disk, Deeds deeds) {
-            super.start(itsConfig, with, disk, deeds);
+        public void start(Config itsConfig, List<String> with, List<?> disk, Deeds effects) {
+            super.start(itsConfig, with, disk, effects);
             config = itsConfig;
-            did = deeds;
+            did = effects;
         }
 
         /** A leader has written its no-op, so this is the end of its log. */
         @Override
-        void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds deeds) {
-            super.write(hardState, log, deeds);
+        void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds effects) {
+            super.write(hardState, log, effects);
             lastIndex = log == null ? lastIndex : log.from() - 1 + log.entries().size();
         }
 
@@ -204,11 +204,11 @@ class ReadsAtFollowersTest {
 
     @Test
     void processReportsTheIndexOnlyWithAnAnswer() throws ProtocolException {
-        AnswerLine answers = new AnswerLine("n1", List.of("n1"));
+        AnswerParser answers = new AnswerParser("n1", List.of("n1"));
         String line = "{\"did\":[{\"read\":{\"event\":\"%s\",\"value\":\"r1\",\"index\":7}}]}";
-        Deeds deeds = new Deeds();
-        answers.read(line.formatted("AnswerRead"), deeds);
-        assertEquals(List.of(new Deeds.Told(TraceAction.ANSWER_READ, "r1", 7L)), deeds.take());
-        assertThrows(ProtocolException.class, () -> answers.read(line.formatted("StartRead"), deeds));
+        Deeds effects = new Deeds();
+        answers.read(line.formatted("AnswerRead"), effects);
+        assertEquals(List.of(new Deeds.Told(TraceAction.ANSWER_READ, "r1", 7L)), effects.take());
+        assertThrows(ProtocolException.class, () -> answers.read(line.formatted("StartRead"), effects));
     }
 }

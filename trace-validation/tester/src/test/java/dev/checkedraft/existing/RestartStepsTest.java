@@ -24,8 +24,8 @@ class RestartStepsTest {
         }
 
         @Override
-        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-            super.start(config, with, disk, deeds);
+        public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+            super.start(config, with, disk, effects);
             if (!disk.isEmpty()) {
                 term = 1;
                 role = "Leader";

@@ -23,8 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Replays the transcripts in {@code scenarios}: rare answers of existing Rafts, each with its expected verdict in the
- * first line. A line such as {@code # n1 reports commitIndex: 1 | 2} has the values that the events of n1 must report.
+ * Replays the transcripts in {@code scenarios}: rare answers of existing implementations, each with its expected
+ * verdict in the first line. A line such as {@code # n1 reports commitIndex: 1 | 2} has the values that the events of
+ * n1 must report.
  */
 class ScenariosTest {
     private static final Pattern REPORTED = Pattern.compile("(?m)^# n1 reports (\\w+): ?(.*)$");

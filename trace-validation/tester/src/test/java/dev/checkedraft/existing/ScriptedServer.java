@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A Raft for tests to override, without conflicts or crashes. Changes of voters take effect when they are committed. */
+/** A minimal server for tests to override, without conflicts or crashes. Membership changes apply on commit. */
 class ScriptedServer implements RaftServer {
     final List<Entry> log = new ArrayList<>();
     final Map<String, Long> matchIndex = new HashMap<>();
@@ -38,10 +38,10 @@ class ScriptedServer implements RaftServer {
     }
 
     @Override
-    public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+    public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
         id = config.id();
         peers = config.peers();
-        did = deeds;
+        did = effects;
         peers.forEach(peer -> matchIndex.put(peer, 0L));
     }
 

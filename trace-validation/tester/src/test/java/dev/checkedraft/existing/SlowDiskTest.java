@@ -100,9 +100,9 @@ class SlowDiskTest {
             private @Nullable Message last = null;
 
             @Override
-            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-                actions = deeds;
-                super.start(config, with, disk, deeds);
+            public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+                actions = effects;
+                super.start(config, with, disk, effects);
             }
 
             @Override
@@ -131,24 +131,24 @@ class SlowDiskTest {
     private static RaftServer withTwoFiles(int slowest, String unsynced) {
         return new SlowServer(slowest, false) {
             @Override
-            void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds deeds) {
+            void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds effects) {
                 if (hardState != null) {
-                    record(hardState, null, deeds).file("meta");
-                    sync("meta", deeds);
+                    record(hardState, null, effects).file("meta");
+                    sync("meta", effects);
                 }
                 if (log != null) {
-                    record(null, log, deeds).file("wal");
+                    record(null, log, effects).file("wal");
                 }
             }
 
             @Override
-            void sync(Deeds deeds) {
-                sync("wal", deeds);
+            void sync(Deeds effects) {
+                sync("wal", effects);
             }
 
-            private void sync(String file, Deeds deeds) {
+            private void sync(String file, Deeds effects) {
                 if (!file.equals(unsynced)) {
-                    deeds.synced(file);
+                    effects.synced(file);
                 }
             }
         };

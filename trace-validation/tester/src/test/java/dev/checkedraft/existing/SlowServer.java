@@ -61,7 +61,7 @@ class SlowServer implements RaftServer {
     }
 
     @Override
-    public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+    public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
         HardState hardState = HardState.INITIAL;
         List<Entry> log = new ArrayList<>();
         for (Object record : disk) {
@@ -74,7 +74,7 @@ class SlowServer implements RaftServer {
         }
         node = RaftNode.restart(config, new DurableState(hardState, log));
         rng = new Rng(config.seed() + disk.size());
-        did = deeds;
+        did = effects;
     }
 
     @Override
@@ -146,13 +146,13 @@ class SlowServer implements RaftServer {
     }
 
     /** Writes what a step has changed; null for a part that it has not. */
-    void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds deeds) {
-        record(hardState, log, deeds);
+    void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds effects) {
+        record(hardState, log, effects);
     }
 
     /** Writes one record. */
-    static Deeds.Written record(@Nullable HardState hardState, @Nullable LogChange log, Deeds deeds) {
-        Deeds.Written written = deeds.wrote(new Stored(hardState, log));
+    static Deeds.Written record(@Nullable HardState hardState, @Nullable LogChange log, Deeds effects) {
+        Deeds.Written written = effects.wrote(new Stored(hardState, log));
         if (hardState != null) {
             written.term(hardState.currentTerm(), hardState.votedFor());
         }
@@ -160,8 +160,8 @@ class SlowServer implements RaftServer {
     }
 
     /** Makes all writes durable. */
-    void sync(Deeds deeds) {
-        deeds.synced();
+    void sync(Deeds effects) {
+        effects.synced();
     }
 
     /** The message in terms of the trace format. */

@@ -12,7 +12,7 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
-import dev.checkedraft.existing.HabitServer.Habit;
+import dev.checkedraft.existing.QuirkServer.Quirk;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests Rafts through adapters that report no state, and describe little or nothing. */
+/** Tests implementations through adapters that report no state, and describe little or nothing. */
 class UndescribedTest {
     private static final ConformOptions FEW =
             ConformOptions.DEFAULT.withRuns(10, 200).withWorkers(1);
@@ -53,8 +53,8 @@ class UndescribedTest {
         }
 
         @Override
-        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-            did = deeds;
+        public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+            did = effects;
             pass(() -> server.start(config, with, disk, all));
         }
 
@@ -85,13 +85,13 @@ class UndescribedTest {
 
         private void pass(Runnable input) {
             input.run();
-            for (Deed deed : all.take()) {
-                if (deed instanceof Sent sent && !keeps(sent)) {
+            for (Deed effect : all.take()) {
+                if (effect instanceof Sent sent && !keeps(sent)) {
                     did.sent(sent.message, sent.to);
-                } else if (deed instanceof Written written && described != Described.MESSAGES_AND_WRITES) {
+                } else if (effect instanceof Written written && described != Described.MESSAGES_AND_WRITES) {
                     did.wrote(written.record);
-                } else if (!(deed instanceof Deeds.Stepped)) {
-                    did.add(deed);
+                } else if (!(effect instanceof Deeds.Stepped)) {
+                    did.add(effect);
                 }
             }
         }
@@ -99,20 +99,20 @@ class UndescribedTest {
         private boolean keeps(Sent sent) {
             return switch (described) {
                 case NOTHING, ROLE -> false;
-                case REQUESTS -> sent.is != null && !sent.is.isResponse();
+                case REQUESTS -> sent.description != null && !sent.description.isResponse();
                 case MESSAGES, MESSAGES_AND_WRITES -> true;
             };
         }
     }
 
-    private static Supplier<RaftServer> with(Described described, Habit... habits) {
-        return () -> new Terse(new HabitServer(habits), described);
+    private static Supplier<RaftServer> with(Described described, Quirk... quirks) {
+        return () -> new Terse(new QuirkServer(quirks), described);
     }
 
     @ParameterizedTest
     @EnumSource(Described.class)
     void correctServersConform(Described described) {
-        Conformance.drive(with(described, Habit.FORGETS_VOTE_AFTER_ENTRY, Habit.VOTE_WITHOUT_TERM), FEW)
+        Conformance.drive(with(described, Quirk.FORGETS_VOTE_AFTER_ENTRY, Quirk.VOTE_WITHOUT_TERM), FEW)
                 .mustConform();
         Conformance.drive(() -> new Terse(new SlowServer(2, true), described), FEW.withRuns(5, 200))
                 .mustConform();
@@ -121,24 +121,24 @@ class UndescribedTest {
     @ParameterizedTest
     @EnumSource(Described.class)
     @Tag("planted") // many runs for each habit
-    void harmlessHabitsGoUnnoticed(Described described) {
-        Stream.of(Habit.values())
-                .filter(habit -> habit.isHarmless)
-                .filter(habit -> habit != Habit.ADVERTISES_NEXT_INDEX || described != Described.MESSAGES_AND_WRITES)
-                .forEach(habit -> Conformance.drive(with(described, habit), FEW.withRuns(100, 200))
+    void harmlessQuirksGoUnnoticed(Described described) {
+        Stream.of(Quirk.values())
+                .filter(quirk -> quirk.isHarmless)
+                .filter(quirk -> quirk != Quirk.ADVERTISES_NEXT_INDEX || described != Described.MESSAGES_AND_WRITES)
+                .forEach(quirk -> Conformance.drive(with(described, quirk), FEW.withRuns(100, 200))
                         .mustConform());
     }
 
     @Test
     void requestThatContradictsTheWritesOnlyDeviates() {
-        ConformReport report = Conformance.drive(with(Described.MESSAGES_AND_WRITES, Habit.ADVERTISES_NEXT_INDEX), FEW);
+        ConformReport report = Conformance.drive(with(Described.MESSAGES_AND_WRITES, Quirk.ADVERTISES_NEXT_INDEX), FEW);
         assertEquals(Grade.DEVIATES, report.grade(), report::text);
         assertTrue(report.text().endsWith("the implementation or its reported data is wrong"), report::text);
     }
 
     @Test
     void lossIsFoundAndReplayedWithoutAnyDescription() {
-        ConformReport report = Conformance.drive(with(Described.NOTHING, Habit.NEVER_SYNCS), FEW);
+        ConformReport report = Conformance.drive(with(Described.NOTHING, Quirk.NEVER_SYNCS), FEW);
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
         assertTrue(
                 report.details().toString().contains("checked: only client-visible behavior"),
@@ -146,7 +146,7 @@ class UndescribedTest {
         Schedule saved = Schedule.parse(String.valueOf(report.replayable()));
         assertEquals(
                 Grade.LOSES_DATA,
-                Conformance.redrive(with(Described.NOTHING, Habit.NEVER_SYNCS), FEW, saved)
+                Conformance.redrive(with(Described.NOTHING, Quirk.NEVER_SYNCS), FEW, saved)
                         .grade());
     }
 
@@ -158,11 +158,11 @@ class UndescribedTest {
             deliver n1 n2 AppendEntries 2
             deliver n3 n2 RequestVote 1
             """);
-        Conformance.redrive(with(Described.NOTHING, Habit.FORGETS_VOTE), FEW, twoVotes)
+        Conformance.redrive(with(Described.NOTHING, Quirk.FORGETS_VOTE), FEW, twoVotes)
                 .mustConform();
         assertEquals(
                 "does not conform: unsafe: step 8: n2 votes for n1 and for n3 in term 1",
-                Conformance.redrive(with(Described.MESSAGES, Habit.FORGETS_VOTE), FEW, twoVotes)
+                Conformance.redrive(with(Described.MESSAGES, Quirk.FORGETS_VOTE), FEW, twoVotes)
                         .text());
     }
 
@@ -185,13 +185,13 @@ class UndescribedTest {
 
     @Test
     void serverThatNeverCatchesUpStalls() {
-        Supplier<RaftServer> servers = () -> new Terse(new HabitServer(), Described.NOTHING) {
+        Supplier<RaftServer> servers = () -> new Terse(new QuirkServer(), Described.NOTHING) {
             private boolean isDeaf = false;
 
             @Override
-            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+            public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
                 isDeaf = config.id().equals("n3");
-                super.start(config, with, disk, deeds);
+                super.start(config, with, disk, effects);
             }
 
             @Override
@@ -219,7 +219,7 @@ class UndescribedTest {
         assertEquals(Verdict.UNDECIDED, strict.verdict());
         assertTrue(strict.text().contains("--strict needs a state"), strict::text);
         ConformReport members = Conformance.drive(
-                () -> new Terse(new HabitServer(), Described.NOTHING) {
+                () -> new Terse(new QuirkServer(), Described.NOTHING) {
                     @Override
                     public List<String> abilities() {
                         return List.of("members");

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests an existing Raft whose third server is a witness. */
+/** Tests an existing implementation whose third server is a witness. */
 class WitnessesTest {
     private static final ConformOptions OPTIONS =
             ConformOptions.DEFAULT.withRuns(12, 150).withPatience(Duration.ofMinutes(1), Duration.ZERO);
@@ -32,8 +32,8 @@ class WitnessesTest {
         }
 
         @Override
-        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
-            super.start(config, with, disk, deeds);
+        public void start(Config config, List<String> with, List<?> disk, Deeds effects) {
+            super.start(config, with, disk, effects);
             isThird = config.id().equals("n3");
         }
 
@@ -104,7 +104,7 @@ class WitnessesTest {
     }
 
     @Test
-    @Tag("long") // searches for harm
+    @Tag("long") // searches for safety violations
     void witnessThatLeadsLosesData() {
         ConformReport report = Conformance.drive(
                 () -> new WithWitness() {
@@ -120,7 +120,7 @@ class WitnessesTest {
 
     @Test
     void processSaysInItsStateThatItIsAWitness() throws ProtocolException {
-        AnswerLine answers = new AnswerLine("n3", List.of("n1", "n2", "n3"));
+        AnswerParser answers = new AnswerParser("n3", List.of("n1", "n2", "n3"));
         answers.read("{\"did\":[],\"state\":{\"currentTerm\":0,\"witness\":true}}", new Deeds());
         answers.read("{\"did\":[],\"state\":{\"currentTerm\":1}}", new Deeds());
         assertTrue(answers.isWitness());

@@ -53,13 +53,13 @@ class LockstepBugsTest {
     void isFound(ServerBug bug, @TempDir Path temporary) throws IOException {
         EditedServer server = new EditedServer(bug.sources(EditedServer.MODULE), temporary);
         ServerPort port = InProcessPort.of(server::start);
-        // Every run has the directed lives, whatever its seed and its number of inputs.
+        // Every run has the directed cases, whatever its seed and its number of inputs.
         Set<Feature> features = bug.name().equals(NEEDS_SLIPS) ? WITHOUT_START : WITHOUT_SLIPS;
-        assertTrue(differs(port, features), bug + " is missed: run DirectedLivesTest with -Draft.choose=true");
+        assertTrue(differs(port, features), bug + " is missed: run DirectedCasesTest with -Draft.choose=true");
         boolean isInVectors = false;
         for (Feature feature : WITHOUT_START) {
-            isInVectors =
-                    isInVectors || PortDifference.find(port, LifeFile.read(ServerVectorsTest.file(feature))) != null;
+            isInVectors = isInVectors
+                    || PortDifference.find(port, TestCaseFile.read(ServerVectorsTest.file(feature))) != null;
         }
         assertTrue(isInVectors, bug + " is missed: run ServerVectorsTest with -Draft.choose=true -Draft.rewrite=true");
     }
@@ -71,7 +71,7 @@ class LockstepBugsTest {
     }
 
     @Test
-    void unchangedServerPassesTheDirectedLives(@TempDir Path temporary) throws IOException {
+    void unchangedServerPassesTheDirectedCases(@TempDir Path temporary) throws IOException {
         String source = Files.readString(EditedServer.SOURCES.resolve("server/RaftServer.java"));
         EditedServer server = new EditedServer(Map.of("RaftServer.java", source), temporary);
         assertFalse(differs(InProcessPort.of(server::start), ALL));

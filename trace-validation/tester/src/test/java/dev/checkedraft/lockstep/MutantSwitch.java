@@ -6,8 +6,8 @@ import java.util.BitSet;
 public final class MutantSwitch {
     static final int NONE = -1;
 
-    /** A mutant that is asked about more often within one life is in an endless loop. */
-    private static final int MOST_CALLS = 2_000_000;
+    /** A mutant that is asked about more often within one test case is in an endless loop. */
+    private static final int MAX_CALLS = 2_000_000;
 
     private static final BitSet REACHED = new BitSet();
     private static int active = NONE;
@@ -29,7 +29,7 @@ public final class MutantSwitch {
     public static boolean on(int mutant) {
         if (active == NONE) {
             REACHED.set(mutant);
-        } else if (++calls > MOST_CALLS) {
+        } else if (++calls > MAX_CALLS) {
             throw new AssertionError("endless loop");
         }
         return mutant == active;

@@ -21,14 +21,14 @@ public final class RecordedTests {
     private static final Pattern CONSTRUCTOR = Pattern.compile("\n    RaftServer\\(.*\\) \\{");
     private static final Pattern CALL =
             Pattern.compile("\n    public (?:void|long|Output|Status) (\\w+)\\((.*)\\) \\{");
-    private static final List<List<String>> LIVES = new ArrayList<>();
+    private static final List<List<String>> CASES = new ArrayList<>();
 
     private RecordedTests() {}
 
     /** The list for the inputs of a server that starts now. */
-    public static List<String> newLife() {
+    public static List<String> newCase() {
         List<String> inputs = new ArrayList<>();
-        LIVES.add(inputs);
+        CASES.add(inputs);
         return inputs;
     }
 
@@ -47,15 +47,15 @@ public final class RecordedTests {
         }
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create().execute(request.build(), listener);
-        List<List<String>> lives =
-                LIVES.stream().filter(inputs -> !inputs.isEmpty()).distinct().toList();
-        LIVES.clear();
+        List<List<String>> cases =
+                CASES.stream().filter(inputs -> !inputs.isEmpty()).distinct().toList();
+        CASES.clear();
         assertEquals(
                 List.of(),
                 listener.getSummary().getFailures().stream()
                         .map(failure -> failure.getTestIdentifier().getUniqueId() + ": " + failure.getException())
                         .toList());
-        return lives;
+        return cases;
     }
 
     private static String recordingSource() throws IOException {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.lockstep.protocol.Feature;
-import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.lockstep.scenario.TestCase;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +34,8 @@ class ServerVectorsTest {
         VectorChoice choice = new VectorChoice();
         for (Feature feature : Feature.values()) {
             Path file = file(feature);
-            List<Life> lives = Boolean.getBoolean("raft.choose") ? choice.choose(feature) : answeredAgain(feature);
-            String current = lives.stream().map(LifeFile::text).collect(Collectors.joining());
+            List<TestCase> cases = Boolean.getBoolean("raft.choose") ? choice.choose(feature) : answeredAgain(feature);
+            String current = cases.stream().map(TestCaseFile::text).collect(Collectors.joining());
             if (Boolean.getBoolean("raft.rewrite")) {
                 Files.writeString(file, current);
             }
@@ -48,12 +48,12 @@ class ServerVectorsTest {
         }
     }
 
-    /** A life is cut off where its inputs no longer fit the server. */
-    private static List<Life> answeredAgain(Feature feature) throws IOException {
-        List<String> inputs = LifeFile.inputs(file(feature));
+    /** A test case is cut off where its inputs no longer fit the server. */
+    private static List<TestCase> answeredAgain(Feature feature) throws IOException {
+        List<String> inputs = TestCaseFile.inputs(file(feature));
         Set<Feature> features = feature.withEarlier(EnumSet.allOf(Feature.class));
-        return VectorChoice.independentParts(new Life(inputs, inputs)).stream()
-                .map(part -> Life.validPrefix(part.inputs(), features))
+        return VectorChoice.independentParts(new TestCase(inputs, inputs)).stream()
+                .map(part -> TestCase.validPrefix(part.inputs(), features))
                 .toList();
     }
 

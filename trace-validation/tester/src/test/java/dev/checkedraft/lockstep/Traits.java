@@ -4,8 +4,8 @@ import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Words;
-import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.lockstep.protocol.Tokens;
+import dev.checkedraft.lockstep.scenario.TestCase;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Describes what happens in a life without its names and numbers, such as "a leader gets a refusal, and then sends a
- * snapshot". Inputs with the same traits probably take the same way through the server.
+ * Abstracts a test case to coverage features without names or numbers, such as "a leader gets a rejection and then
+ * sends a snapshot". Inputs with the same traits probably take the same path through the server.
  */
 final class Traits {
     private final Set<String> inputsSinceOutput = new HashSet<>();
@@ -24,13 +24,13 @@ final class Traits {
 
     private Traits() {}
 
-    /** For each input, the traits that no earlier input of this life has. */
-    static List<Set<String>> of(Life life) {
+    /** For each input, the traits that no earlier input of this test case has. */
+    static List<Set<String>> of(TestCase testCase) {
         Traits traits = new Traits();
         JavaServer java = new JavaServer();
         Set<String> seen = new HashSet<>();
         List<Set<String>> all = new ArrayList<>();
-        for (String input : life.inputs()) {
+        for (String input : testCase.inputs()) {
             Set<String> next = traits.next(Line.of(input), java.answer(input));
             next.removeIf(trait -> !seen.add(trait));
             all.add(next);
@@ -40,14 +40,14 @@ final class Traits {
 
     private Set<String> next(Line input, String text) {
         Line answer = Line.of(text);
-        String cause = role + " " + input.head() + input.words().size() + " " + argument(input);
+        String cause = role + " " + input.head() + input.tokens().size() + " " + argument(input);
         if (!answer.isOk()) {
-            // The first words of the message stand for the check that has failed.
+            // The start of the error message identifies the failed check.
             String check =
                     text.replaceAll("\\b(\\w|\\w*\\d\\w*)\\b|[^a-zA-Z ]", "").replaceAll("(.{0,110}).*", "$1");
             return new HashSet<>(List.of(input.head() + check, cause + answer.head()));
         }
-        Set<String> traits = new HashSet<>(List.of(cause + answer.words()));
+        Set<String> traits = new HashSet<>(List.of(cause + answer.tokens()));
         if (input.head().equals("takeOutput")) {
             addPairs(inputsSinceOutput, effects(answer), traits);
             inputsSinceOutput.clear();
@@ -56,7 +56,7 @@ final class Traits {
             addPairs(lastStatus, status, traits);
             lastStatus = status;
             role = answer.field("role");
-            term = Words.number(answer.field("term"));
+            term = Tokens.number(answer.field("term"));
         } else if (!input.head().equals("clock")) {
             inputsSinceOutput.add(cause);
         }
@@ -80,50 +80,50 @@ final class Traits {
             return shape(input.argument(2)) + input.argument(3).equals("0");
         }
         return input.head().matches("sum|start")
-                ? "" + Words.items(input.argument(input.words().size() / 2)).size()
+                ? "" + Tokens.items(input.argument(input.tokens().size() / 2)).size()
                 : "";
     }
 
     /** The kind of a packet or record, its flags, which of its lists are empty, and whether its term is the server's. */
-    private String shape(String word) {
-        Field whole = Formats.read(Words.bytes(word));
+    private String shape(String token) {
+        Field whole = Formats.read(Tokens.bytes(token));
         Set<String> shape = new TreeSet<>();
         whole.visit("", (path, field) -> {
             String name = path.replaceAll("\\[\\d+]", "");
             if (field.type().equals("flag") || field.name().equals("kind")) {
-                shape.add(name + field.word());
+                shape.add(name + field.token());
             } else if (field.type().matches("voters|entries|optional.*")) {
                 shape.add(name + Math.min(2, field.parts().size()));
             } else if (path.matches("promise|barrier")) {
-                shape.add(name + field.word().equals("0"));
+                shape.add(name + field.token().equals("0"));
             } else if (path.equals("term") && !role.isEmpty()) {
-                shape.add(name + Long.compare(Words.number(field.word()), term));
+                shape.add(name + Long.compare(Tokens.number(field.token()), term));
             }
         });
         return whole.name() + shape;
     }
 
     private Set<String> effects(Line output) {
-        Set<String> effects = new HashSet<>(output.words());
+        Set<String> effects = new HashSet<>(output.tokens());
         effects.addAll(output.fields().keySet());
         effects.removeAll(Set.of("applied", "packets", "answers", "hasOutput"));
         output.items("packets").forEach(packet -> effects.add(shape(packet)));
         for (String answer : output.items("answers")) {
-            List<String> parts = Words.parts(answer, 4);
+            List<String> parts = Tokens.parts(answer, 4);
             effects.add(parts.get(1)
                     + parts.get(2).replaceAll("\\d", "")
-                    + parts.get(3).equals(Words.NONE));
+                    + parts.get(3).equals(Tokens.NONE));
         }
         return effects;
     }
 
     private static Set<String> status(Line status) {
-        Set<String> traits = new HashSet<>(status.words());
+        Set<String> traits = new HashSet<>(status.tokens());
         traits.addAll(status.fields().keySet());
         traits.retainAll(Set.of("nextVoters", "awaited", "hasLease", "successor"));
         traits.add(status.field("role") + status.fields().containsKey("leader"));
         status.items("followers")
-                .forEach(follower -> traits.add(Words.parts(follower, 2).get(1)));
+                .forEach(follower -> traits.add(Tokens.parts(follower, 2).get(1)));
         return traits;
     }
 }

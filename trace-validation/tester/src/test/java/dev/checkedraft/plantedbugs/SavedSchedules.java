@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A file with a schedule for each planted bug. Each schedule follows a line {@code # bug NAME}. With {@code
- * -Draft.rewrite=true}, a schedule that is missing or no longer shows its bug is searched for and saved.
+ * A file with a schedule for each injected bug. Each schedule follows a line {@code # bug NAME}. With
+ * {@code -Draft.rewrite=true}, a schedule that is missing or no longer shows its bug is searched for and saved.
  */
 public final class SavedSchedules {
     private static final String HEADING = "# bug ";
@@ -27,7 +27,7 @@ public final class SavedSchedules {
 
         boolean failsWithoutBugIn(String schedule) throws Exception;
 
-        /** Searches for a failing schedule, and shortens it. */
+        /** Searches for a failing schedule, and shrinks it. */
         String search() throws Exception;
     }
 

@@ -1,7 +1,7 @@
 package dev.checkedraft.server;
 
 import dev.checkedraft.lockstep.RecordedTests;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
@@ -9,11 +9,11 @@ import java.util.StringJoiner;
 /** Writes the calls of one server as lockstep inputs. {@link RecordedTests} compiles it into a copy of the server. */
 final class CallRecorder {
     /** Recording ends at these sizes: some tests write megabytes, or run for thousands of ticks. */
-    private static final int MOST_INPUTS = 800;
+    private static final int MAX_INPUTS = 800;
 
-    private static final int LONGEST_INPUT = 2_000;
+    private static final int MAX_INPUT = 2_000;
 
-    private final List<String> inputs = RecordedTests.newLife();
+    private final List<String> inputs = RecordedTests.newCase();
     private final Settings.Leases leases;
     private long clock = 0;
     private boolean isFull = false;
@@ -23,20 +23,20 @@ final class CallRecorder {
         ServerIdentity owner = settings.owner();
         StringJoiner line = new StringJoiner(" ")
                 .add(rejoinStart != null ? "rejoin" : settings.asyncWrites() ? "open" : "start")
-                .add(word(owner.id()))
-                .add(word(owner.firstVoters()));
+                .add(token(owner.id()))
+                .add(token(owner.firstVoters()));
         if (rejoinStart != null) {
             line.add(rejoinStart);
         } else {
-            line.add(state.number == 0 ? Words.NONE : word(state.encode())).add(word(appliedIndex));
+            line.add(state.number == 0 ? Tokens.NONE : token(state.encode())).add(token(appliedIndex));
         }
         if (!owner.clusterName().isEmpty()) {
-            line.add("clusterName=" + word(owner.clusterName()));
+            line.add("clusterName=" + token(owner.clusterName()));
         }
         line.add("electionTimeout=" + settings.minElectionTimeout() + ":" + settings.maxElectionTimeout())
                 .add("heartbeatInterval=" + settings.heartbeatInterval())
                 .add("requestTimeout=" + settings.requestTimeout())
-                .add("seed=" + word(settings.seed()))
+                .add("seed=" + token(settings.seed()))
                 .add("maxPacketBytes=" + settings.maxPacketBytes())
                 .add("maxBytesInFlight=" + settings.maxBytesInFlight())
                 .add("maxWaitingBytes=" + settings.maxWaitingBytes())
@@ -44,7 +44,7 @@ final class CallRecorder {
                 .add("tailBytes=" + settings.tailBytes());
         if (leases != null) {
             clock = leases.clock().getAsLong();
-            line.add("leases=" + leases.duration() + ":" + leases.drift()).add("clock=" + word(clock));
+            line.add("leases=" + leases.duration() + ":" + leases.drift()).add("clock=" + token(clock));
         }
         add(line.toString());
     }
@@ -55,12 +55,12 @@ final class CallRecorder {
         }
         if (leases != null && leases.clock().getAsLong() != clock) {
             clock = leases.clock().getAsLong();
-            inputs.add("clock " + word(clock));
+            inputs.add("clock " + token(clock));
         }
         StringJoiner line = new StringJoiner(" ").add(method);
         for (Object argument : arguments) {
             if (!(argument instanceof Save)) {
-                line.add(word(argument));
+                line.add(token(argument));
             }
         }
         if (!method.equals("status") || !inputs.get(inputs.size() - 1).equals("status")) {
@@ -69,20 +69,20 @@ final class CallRecorder {
     }
 
     private void add(String input) {
-        isFull = inputs.size() >= MOST_INPUTS || input.length() > LONGEST_INPUT;
+        isFull = inputs.size() >= MAX_INPUTS || input.length() > MAX_INPUT;
         if (!isFull) {
             inputs.add(input.intern());
         }
     }
 
-    private static String word(Object value) {
+    private static String token(Object value) {
         if (value instanceof Packet packet) {
-            return Words.hex(packet.encode());
+            return Tokens.hex(packet.encode());
         } else if (value instanceof byte[] bytes) {
-            return Words.hex(bytes);
+            return Tokens.hex(bytes);
         } else if (value instanceof Collection<?> names) {
-            return Words.list(names, CallRecorder::word);
+            return Tokens.list(names, CallRecorder::token);
         }
-        return value instanceof Long number ? Long.toUnsignedString(number) : Words.ofName((String) value);
+        return value instanceof Long number ? Long.toUnsignedString(number) : Tokens.ofName((String) value);
     }
 }

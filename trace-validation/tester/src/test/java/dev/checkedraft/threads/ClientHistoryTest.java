@@ -21,13 +21,13 @@ class ClientHistoryTest {
     void reportsLostWriteIfALaterOneIsApplied() {
         write("n1", first, 1);
         history.checkFinalValues("n2", second.values());
-        assertEquals(List.of(), history.wrong(), "n2 may be behind");
+        assertEquals(List.of(), history.violations(), "n2 may be behind");
         write("n2", second, 2);
         assertEquals(
                 List.of(
                         "n2 applied v2 at index 2, but skipped v1 at index 1",
                         "n2 has lost writes that were acknowledged: v1"),
-                history.wrong());
+                history.violations());
     }
 
     @Test
@@ -36,9 +36,9 @@ class ClientHistoryTest {
         write("n1", first, 3);
         second.load(first.save());
         history.checkFinalValues("n2", second.values());
-        assertEquals(List.of(), history.wrong());
+        assertEquals(List.of(), history.violations());
         second.load("1 v2\n");
-        assertEquals(List.of("n2 applied v2 at index 1, where n1 applied v1"), history.wrong());
+        assertEquals(List.of("n2 applied v2 at index 1, where n1 applied v1"), history.violations());
     }
 
     @Test
@@ -46,12 +46,12 @@ class ClientHistoryTest {
         long before = history.written();
         write("n1", first, 1);
         history.read("n2", before, second.last());
-        assertEquals(List.of(), history.wrong());
+        assertEquals(List.of(), history.violations());
         history.read("n2", history.written(), second.last());
         assertEquals(
                 List.of(
                         "n2 answered a read with the values up to index 0, after the write at index 1 was acknowledged"),
-                history.wrong());
+                history.violations());
     }
 
     @Test
@@ -60,6 +60,6 @@ class ClientHistoryTest {
         first.apply(3, "z");
         second.apply(1, "x");
         second.apply(2, "y");
-        assertEquals(List.of("n2 applied y at index 2, where n1 applied nothing"), history.wrong());
+        assertEquals(List.of("n2 applied y at index 2, where n1 applied nothing"), history.violations());
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the multi-threaded core of this project: it conforms, and planted flaws are found. */
+/** Runs the multi-threaded core of this project: it conforms, and injected flaws are found. */
 @Tag("real-time") // threads with election timeouts
 class ThreadedRunTest {
     private static ThreadedReport run(Faults faults, Flaw flaw, int rounds) throws IOException {

@@ -12,12 +12,11 @@ import java.util.List;
  * @param maxTerm the highest term
  * @param maxLog the maximum length of a log, including no-op entries
  * @param maxRestarts the total number of restarts, over all servers
- * @param voters if voters may change, the number of initial voters, beginning with n1; each log then has at most one
- *     change of voters. 0 if all servers always vote
+ * @param voters the number of initial voters, starting with n1; 0 to disable membership changes
  */
 public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int voters) {
-    /** The maximum number of changes of voters in a log. */
-    static final int MOST_CHANGES = 1;
+    /** The maximum number of membership changes in a log. */
+    static final int MAX_CHANGES = 1;
 
     public Bounds {
         if (nodes < 1 || nodes > 5 || maxTerm < 1 || maxLog < 1 || maxRestarts < 0) {
@@ -41,8 +40,7 @@ public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int vo
                 + ", " + Plurals.of(maxRestarts, "restarts")
                 + (voters == 0
                         ? ""
-                        : ", " + Plurals.of(voters, "voters") + " initially and " + MOST_CHANGES
-                                + " membership change");
+                        : ", " + Plurals.of(voters, "voters") + " initially and " + MAX_CHANGES + " membership change");
     }
 
     /** The cluster that is explored. */

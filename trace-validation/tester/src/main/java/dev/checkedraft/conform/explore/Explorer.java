@@ -21,12 +21,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * properties and every step against the spec, so the first violation found has the shortest schedule.
  *
  * <p>A state is an array of numbers: the state of each server, the history, the number of restarts so far, and the
- * facts of the network in ascending order.
+ * {@link HistoryFact}s in ascending order.
  */
 public final class Explorer {
-    /**
-     * Receives inputs that a server can handle in its state, with the number of a cluster state in which they apply.
-     */
+    /** Receives the inputs enabled for a server, with the ID of the cluster state in which they are enabled. */
     interface InputListener {
         void onInputs(int at, int node, int state, int[] inputs);
     }
@@ -47,7 +45,7 @@ public final class Explorer {
     private final Interner<GlobalHistory> histories;
     private final PairTable<Integer> historySteps = new PairTable<>();
     private final Fingerprints seen = new Fingerprints();
-    /** The states whose safety was checked, without their network, on which it does not depend. */
+    /** The states already checked for safety. They exclude the network, which safety does not depend on. */
     private final Fingerprints checked = new Fingerprints();
 
     private final ArrayDeque<int[]> queue = new ArrayDeque<>();
@@ -60,7 +58,7 @@ public final class Explorer {
     /** The step to each state, with the node in the upper 32 bits and its input in the lower. */
     private long[] causes = new long[1 << 16];
 
-    /** Prepares an exploration that treats states as equal if they differ only in the servers' names. */
+    /** Prepares an exploration with symmetry reduction over server names. */
     public Explorer(Bounds bounds) {
         this(bounds, true, new SpecStepCheck(bounds));
     }
@@ -180,24 +178,24 @@ public final class Explorer {
     }
 
     /**
-     * The inputs for a server at a position of the state array: at that of a fact, its messages that change the server;
-     * at the one just before the facts, all inputs that are not messages.
+     * A server's inputs for one position of the state array. A fact's position gives its state-changing messages, and
+     * the position just before the facts gives all local inputs.
      */
     private int[] inputsAt(int[] state, int node, int at) {
         if (at > nodes + 1) {
             ReceivableMessages.Reactions reactions = network.reactions(state[node], state[at]);
-            transitions += reactions.unmoved.length;
+            transitions += reactions.selfLoops.length;
             if (!reactions.seen) {
                 reactions.seen = true;
                 inputListener.onInputs(explored, node, state[node], reactions.inputs);
-                inputListener.onInputs(explored, node, state[node], reactions.unmoved);
+                inputListener.onInputs(explored, node, state[node], reactions.selfLoops);
             }
             return reactions.inputs;
         }
         boolean leads = local.states.get(state[node]).isLeader();
         int[] inputs = {leads ? LocalSteps.PROPOSE : LocalSteps.START_ELECTION};
         if (leads && bounds.voters() > 0) {
-            // A change of voters is also a proposal, so no other proposals are needed.
+            // A membership change is also a proposal, so no other proposals are needed.
             inputs = local.changes(state[node]);
         }
         if (state[nodes + 1] < bounds.maxRestarts()) {
@@ -248,7 +246,7 @@ public final class Explorer {
         return least;
     }
 
-    // ---------------------------------------------------------------------------------------------------------------
+    // Counterexamples -------------------------------------------------------------------------------------------------
 
     private void recordVisit(int number, int node, int input) {
         if (number >= parents.length) {

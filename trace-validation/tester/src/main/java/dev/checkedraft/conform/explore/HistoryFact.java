@@ -12,9 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A permanent fact about a history, from which follows what {@code spec/Raft.tla} lets a correct server have sent
- * since. Together, the facts of a history represent all messages that were sent in it, or could have been sent without
- * changing the state of a server.
+ * A monotonic fact about an execution, such as "n1 requested votes in term 2". Each fact stands for a set of messages
+ * that {@code spec/Raft.tla} allows to be in the network, so the explorer stores facts instead of messages.
  */
 sealed interface HistoryFact {
     /** The messages to a server that may have been sent. */
@@ -22,12 +21,12 @@ sealed interface HistoryFact {
 
     HistoryFact renamed(Renaming names);
 
-    /** The subject of this fact. Two facts with the same subject are combined by {@link #join}. */
-    default Object subject() {
+    /** Facts with equal keys are merged by {@link #join}. */
+    default Object key() {
         return this;
     }
 
-    /** Combines this with another fact about the same subject. */
+    /** Merges this with another fact that has the same key. */
     default HistoryFact join(HistoryFact other) {
         return this;
     }
@@ -47,10 +46,7 @@ sealed interface HistoryFact {
         }
     }
 
-    /**
-     * A server granted a candidate its vote in a term, or was in a state in which it refuses a request of that
-     * candidate.
-     */
+    /** A server granted a candidate its vote in a term, or was in a state in which it would reject it. */
     record Voted(long term, String from, String to, boolean granted) implements HistoryFact {
         @Override
         public List<Message> messagesTo(String server) {
@@ -67,7 +63,7 @@ sealed interface HistoryFact {
      * A server led a term and reached this log and commit index. Any slice of the log may have been sent, with any
      * commit index up to this one.
      */
-    record Led(long term, String from, List<Entry> log, long commitIndex) implements HistoryFact {
+    record Leadership(long term, String from, List<Entry> log, long commitIndex) implements HistoryFact {
         @Override
         public List<Message> messagesTo(String server) {
             List<Message> messages = new ArrayList<>();
@@ -85,28 +81,27 @@ sealed interface HistoryFact {
 
         @Override
         public HistoryFact renamed(Renaming names) {
-            return new Led(term, names.of(from), names.ofLog(log), commitIndex);
+            return new Leadership(term, names.of(from), names.ofLog(log), commitIndex);
         }
 
         @Override
-        public Object subject() {
+        public Object key() {
             return List.of("Led", term, from);
         }
 
         @Override
         public HistoryFact join(HistoryFact other) {
-            Led led = (Led) other;
+            Leadership led = (Leadership) other;
             List<Entry> longer = led.log.size() > log.size() ? led.log : log;
-            return new Led(term, from, longer, Math.max(commitIndex, led.commitIndex));
+            return new Leadership(term, from, longer, Math.max(commitIndex, led.commitIndex));
         }
     }
 
     /**
-     * A server was, in a term, in a state in which it answers AppendEntries from a leader with these values of
-     * matchIndex. A follower whose log has matched its leader's up to an index may have acknowledged any index up to
-     * that one. A refusal has the prevLogIndex of its request.
+     * A server could have answered a leader's AppendEntries with these matchIndex values. A follower may acknowledge
+     * any index up to the end of its matching prefix. A rejection carries the request's prevLogIndex.
      */
-    record Answered(long term, String from, String to, boolean success, SortedSet<Long> indexes)
+    record AppendResponses(long term, String from, String to, boolean success, SortedSet<Long> indexes)
             implements HistoryFact {
         @Override
         public List<Message> messagesTo(String server) {
@@ -119,19 +114,19 @@ sealed interface HistoryFact {
 
         @Override
         public HistoryFact renamed(Renaming names) {
-            return new Answered(term, names.of(from), names.of(to), success, indexes);
+            return new AppendResponses(term, names.of(from), names.of(to), success, indexes);
         }
 
         @Override
-        public Object subject() {
+        public Object key() {
             return List.of("Answered", term, from, to, success);
         }
 
         @Override
         public HistoryFact join(HistoryFact other) {
             SortedSet<Long> both = new TreeSet<>(indexes);
-            both.addAll(((Answered) other).indexes);
-            return new Answered(term, from, to, success, both);
+            both.addAll(((AppendResponses) other).indexes);
+            return new AppendResponses(term, from, to, success, both);
         }
     }
 }

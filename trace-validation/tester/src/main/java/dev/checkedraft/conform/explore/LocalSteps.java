@@ -24,14 +24,13 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The behavior of a single server, with numbered states and messages. The core takes each step only once, however many
- * states of the cluster it occurs in, because it is deterministic and depends only on its own state and the input. For
- * the same reason each step is checked against the spec only once: an action of the spec reads and changes only one
- * server's variables, handles one message and adds its own.
+ * The memoized transition function of a single server, over interned states and messages. The core is deterministic, so
+ * each pair of state and input is executed only once. It is also checked against the spec only once, because a spec
+ * action touches only one server's variables and messages.
  *
- * <p>Each step is repeated under every {@link Renaming} of the servers and with higher terms, and must have
- * the same result. So the core's symmetry in servers and terms is tested, not assumed. The spec is known to be
- * symmetric, and is consulted only once.
+ * <p>Each step is repeated under every {@link Renaming} of the servers and with higher terms, and must have the same
+ * result. So the core's symmetry in servers and terms is tested, not assumed. The spec is known to be symmetric, and is
+ * consulted only once.
  */
 final class LocalSteps {
     /** The inputs that are not messages. Message m is input {@code FIRST_MESSAGE + m}. */
@@ -49,7 +48,7 @@ final class LocalSteps {
 
     static final String VALUE = "v";
 
-    /** No shift, and the shifts that make the first term the highest that fits a byte, a short and an int. */
+    /** Term offsets: none, and those that put the first term at the maximum byte, short and int. */
     private static final int[] TERM_SHIFTS = {0, Byte.MAX_VALUE - 1, Short.MAX_VALUE - 1, Integer.MAX_VALUE - 1};
 
     /**
@@ -71,13 +70,13 @@ final class LocalSteps {
     final Interner<NodeState> states;
     final Interner<Message> messages;
 
-    /** For each state, a server in that state for each shift of terms. */
+    /** For each state, one server per term offset. */
     private final List<List<RaftNode>> nodes = new ArrayList<>();
 
     /** For each state, the sets of voters that the core accepts there. */
     private final Map<Integer, int[]> changes = new HashMap<>();
 
-    private final PairTable<LocalStep> known = new PairTable<>();
+    private final PairTable<LocalStep> cache = new PairTable<>();
     private int checked = 0;
 
     LocalSteps(Bounds bounds, List<Renaming> renamings, StepCheck check) {
@@ -113,10 +112,7 @@ final class LocalSteps {
         return input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE);
     }
 
-    /**
-     * The inputs that request one voter more or less, if the leader accepts them now. It may refuse any of them. The
-     * steps that it takes are checked against the spec.
-     */
+    /** The single-voter membership changes that the leader accepts in this state. It may reject any of them. */
     int[] changes(int state) {
         return changes.computeIfAbsent(
                 state,
@@ -165,10 +161,10 @@ final class LocalSteps {
     }
 
     LocalStep step(int state, int input) {
-        return known.computeIfAbsent(state, input, this::takeWatched);
+        return cache.computeIfAbsent(state, input, this::takeWithHangDetection);
     }
 
-    private LocalStep takeWatched(int state, int input) {
+    private LocalStep takeWithHangDetection(int state, int input) {
         HangDetector.begin(() -> describe(states.get(state).id(), input) + " in state " + states.get(state));
         try {
             return take(state, input);
@@ -211,7 +207,7 @@ final class LocalSteps {
         if (wrong != null) {
             steps.replaceAll((key, step) -> new LocalStep(-1, wrong));
         }
-        steps.forEach((key, step) -> known.put(key.get(0), key.get(1), step));
+        steps.forEach((key, step) -> cache.put(key.get(0), key.get(1), step));
         return steps.values().iterator().next(); // the identity comes first
     }
 
@@ -264,7 +260,7 @@ final class LocalSteps {
     private boolean isOutOfBounds(RaftNode node) {
         return node.currentTerm() > bounds.maxTerm()
                 || node.log().size() > bounds.maxLog()
-                || (bounds.voters() > 0 && changes(node.log()) > Bounds.MOST_CHANGES);
+                || (bounds.voters() > 0 && changes(node.log()) > Bounds.MAX_CHANGES);
     }
 
     private static long changes(List<Entry> log) {
@@ -323,19 +319,19 @@ final class LocalSteps {
             failure = SafetyCheck.ofStep(before, after, ready);
         }
         if (failure == null && !states.has(NodeState.of(after))) {
-            failure = check.neglected(after);
+            failure = check.missingAction(after);
             return failure == null ? stateFailure(after) : failure;
         }
         return failure;
     }
 
-    /** Checks what a server does in a new state without leaving it: its heartbeats, and its refusals. */
+    /** Checks the actions that leave a new state unchanged: heartbeats and rejections of invalid inputs. */
     private @Nullable String stateFailure(RaftNode node) {
         try {
             String failure = node.isLeader()
                     ? check.mismatch(node, null, null, node, node.copy().sendHeartbeats())
                     : null;
-            return failure == null ? refusalFailure(node) : failure;
+            return failure == null ? rejectionFailure(node) : failure;
         } catch (NotEvaluated e) {
             throw e;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
@@ -344,9 +340,9 @@ final class LocalSteps {
     }
 
     /**
-     * Checks that invalid inputs are refused without any effect: until the next timeout, two copies must behave alike.
+     * Checks that invalid inputs are rejected without any effect: until the next timeout, two copies must behave alike.
      */
-    private static @Nullable String refusalFailure(RaftNode node) {
+    private static @Nullable String rejectionFailure(RaftNode node) {
         RaftNode tested = node.copy();
         tested.tick(); // so that a reset of its clock would show
         RaftNode control = tested.copy();

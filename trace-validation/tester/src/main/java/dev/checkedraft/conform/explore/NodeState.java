@@ -8,10 +8,7 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/**
- * Everything in a server's state that determines its future, except for its clock: in an exploration a timeout can
- * elapse at any time, so ticks are not counted.
- */
+/** An immutable copy of a server's state. It omits the clock, since the explorer can fire a timeout at any time. */
 record NodeState(
         String id,
         long currentTerm,

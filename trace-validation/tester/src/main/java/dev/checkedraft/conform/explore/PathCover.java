@@ -26,9 +26,8 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Generates test schedules from the spec, which take a cluster through every step that any of its servers can take
- * within bounds, in every state and for every input. The steps are those of an exhaustive exploration, so they include
- * every message that a correct server could ever receive. Steps that differ only in the servers' names count as one.
+ * Generates schedules that cover every single-server transition within given bounds, up to symmetry. The transitions
+ * come from exhaustive exploration, so they include every message that a correct server could receive.
  */
 public final class PathCover {
     /** A step of a test schedule: a decision, or the arrival of a message with this content. */
@@ -43,16 +42,14 @@ public final class PathCover {
         }
     }
 
-    /** A step of a server, with a state of the cluster in which it is possible. */
+    /** A server's transition, with a cluster state in which it is enabled. */
     private record Edge(int at, int node, int state, int input) {}
 
     private final Bounds bounds;
     private final Explorer explorer;
     private final LocalSteps local;
 
-    /**
-     * All steps, each where it was first found, by a hash of state and input that is independent of the servers' names.
-     */
+    /** The first occurrence of each transition, by {@link #key}. */
     private final Map<Long, Edge> edges = new LinkedHashMap<>();
 
     private final Interner<NodeState> specStates;
@@ -96,7 +93,7 @@ public final class PathCover {
         }
     }
 
-    // ---------------------------------------------------------------------------------------------------------------
+    // Path construction -----------------------------------------------------------------------------------------------
 
     private void addEdges(int at, int node, int state, int[] inputs) {
         for (int input : inputs) {
@@ -137,18 +134,15 @@ public final class PathCover {
         return paths;
     }
 
-    /**
-     * A state on a path, and the step that leaves it. Before that step come moves that change no server: sends, then
-     * requests that arrive, then responses.
-     */
+    /** A state on a path and its outgoing step, preceded by self-loops: sends, then requests, then responses. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Stop(int[] state, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
+    private record Waypoint(int[] state, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
 
     /** A path through the cluster's states. */
     private final class Path {
-        private final List<Stop> stops = new ArrayList<>();
+        private final List<Waypoint> waypoints = new ArrayList<>();
 
-        /** The messages sent, each with the first state in which it was. */
+        /** The position on the path at which each message is first sent. */
         private final Map<Message, Integer> sent = new HashMap<>();
 
         Path(Edge last) {
@@ -156,11 +150,12 @@ public final class PathCover {
             steps.add(new Step(last.node(), last.input()));
             int[] now = explorer.initial();
             for (Step step : steps) {
-                stops.add(new Stop(now, step, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>()));
+                waypoints.add(
+                        new Waypoint(now, step, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>()));
                 int before = now[step.node()];
                 int next = local.step(before, step.input()).next();
                 covered.add(key(before, step.input()));
-                recordSent(before, step.input(), stops.size());
+                recordSent(before, step.input(), waypoints.size());
                 now = next == before ? now : explorer.successor(now, step.node(), step.input(), next);
             }
         }
@@ -175,56 +170,56 @@ public final class PathCover {
         }
 
         List<Move> moves() {
-            for (int k = 0; k < stops.size(); k++) {
-                Message message = local.message(stops.get(k).step.input());
+            for (int k = 0; k < waypoints.size(); k++) {
+                Message message = local.message(waypoints.get(k).step.input());
                 if (message != null) {
-                    provide(message, k);
+                    ensureSent(message, k);
                 }
-                addUnmoved(k);
+                addSelfLoops(k);
             }
             List<Move> moves = new ArrayList<>();
-            for (Stop stop : stops) {
-                stop.sends.forEach(send -> moves.add(Move.of(send)));
-                stop.requests.forEach(message -> moves.add(Move.arrival(message)));
-                stop.responses.forEach(message -> moves.add(Move.arrival(message)));
-                int node = stop.step.node() + 1;
-                switch (stop.step.input()) {
+            for (Waypoint waypoint : waypoints) {
+                waypoint.sends.forEach(send -> moves.add(Move.of(send)));
+                waypoint.requests.forEach(message -> moves.add(Move.arrival(message)));
+                waypoint.responses.forEach(message -> moves.add(Move.arrival(message)));
+                int node = waypoint.step.node() + 1;
+                switch (waypoint.step.input()) {
                     case LocalSteps.START_ELECTION -> moves.add(Move.of(new Timeout(node)));
                     case LocalSteps.PROPOSE -> moves.add(Move.of(new Propose(node, LocalSteps.VALUE)));
                     case LocalSteps.RESTART ->
                         moves.addAll(List.of(Move.of(new Crash(node)), Move.of(new Restart(node))));
-                    default -> moves.add(Move.arrival(message(stop.step.input())));
+                    default -> moves.add(Move.arrival(message(waypoint.step.input())));
                 }
             }
             return moves;
         }
 
         /** Adds steps that change nothing and are not covered yet. */
-        private void addUnmoved(int k) {
-            int[] state = stops.get(k).state;
+        private void addSelfLoops(int k) {
+            int[] state = waypoints.get(k).state;
             for (int node = 0; node < bounds.nodes(); node++) {
                 for (int at = bounds.nodes() + 2; at < state.length; at++) {
-                    for (int input : explorer.network.reactions(state[node], state[at]).unmoved) {
+                    for (int input : explorer.network.reactions(state[node], state[at]).selfLoops) {
                         if (covered.add(key(state[node], input))) {
-                            arrive(message(input), k);
+                            deliver(message(input), k);
                         }
                     }
                 }
             }
         }
 
-        private void arrive(Message message, int k) {
-            provide(message, k);
+        private void deliver(Message message, int k) {
+            ensureSent(message, k);
             if (isRequest(message)) {
-                stops.get(k).requests.add(message);
+                waypoints.get(k).requests.add(message);
                 recordSent(stateOf(message.to(), k), local.input(message), k);
             } else {
-                stops.get(k).responses.add(message);
+                waypoints.get(k).responses.add(message);
             }
         }
 
         /** Ensures that a message has been sent before step {@code k}. */
-        private void provide(Message message, int k) {
+        private void ensureSent(Message message, int k) {
             Integer known = sent.get(message);
             if (known != null && known <= k) {
                 return;
@@ -234,13 +229,13 @@ public final class PathCover {
                     int from = NodeIds.number(m.from());
                     int to = NodeIds.number(m.to());
                     Send send = new Send(from, to, m.prevLogIndex(), m.entries().size(), m.leaderCommit());
-                    stops.get(earlier).sends.add(send);
+                    waypoints.get(earlier).sends.add(send);
                     sent.merge(m, earlier, Math::min);
                     return;
                 }
                 Message request = isRequest(message) ? null : requestFor(message, earlier);
                 if (request != null) {
-                    arrive(request, earlier);
+                    deliver(request, earlier);
                     return;
                 }
             }
@@ -260,7 +255,7 @@ public final class PathCover {
 
         /** A request to which a server gives this response in that state without changing it; null if there is none. */
         private @Nullable Message requestFor(Message response, int k) {
-            int[] state = stops.get(k).state;
+            int[] state = waypoints.get(k).state;
             int responder = stateOf(response.from(), k);
             for (int at = bounds.nodes() + 2; at < state.length; at++) {
                 for (Message request : explorer.network.facts.get(state[at]).messagesTo(response.from())) {
@@ -277,7 +272,7 @@ public final class PathCover {
         }
 
         private int stateOf(String server, int k) {
-            return stops.get(k).state[NodeIds.number(server) - 1];
+            return waypoints.get(k).state[NodeIds.number(server) - 1];
         }
 
         private Message message(int input) {

@@ -1,7 +1,7 @@
 package dev.checkedraft.conform.explore;
 
-import dev.checkedraft.conform.explore.HistoryFact.Answered;
-import dev.checkedraft.conform.explore.HistoryFact.Led;
+import dev.checkedraft.conform.explore.HistoryFact.AppendResponses;
+import dev.checkedraft.conform.explore.HistoryFact.Leadership;
 import dev.checkedraft.conform.explore.HistoryFact.RequestedVotes;
 import dev.checkedraft.conform.explore.HistoryFact.Voted;
 import dev.checkedraft.conform.explore.LocalSteps.LocalStep;
@@ -17,10 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The messages that each server may receive in a state: all those that {@code spec/Raft.tla} allows correct servers to
- * have sent before, whether or not the core under test sends them. They follow from the facts of a history ({@link
- * HistoryFact}), which are numbered and remain true. Nothing is assumed of the receiver: messages are delivered even if
- * a correct server would ignore them.
+ * The explorer's network model. A server may receive any message that {@code spec/Raft.tla} allows a correct server to
+ * have sent, whether or not the core sends it. These messages are derived from interned {@link HistoryFact}s, and are
+ * delivered even if a correct recipient would ignore them.
  *
  * <p>A reply exists as soon as its sender is in a state in which it would give that reply without changing state,
  * because the request exists and could arrive again at any time. This covers all replies: whatever a handler replies,
@@ -36,22 +35,22 @@ final class ReceivableMessages {
         /** The messages that change the server's state, or to which it reacts wrongly. Must not be modified. */
         final int[] inputs;
 
-        /** The messages that rightly leave the server's state unchanged. Must not be modified. */
-        final int[] unmoved;
+        /** The messages that correctly leave the server's state unchanged. Must not be modified. */
+        final int[] selfLoops;
 
         /** Whether they have already been reported for some state of the cluster. */
         boolean seen = false;
 
-        Reactions(int[] inputs, int[] unmoved) {
+        Reactions(int[] inputs, int[] selfLoops) {
             this.inputs = inputs;
-            this.unmoved = unmoved;
+            this.selfLoops = selfLoops;
         }
     }
 
     private final LocalSteps local;
     final Interner<HistoryFact> facts;
-    private final Map<Object, Integer> subjectNumbers = new HashMap<>();
-    private int[] subjects = new int[1 << 10];
+    private final Map<Object, Integer> keyNumbers = new HashMap<>();
+    private int[] keys = new int[1 << 10];
     private final PairTable<int[]> replies = new PairTable<>();
     private final Map<Integer, int[]> own = new HashMap<>();
     private final PairTable<Integer> joined = new PairTable<>();
@@ -66,28 +65,25 @@ final class ReceivableMessages {
         this.facts = new Interner<>(renamings, (names, fact) -> fact.renamed(names));
     }
 
-    /**
-     * A server's reactions to the messages of a fact. Those that change nothing are tried once, here, and later only
-     * counted.
-     */
+    /** A server's reactions to a fact's messages. Self-loops are executed once here, and later only counted. */
     Reactions reactions(int state, int fact) {
         return reactions.computeIfAbsent(state, fact, this::tryMessages);
     }
 
     private Reactions tryMessages(int state, int fact) {
         IntStream.Builder inputs = IntStream.builder();
-        IntStream.Builder unmoved = IntStream.builder();
+        IntStream.Builder selfLoops = IntStream.builder();
         for (Message message :
                 facts.get(fact).messagesTo(local.states.get(state).id())) {
             int input = local.input(message);
             LocalStep step = local.step(state, input);
             if (step.next() == state) {
-                unmoved.add(input);
+                selfLoops.add(input);
             } else if (step.next() >= 0 || step.failure() != null) {
                 inputs.add(input);
             }
         }
-        return new Reactions(inputs.build().toArray(), unmoved.build().toArray());
+        return new Reactions(inputs.build().toArray(), selfLoops.build().toArray());
     }
 
     /**
@@ -127,9 +123,9 @@ final class ReceivableMessages {
     }
 
     private void add(int fact) {
-        int subject = subjects[fact];
+        int key = keys[fact];
         for (int k = 0; k < length; k++) {
-            if (subjects[buffer[k]] == subject) {
+            if (keys[buffer[k]] == key) {
                 int both = buffer[k] == fact ? fact : joined.computeIfAbsent(buffer[k], fact, this::join);
                 fresh[k] |= both != buffer[k];
                 buffer[k] = both;
@@ -150,14 +146,14 @@ final class ReceivableMessages {
 
     private int number(HistoryFact fact) {
         int number = facts.of(fact);
-        if (number >= subjects.length) {
-            subjects = Arrays.copyOf(subjects, 2 * subjects.length);
+        if (number >= keys.length) {
+            keys = Arrays.copyOf(keys, 2 * keys.length);
         }
-        subjects[number] = subjectNumbers.computeIfAbsent(fact.subject(), subject -> subjectNumbers.size());
+        keys[number] = keyNumbers.computeIfAbsent(fact.key(), key -> keyNumbers.size());
         return number;
     }
 
-    // ---------------------------------------------------------------------------------------------------------------
+    // Deriving facts --------------------------------------------------------------------------------------------------
 
     /** The facts that follow from a server's state alone. */
     private int[] ownFacts(int state) {
@@ -173,12 +169,12 @@ final class ReceivableMessages {
             // A candidate's log does not change, so it is the one in the request.
             return Stream.of(requestedVotes(s, s.log().size()));
         }
-        return s.isLeader() ? factsOfLeader(s) : Stream.empty();
+        return s.isLeader() ? leaderFacts(s) : Stream.empty();
     }
 
-    /** A server that is a quorum on its own leads at once, and has asked the others nevertheless. */
-    private static Stream<HistoryFact> factsOfLeader(NodeState s) {
-        HistoryFact led = new Led(s.currentTerm(), s.id(), s.log(), s.commitIndex());
+    /** Includes the vote requests, because a sole voter sends them but becomes leader in the same step. */
+    private static Stream<HistoryFact> leaderFacts(NodeState s) {
+        HistoryFact led = new Leadership(s.currentTerm(), s.id(), s.log(), s.commitIndex());
         int before = 0;
         while (before < s.log().size() && s.log().get(before).term() < s.currentTerm()) {
             before++;
@@ -199,32 +195,32 @@ final class ReceivableMessages {
 
     private static Stream<? extends HistoryFact> repliesOf(NodeState s, HistoryFact request) {
         if (request instanceof RequestedVotes m && !m.from().equals(s.id()) && m.term() <= s.currentTerm()) {
-            return isRefused(s, m) ? Stream.of(new Voted(s.currentTerm(), s.id(), m.from(), false)) : Stream.empty();
+            return isRejected(s, m) ? Stream.of(new Voted(s.currentTerm(), s.id(), m.from(), false)) : Stream.empty();
         }
-        if (request instanceof Led m && !m.from().equals(s.id()) && m.term() <= s.currentTerm()) {
+        if (request instanceof Leadership m && !m.from().equals(s.id()) && m.term() <= s.currentTerm()) {
             boolean old = m.term() < s.currentTerm();
             if (!old && s.isCandidate()) {
                 return Stream.empty(); // it becomes a follower first
             }
             SortedSet<Long> acknowledged = new TreeSet<>();
-            SortedSet<Long> refused = new TreeSet<>();
+            SortedSet<Long> rejected = new TreeSet<>();
             for (long prev = m.log().size(); prev >= 0; prev--) {
                 boolean matches = !old && prev <= s.log().size() && termAt(s.log(), prev) == termAt(m.log(), prev);
                 if (matches || !acknowledged.isEmpty()) {
                     acknowledged.add(prev);
                 }
                 if (!matches) {
-                    refused.add(prev);
+                    rejected.add(prev);
                 }
             }
-            Answered accepts = new Answered(m.term(), s.id(), m.from(), true, acknowledged);
-            Answered refuses = new Answered(s.currentTerm(), s.id(), m.from(), false, refused);
-            return Stream.of(accepts, refuses).filter(fact -> !fact.indexes().isEmpty());
+            AppendResponses accepts = new AppendResponses(m.term(), s.id(), m.from(), true, acknowledged);
+            AppendResponses rejects = new AppendResponses(s.currentTerm(), s.id(), m.from(), false, rejected);
+            return Stream.of(accepts, rejects).filter(fact -> !fact.indexes().isEmpty());
         }
         return Stream.empty();
     }
 
-    private static boolean isRefused(NodeState s, RequestedVotes m) {
+    private static boolean isRejected(NodeState s, RequestedVotes m) {
         long lastTerm = termAt(s.log(), s.log().size());
         boolean upToDate =
                 m.lastLogTerm() == lastTerm ? m.lastLogIndex() >= s.log().size() : m.lastLogTerm() > lastTerm;

@@ -14,9 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A permutation of the servers' names, and a constant that is added to all terms. Raft treats all servers alike, and
- * only compares terms and adds one to them, so its behavior must not change. Of all states that differ only by a
- * renaming, only one needs to be explored.
+ * A symmetry of Raft: a permutation of server names and an offset for all terms. Raft treats servers alike and only
+ * compares and increments terms, so only one state per equivalence class needs to be explored.
  *
  * @param servers all servers
  * @param renamed their new names, in the same order

@@ -22,7 +22,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Checks the explorer's steps and runs with the simulator's {@link SafetyChecker}. */
 final class SafetyCheck {
     /** The properties that need no other server's state. */
-    private static final Set<Property> OF_ONE_SERVER = Set.of(
+    private static final Set<Property> LOCAL_PROPERTIES = Set.of(
             Property.LEADER_APPEND_ONLY,
             Property.TERM_NEVER_GOES_BACK,
             Property.ONE_VOTE_A_TERM,
@@ -43,12 +43,12 @@ final class SafetyCheck {
         Observation last =
                 restart ? Observation.restarted(node, nodes, after) : Observation.handled(node, nodes, after, ready);
         List<Observation> steps = List.of(Observation.handled(node, nodes, before, untilNow), last);
-        String violated = violated(new SafetyChecker(nodes, OF_ONE_SERVER, NodeIds::name), steps);
+        String violated = violated(new SafetyChecker(nodes, LOCAL_PROPERTIES, NodeIds::name), steps);
         boolean persisted = restart || isPersisted(before.durableState(), ready, after.durableState());
         return violated != null || persisted ? violated : Property.PERSISTED.label();
     }
 
-    /** Whether a step says to persist exactly what it changed. For speed, the checker compares only the last entry. */
+    /** Whether a step persists exactly what it changed. {@link SafetyChecker} compares only the last entry. */
     private static boolean isPersisted(DurableState before, Ready ready, DurableState after) {
         List<Entry> log = new ArrayList<>(before.log());
         LogChange change = ready.log();

@@ -101,7 +101,7 @@ final class SpecStepCheck implements StepCheck {
      * index, whereas the spec's leader may send any slice with any lower commit index.
      */
     @Override
-    public @Nullable String neglected(RaftNode node) {
+    public @Nullable String missingAction(RaftNode node) {
         for (Action action : List.of(Action.START_ELECTION, Action.PROPOSE)) {
             String value = action == Action.PROPOSE ? LocalSteps.VALUE : null;
             TraceEvent event = new TraceEvent(action, node.id(), null, null, value, Map.of());
@@ -120,7 +120,7 @@ final class SpecStepCheck implements StepCheck {
             Ready ready = value == null ? node.startElection() : node.propose(value);
             return ready.action() != null;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return false; // refused, or the core failed, which its own step will report
+            return false; // rejected, or the core failed, which its own step will report
         }
     }
 

@@ -22,11 +22,11 @@ interface StepCheck {
     String mismatch(RaftNode before, @Nullable String value, @Nullable Message message, RaftNode after, Ready ready);
 
     /**
-     * Checks that a server can take every step without a message that the spec allows it.
+     * Checks that the core can take every local action that the spec enables.
      *
      * @return null if it can; otherwise a one-line description of the first step that it cannot take
      */
-    default @Nullable String neglected(RaftNode node) {
+    default @Nullable String missingAction(RaftNode node) {
         return null;
     }
 }

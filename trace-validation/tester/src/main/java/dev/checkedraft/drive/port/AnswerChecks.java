@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks that a node's answers fit its inputs, as the protocol requires. The spec checks their contents. */
+/** Checks that each answer of a port is a valid response to its input. Trace validation checks the contents. */
 final class AnswerChecks {
     private final ClusterRun run;
     private final String name;
@@ -79,8 +79,8 @@ final class AnswerChecks {
         return state.isChangedBy(answer.persist()) || !answer.send().isEmpty() || answer.apply() != null;
     }
 
-    /** Checks that a node may refuse an input, and did nothing else. */
-    void checkRefusal(Exchange exchange) {
+    /** Checks that the node was allowed to reject the input, and that the rejection had no effects. */
+    void checkRejection(Exchange exchange) {
         Input input = exchange.input();
         if (exchange.isTick()
                 || input instanceof Heartbeat
@@ -89,11 +89,11 @@ final class AnswerChecks {
             throw misbehaved("rejected an input that it must handle: "
                     + PortText.value(exchange.answer().error()));
         }
-        checkNothingDone(exchange.answer(), "rejected an input");
+        checkNoEffects(exchange.answer(), "rejected an input");
     }
 
-    /** Checks that a node did nothing. {@code what} says why, and follows the node's name in a message. */
-    void checkNothingDone(Answer answer, String what) {
+    /** Checks that an answer has no effects. {@code what} follows the node's name in the error message. */
+    void checkNoEffects(Answer answer, String what) {
         if (state.isChangedBy(answer.persist())) {
             throw misbehaved(what + ", but persisted something");
         } else if (answer.error() != null && (hasEffects(answer) || answer.action() != null)) {
@@ -102,12 +102,12 @@ final class AnswerChecks {
         state.checkUnchanged(answer, what);
     }
 
-    /** Checks the answer to an input that was not refused, and returns the node's action; null if it took none. */
+    /** Checks the answer to an input that was not rejected, and returns the node's action; null if it took none. */
     @Nullable
     Action checkAction(Exchange exchange) {
         Answer answer = exchange.answer();
         Action action = action(exchange);
-        for (PortMessage message : exchange.advice()) {
+        for (PortMessage message : exchange.optionMessages()) {
             OptionMessages kind = OptionMessages.named(message.type());
             if (kind != null && !run.hasOption(kind.extra())) {
                 throw misbehaved("sent a " + kind.label() + ", but \"with\" in start did not enable "
@@ -119,7 +119,7 @@ final class AnswerChecks {
         } else if (exchange.input() instanceof Compact) {
             checkCompacted(answer.persist());
         } else if (action == null) {
-            checkNothingDone(answer, "took no action");
+            checkNoEffects(answer, "took no action");
         }
         return action;
     }
@@ -127,27 +127,27 @@ final class AnswerChecks {
     private @Nullable Action action(Exchange exchange) {
         Input input = exchange.input();
         MessageKind received = exchange.kind();
-        Action wanted = Action.START_ELECTION;
+        Action expected = Action.START_ELECTION;
         if (received != null) {
-            wanted = received.handledBy();
+            expected = received.handledBy();
         } else if (input instanceof Propose || input instanceof ChangeVoters) {
-            wanted = input instanceof Propose ? Action.PROPOSE : Action.CHANGE_VOTERS;
+            expected = input instanceof Propose ? Action.PROPOSE : Action.CHANGE_VOTERS;
         } else if (input instanceof Heartbeat || input instanceof ForPorts) {
-            wanted = null;
+            expected = null;
         }
         boolean mayWait =
                 exchange.isTick() || (received == null && !exchange.received().isNone());
         Action action = exchange.answer().action();
         if (!exchange.answer().saysAction()) {
-            return mayWait && !startsElection(exchange.answer()) ? null : wanted;
+            return mayWait && !startsElection(exchange.answer()) ? null : expected;
         }
         boolean mayDoNothing = mayWait || (input instanceof Timeout && !state.isKnownNotToLead());
         boolean mayStepDown = exchange.isTick() && run.hasOption(Extra.CHECK_QUORUM);
-        if (action == wanted || (action == null && mayDoNothing) || (action == Action.RESTART && mayStepDown)) {
+        if (action == expected || (action == null && mayDoNothing) || (action == Action.RESTART && mayStepDown)) {
             return action;
         }
         throw misbehaved("answered with the action " + (action == null ? "null" : action.label()) + ", not "
-                + (wanted == null ? "null" : wanted.label()));
+                + (expected == null ? "null" : expected.label()));
     }
 
     /** Whether an answer to a timer starts an election, whether or not it names its action. */
@@ -171,17 +171,17 @@ final class AnswerChecks {
     }
 
     /**
-     * Checks the types and receivers of the messages sent. A node may resend messages.
+     * Checks the types and recipients of the messages sent. A node may resend messages.
      *
      * @return the fields shared by all messages that the action sends; null if there are none
      */
     @Nullable
     PortMessage checkSent(Exchange exchange, @Nullable Action action) {
-        MessageKind wanted = action == null ? null : action.sends();
-        String did = action == null ? "nothing" : action.label();
-        List<String> due = new ArrayList<>(
+        MessageKind expected = action == null ? null : action.sends();
+        String performed = action == null ? "nothing" : action.label();
+        List<String> recipients = new ArrayList<>(
                 exchange.kind() == null ? NodeIds.names(run.setup().nodes()) : List.of(exchange.from()));
-        due.remove(name);
+        recipients.remove(name);
         List<Object> receivers = new ArrayList<>();
         PortMessage common = null;
         for (PortMessage message : exchange.messages()) {
@@ -191,7 +191,7 @@ final class AnswerChecks {
                 throw misbehaved("sent a " + kind.label() + " whose \"from\" is " + message.from());
             } else if (to.equals(name)) {
                 throw misbehaved("sent a " + kind.label() + " to itself");
-            } else if (kind == wanted && due.contains(to) && !receivers.contains(to)) {
+            } else if (kind == expected && recipients.contains(to) && !receivers.contains(to)) {
                 receivers.add(to);
                 PortMessage contents = message.contents();
                 if (common != null && !common.equals(contents)) {
@@ -201,25 +201,25 @@ final class AnswerChecks {
                 common = contents;
             } else if (kind != MessageKind.APPEND_ENTRIES && !sentBefore.contains(message)) {
                 throw misbehaved(
-                        kind == wanted && receivers.contains(to)
-                                ? "performed " + did + " and sent a " + kind.label() + " twice to " + to
-                                        + missingReceivers(due, kind, exchange.answer())
+                        kind == expected && receivers.contains(to)
+                                ? "performed " + performed + " and sent a " + kind.label() + " twice to " + to
+                                        + missingReceivers(recipients, kind, exchange.answer())
                                 : "sent a " + kind.label() + " to " + to
                                         + (action == null
                                                 ? ", but took no action"
-                                                : ", which " + did + " does not send to that server"));
+                                                : ", which " + performed + " does not send to that server"));
             }
         }
-        if (wanted != null && receivers.size() < due.size()) {
-            throw misbehaved("performed " + did + " and sent " + receivers.size() + " " + wanted.label() + ", not "
-                    + due.size() + missingReceivers(due, wanted, exchange.answer()));
+        if (expected != null && receivers.size() < recipients.size()) {
+            throw misbehaved("performed " + performed + " and sent " + receivers.size() + " " + expected.label()
+                    + ", not " + recipients.size() + missingReceivers(recipients, expected, exchange.answer()));
         }
         return common;
     }
 
-    /** Names the servers to which a message of this kind was due, but was not sent. */
-    private static String missingReceivers(List<String> due, MessageKind kind, Answer answer) {
-        List<String> missing = new ArrayList<>(due);
+    /** Lists the servers that should have been sent a message of this kind, but were not. */
+    private static String missingReceivers(List<String> recipients, MessageKind kind, Answer answer) {
+        List<String> missing = new ArrayList<>(recipients);
         PortMessage.all(answer.messages()).stream()
                 .filter(message -> message.kind() == kind)
                 .forEach(message -> missing.remove(message.to()));

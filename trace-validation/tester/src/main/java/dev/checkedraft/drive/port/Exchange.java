@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * An input that a node has handled, and its answer.
+ * One input to a port's node, and its answer.
  *
- * @param input the schedule's input. Schedules do not contain the messages of optional features; for these, it is an
- *     election timeout, since they can lead to an election, too
- * @param received the message that arrived; empty if none did
- * @param voters the configuration to append; null if none
- * @param step the id of the step, which is also the id of its read
+ * @param input the scheduled input. Optional-feature messages are not in schedules, and are represented as an election
+ *     timeout, since they too can start an election
+ * @param received the delivered message; empty if there is none
+ * @param voters the configuration to append; null if there is none
+ * @param step the step ID, which is also the ID of a read
  */
 record Exchange(Input input, PortMessage received, @Nullable Voters voters, int step, Answer answer) {
 
@@ -27,7 +27,7 @@ record Exchange(Input input, PortMessage received, @Nullable Voters voters, int 
         return input instanceof Tick;
     }
 
-    /** The spec's type of the message that arrived; null if there is none, or it belongs to an optional feature. */
+    /** The spec's type for the received message; null if there is none, or it belongs to an optional feature. */
     @Nullable
     MessageKind kind() {
         return input instanceof Deliver ? received.kind() : null;
@@ -37,23 +37,23 @@ record Exchange(Input input, PortMessage received, @Nullable Voters voters, int 
         return received.is(kind);
     }
 
-    /** The sender of the message that arrived. */
+    /** The sender of the received message. */
     String from() {
         return received.from();
     }
 
-    /** A number in the message that arrived; -1 if it has none of this name. */
+    /** A numeric field of the received message; -1 if it is absent. */
     long number(String field) {
         return received.number(field);
     }
 
-    /** The messages in the answer that the spec has. */
+    /** The sent messages that belong to the core algorithm. */
     List<PortMessage> messages() {
         return PortMessage.all(answer.messages());
     }
 
-    /** Those that only optional features have. */
-    List<PortMessage> advice() {
+    /** The sent messages that belong to optional features. */
+    List<PortMessage> optionMessages() {
         return PortMessage.all(answer.advice());
     }
 
@@ -64,13 +64,13 @@ record Exchange(Input input, PortMessage received, @Nullable Voters voters, int 
                 .toList();
     }
 
-    /** Whether a message goes to the sender of the one that arrived, and has the same values in these fields. */
+    /** Whether a response is addressed to the received message's sender, and echoes these fields. */
     boolean isAnsweredBy(PortMessage response, String... sameFields) {
         return from().equals(response.to())
                 && Stream.of(sameFields).allMatch(field -> received.number(field) == response.number(field));
     }
 
-    boolean isRefused() {
+    boolean isRejected() {
         return answer.error() != null;
     }
 }

@@ -23,13 +23,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that the optional features of a node work, from its start to its crash. The spec does not cover them, since it
+ * Checks that the optional features of a port work, for one incarnation of a node. The spec does not cover them, since it
  * allows every step that they can lead to. Each check only needs what one node can see, so that it holds in every
  * schedule. Times are in ticks of the node's own clock.
  *
  * <ul>
  *   <li>PreVote: a node starts an election only once a quorum would vote for it, and no node would while it hears
- *       from a leader. So a node that was cut off deposes no leader when it returns.
+ *       from a leader. So a node that was partitioned deposes no leader when it returns.
  *   <li>CheckQuorum: a leader steps down if and only if it hears from no quorum.
  *   <li>Transfer: leadership goes to the given node, once it has all entries.
  *   <li>Reads: a read is answered once a quorum has confirmed, after it arrived, that there is no newer term.
@@ -83,13 +83,13 @@ final class OptionChecks {
         this.reads = new ReadChecks(name);
     }
 
-    /** A failure of an option; the text follows the node's name. */
-    static RunAborted broken(String text) {
+    /** Creates the failure for a broken feature. The text follows the node's name. */
+    static RunAborted violation(String text) {
         return new RunAborted(Failure.Kind.PROMISE, text);
     }
 
-    /** A node and those with this time or a later one, sorted. */
-    static Set<String> since(String self, Map<String, Long> times, long since) {
+    /** This node and all servers whose timestamp is at least {@code since}, sorted. */
+    static Set<String> serversSince(String self, Map<String, Long> times, long since) {
         Set<String> servers = new TreeSet<>(Set.of(self));
         times.forEach((server, time) -> {
             if (time >= since) {
@@ -99,12 +99,12 @@ final class OptionChecks {
         return servers;
     }
 
-    /** Stops checking, because several states of the spec explain what the node did. */
+    /** Stops checking, because the node's spec state is ambiguous. */
     void stopChecking() {
         isUnknown = true;
     }
 
-    /** Checks the node after an input. A leader that must accept proposals may refuse them during a transfer. */
+    /** Checks the node after an input. A leader that must accept proposals may reject them during a transfer. */
     void check(Exchange exchange, ServerView before, ServerView now, boolean mustAcceptProposals) {
         if (isUnknown) {
             return;
@@ -112,19 +112,19 @@ final class OptionChecks {
         boolean mayBeTransferring =
                 transferTerm == before.currentTerm() && clock - transferRequested <= 2L * setup.maxElectionTimeout();
         if (mustAcceptProposals
-                && exchange.isRefused()
+                && exchange.isRejected()
                 && exchange.input() instanceof Propose
                 && before.leads()
                 && !mayBeTransferring) {
-            throw broken("is leader, but rejects a proposal: "
+            throw violation("is leader, but rejects a proposal: "
                     + PortText.value(exchange.answer().error()));
         } else if (!run.hasOptions() && !run.hasOption(Extra.MEMBERS)) {
             return;
         }
         record(exchange, now);
-        for (PortMessage message : exchange.advice()) {
+        for (PortMessage message : exchange.optionMessages()) {
             if (!name.equals(message.from()) || name.equals(message.to())) {
-                throw broken("sent a " + message.type() + " from " + message.from() + " to " + message.to());
+                throw violation("sent a " + message.type() + " from " + message.from() + " to " + message.to());
             }
         }
         checkMembers(exchange, before);
@@ -138,8 +138,8 @@ final class OptionChecks {
         if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
             checkTimeoutNow(exchange, before, now);
         }
-        if (exchange.input() instanceof Read && exchange.isRefused() == before.leads()) {
-            throw broken(
+        if (exchange.input() instanceof Read && exchange.isRejected() == before.leads()) {
+            throw violation(
                     before.leads() ? "is leader, but rejects a read" : "accepts a read, although it is not the leader");
         }
         reads.checkConfirmations(exchange, before.currentTerm(), voters(now));
@@ -160,14 +160,14 @@ final class OptionChecks {
         if (exchange.received().type().endsWith("Response")) {
             answered.put(exchange.from(), clock);
         }
-        boolean isOfTerm = exchange.number("term") == now.currentTerm();
-        if (isOfTerm && exchange.kind() == MessageKind.APPEND_ENTRIES) {
+        boolean isCurrentTerm = exchange.number("term") == now.currentTerm();
+        if (isCurrentTerm && exchange.kind() == MessageKind.APPEND_ENTRIES) {
             leader = exchange.from();
             leaderTerm = now.currentTerm();
             leaderHeard = clock;
             timerReset = clock;
             preVotes.clear();
-        } else if (isOfTerm && exchange.kind() == MessageKind.APPEND_ENTRIES_RESPONSE) {
+        } else if (isCurrentTerm && exchange.kind() == MessageKind.APPEND_ENTRIES_RESPONSE) {
             appendAnswered.put(exchange.from(), clock);
         }
     }
@@ -175,11 +175,11 @@ final class OptionChecks {
     private void checkMembers(Exchange exchange, ServerView before) {
         if (exchange.voters() == null) {
             return;
-        } else if (!exchange.isRefused()) {
+        } else if (!exchange.isRejected()) {
             run.counts.used(Extra.MEMBERS);
         } else if (before.votersIndex() <= before.commitIndex()
                 && before.termAt(before.commitIndex()) == before.currentTerm()) {
-            throw broken("rejects the configuration " + exchange.voters()
+            throw violation("rejects the configuration " + exchange.voters()
                     + ", although it is leader, has committed an entry of its term and the last configuration, and "
                     + voters(before) + " overlaps with the new one");
         }
@@ -190,7 +190,7 @@ final class OptionChecks {
     /** Checks the PreVotes that the node sends, and that it starts an election only with the support of a quorum. */
     private void checkPreVotes(Exchange exchange, ServerView before, ServerView now) {
         if (!exchange.sent(OptionMessages.PRE_VOTE_RESPONSE).isEmpty()) {
-            throw broken("sent a PreVoteResponse without a PreVote");
+            throw violation("sent a PreVoteResponse without a PreVote");
         }
         exchange.sent(OptionMessages.PRE_VOTE).forEach(request -> checkPreVoteRequest(request, exchange, now));
         boolean isResponse = exchange.is(OptionMessages.PRE_VOTE_RESPONSE);
@@ -208,7 +208,7 @@ final class OptionChecks {
             supporters.add(name);
             run.counts.used(Extra.PRE_VOTE);
             if (!voters(before).isQuorum(supporters)) {
-                throw broken("starts an election in term " + now.currentTerm() + " with PreVotes only from "
+                throw violation("starts an election in term " + now.currentTerm() + " with PreVotes only from "
                         + String.join(", ", supporters) + ", which is not a quorum");
             }
         }
@@ -217,24 +217,25 @@ final class OptionChecks {
     private static void checkPreVoteRequest(PortMessage request, Exchange exchange, ServerView now) {
         long lastTerm = now.termAt(now.lastIndex());
         if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
-            throw broken("sent a PreVote after TimeoutNow: peers reject PreVotes while they hear from the leader, so"
+            throw violation("sent a PreVote after TimeoutNow: peers reject PreVotes while they hear from the leader, so"
                     + " the transfer target must campaign immediately");
         } else if (!exchange.isTick() || now.leads()) {
-            throw broken("sent a PreVote, although its election timeout has not elapsed");
+            throw violation("sent a PreVote, although its election timeout has not elapsed");
         } else if (request.term() != now.currentTerm() + 1) {
-            throw broken("sent a PreVote that is not for its next term, " + (now.currentTerm() + 1));
+            throw violation("sent a PreVote that is not for its next term, " + (now.currentTerm() + 1));
         } else if (request.number("lastLogIndex") != now.lastIndex() || request.number("lastLogTerm") != lastTerm) {
-            throw broken("sent a PreVote whose lastLogIndex and lastLogTerm do not match its log, which ends at index "
-                    + now.lastIndex() + " with term " + lastTerm);
+            throw violation(
+                    "sent a PreVote whose lastLogIndex and lastLogTerm do not match its log, which ends at index "
+                            + now.lastIndex() + " with term " + lastTerm);
         }
     }
 
     private void checkPreVoteResponse(Exchange exchange, ServerView before) {
         List<PortMessage> responses = exchange.sent(OptionMessages.PRE_VOTE_RESPONSE);
         if (responses.size() != 1
-                || exchange.advice().size() != 1
+                || exchange.optionMessages().size() != 1
                 || !exchange.isAnsweredBy(responses.get(0), "term")) {
-            throw broken("did not answer a PreVote with one PreVoteResponse of the same term to its sender");
+            throw violation("did not answer a PreVote with one PreVoteResponse of the same term to its sender");
         }
         long lastTerm = before.termAt(before.lastIndex());
         boolean isUpToDate = exchange.number("lastLogTerm") == lastTerm
@@ -244,16 +245,16 @@ final class OptionChecks {
         String grants = "grants a PreVote to " + exchange.from() + ", although ";
         if (!responses.get(0).grantsVote()) {
             if (isUpToDate && !before.leads() && clock - timerReset >= setup.minElectionTimeout()) {
-                throw broken("rejects a PreVote from " + exchange.from()
+                throw violation("rejects a PreVote from " + exchange.from()
                         + ", although it has no active leader and its own log is not more up-to-date");
             }
         } else if (!isUpToDate || before.leads()) {
-            throw broken(grants + (isUpToDate ? "it is the leader" : "its own log is more up-to-date"));
+            throw violation(grants + (isUpToDate ? "it is the leader" : "its own log is more up-to-date"));
         } else if (leaderTerm == before.currentTerm()
                 && silence < setup.minElectionTimeout() - 1
                 // A leader that asks for a PreVote has restarted and no longer leads.
                 && !leader.equals(exchange.from())) {
-            throw broken(grants + "it heard from " + leader + ", its leader, " + silence + " ticks ago");
+            throw violation(grants + "it heard from " + leader + ", its leader, " + silence + " ticks ago");
         }
     }
 
@@ -267,17 +268,18 @@ final class OptionChecks {
         if (!exchange.isTick() || !before.leads() || !run.hasOption(Extra.CHECK_QUORUM)) {
             return;
         }
-        int least = setup.minElectionTimeout();
-        int most = 2 * setup.maxElectionTimeout();
+        int minTicks = setup.minElectionTimeout();
+        int maxTicks = 2 * setup.maxElectionTimeout();
         if (!now.leads()) {
             run.counts.used(Extra.CHECK_QUORUM);
-            if (clock - leaderSince < least
-                    || voters(before).isQuorum(since(name, appendAnswered, clock - least + 1))) {
-                throw broken("steps down too early: CheckQuorum requires " + least
+            if (clock - leaderSince < minTicks
+                    || voters(before).isQuorum(serversSince(name, appendAnswered, clock - minTicks + 1))) {
+                throw violation("steps down too early: CheckQuorum requires " + minTicks
                         + " ticks without responses from a quorum");
             }
-        } else if (clock - leaderSince > most && !voters(before).isQuorum(since(name, answered, clock - most))) {
-            throw broken("is still leader, although no quorum has answered it for " + most + " ticks");
+        } else if (clock - leaderSince > maxTicks
+                && !voters(before).isQuorum(serversSince(name, answered, clock - maxTicks))) {
+            throw violation("is still leader, although no quorum has answered it for " + maxTicks + " ticks");
         }
     }
 
@@ -288,8 +290,8 @@ final class OptionChecks {
             String to = NodeIds.name(transfer.to());
             boolean isValid =
                     before.leads() && !to.equals(name) && voters(before).include(to);
-            if (isValid == exchange.isRefused()) {
-                throw broken(
+            if (isValid == exchange.isRejected()) {
+                throw violation(
                         isValid
                                 ? "is leader, but refuses to transfer leadership to " + to
                                 : "accepts a leadership transfer to " + to + ", which it must reject");
@@ -303,9 +305,9 @@ final class OptionChecks {
         boolean isTransferring = !successor.isEmpty() && now.leads() && transferTerm == now.currentTerm();
         for (PortMessage message : exchange.sent(OptionMessages.TIMEOUT_NOW)) {
             if (!isTransferring || !successor.equals(message.to()) || message.term() != transferTerm) {
-                throw broken("sent a TimeoutNow to " + message.to() + " without a request to transfer leadership");
+                throw violation("sent a TimeoutNow to " + message.to() + " without a request to transfer leadership");
             } else if (!now.knowsWhole(successor)) {
-                throw broken(
+                throw violation(
                         "sent a TimeoutNow to " + successor + " before it knew that " + successor + " has all entries");
             }
             isTimeoutNowSent = true;
@@ -316,7 +318,7 @@ final class OptionChecks {
                 && clock - transferRequested < setup.minElectionTimeout()
                 && voters(now).include(successor)
                 && now.knowsWhole(successor)) {
-            throw broken("is transferring leadership to " + successor
+            throw violation("is transferring leadership to " + successor
                     + ", which is caught up, but does not send TimeoutNow");
         }
     }
@@ -325,7 +327,7 @@ final class OptionChecks {
         long term = exchange.number("term");
         if (now.currentTerm() > before.currentTerm()) {
             if (term < before.currentTerm() || before.leads()) {
-                throw broken("starts an election for a TimeoutNow of term " + term + ", which is stale");
+                throw violation("starts an election for a TimeoutNow of term " + term + ", which is stale");
             }
             run.counts.used(Extra.TRANSFER);
         } else if (term == before.currentTerm()
@@ -333,7 +335,7 @@ final class OptionChecks {
                 && leader.equals(exchange.from())
                 && !before.leads()
                 && voters(before).include(name)) {
-            throw broken("received a TimeoutNow from its leader, " + leader + ", but does not campaign");
+            throw violation("received a TimeoutNow from its leader, " + leader + ", but does not campaign");
         }
     }
 }

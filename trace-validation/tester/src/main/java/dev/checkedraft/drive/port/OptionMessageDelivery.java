@@ -9,15 +9,14 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Delivers the messages of optional features, which schedules do not mention. Most arrive within the step that sent
- * them, a few some steps later, and a few are lost. If the link is cut, half of them are lost, and the others arrive when
- * it works again. This depends only on the seed, the message and the step that sent
- * it, so that it stays the same when other steps are removed from the schedule.
+ * Simulates the network for optional-feature messages, which schedules do not mention. Most are delivered within the
+ * sending step, and a few are delayed or dropped. On a partitioned link, half are dropped and half wait for it to heal.
+ * The outcome depends only on the seed, the message and the step ID, so it is stable under shrinking.
  */
 final class OptionMessageDelivery {
     private static final int MAX_DELAY = 60;
 
-    /** @param waits whether it waits while its link is cut */
+    /** @param waits whether it survives a partition of its link */
     private record PendingMessage(PortMessage message, int due, boolean waits) {}
 
     private final long seed;
@@ -45,10 +44,12 @@ final class OptionMessageDelivery {
     void send(PortMessage message, int step, int id) {
         long hash =
                 SplitMix64.mix(seed ^ SplitMix64.mix(message.fields().toString().hashCode() * 31L + id));
-        int fate = isReliable ? 2 : (int) (hash & 15);
-        if (fate > 0) {
+        int outcome = isReliable ? 2 : (int) (hash & 15);
+        if (outcome > 0) {
             pending.add(new PendingMessage(
-                    message, fate > 1 ? step : step + (int) Long.remainderUnsigned(hash >>> 4, MAX_DELAY), hash < 0));
+                    message,
+                    outcome > 1 ? step : step + (int) Long.remainderUnsigned(hash >>> 4, MAX_DELAY),
+                    hash < 0));
         }
     }
 

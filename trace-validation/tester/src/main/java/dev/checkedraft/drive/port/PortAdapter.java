@@ -15,13 +15,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Runs the processes of a port that speaks version 1 or 2 of the protocol. */
+/** Connects a port, which speaks protocol version 1 or 2, to a {@link ClusterRun}. */
 public final class PortAdapter implements Adapter {
     private final List<PortConnection> connections;
     private final Set<Extra> extras;
 
     /**
-     * What the nodes of one run share.
+     * The state shared by all nodes of one run.
      *
      * @param applied the entries applied so far by any node; all nodes must apply the same ones
      * @param sent the messages sent so far, which may be sent again
@@ -33,7 +33,7 @@ public final class PortAdapter implements Adapter {
             List<Entry> applied,
             Set<PortMessage> sent) {}
 
-    /** @param extras the options to enable; whether members change depends on a run's setup only */
+    /** @param extras the features to enable, except membership changes, which a run's setup controls */
     public PortAdapter(Pipe.Launcher launcher, Duration patience, Set<Extra> extras) {
         this.connections = DrivenProcess.pool(launcher, patience).stream()
                 .map(PortConnection::new)
@@ -54,7 +54,7 @@ public final class PortAdapter implements Adapter {
     }
 
     @Override
-    public boolean isExact() {
+    public boolean isPort() {
         return true;
     }
 
@@ -71,15 +71,15 @@ public final class PortAdapter implements Adapter {
             PortNode node = new PortNode(run, number, connections.get(number - 1), state, fresh);
             state.nodes.add(node);
             run.add(node);
-            // All processes start before the first one is waited for.
+            // Launch all processes before waiting for any, so that they start in parallel.
             run.checker.setActiveNode(node.name);
             connections.get(number - 1).ensureProcess(fresh);
         }
         run.startRules(Quorums.majorities(run.setup().nodes()));
-        state.nodes.forEach(node -> run.aside(node, node::start));
+        state.nodes.forEach(node -> run.runSideEffect(node, node::start));
     }
 
-    /** The version of the protocol that the port speaks; 0 if no node has started. */
+    /** The port's protocol version; 0 if no node has started. */
     public int protocol() {
         return connections.get(0).protocol();
     }

@@ -11,7 +11,7 @@ import dev.checkedraft.port.ProtocolException;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The exchange of lines with a node's process, which may last for several runs. */
+/** The protocol session with one process of a port. It can span several runs. */
 final class PortConnection {
     final DrivenProcess process;
 
@@ -19,7 +19,7 @@ final class PortConnection {
     private @Nullable Answer started = null;
 
     private boolean isReusable = false;
-    /** Whether the process repeats the number of each input in its answer. */
+    /** Whether the process echoes each input's sequence number. */
     private boolean isNumbered = false;
     /** The number of inputs sent, and the answer to the last one. */
     private long inputs = 0;
@@ -30,7 +30,7 @@ final class PortConnection {
         this.process = process;
     }
 
-    /** Launches a process if there is none, if the current one cannot be started again, or if {@code fresh}. */
+    /** Launches a process if there is none, if the current one is not reusable, or if {@code fresh} is set. */
     void ensureProcess(boolean fresh) {
         isNumbered &= !process.ensureProcess(fresh || !isReusable);
     }
@@ -41,7 +41,7 @@ final class PortConnection {
         isNumbered = answer.numbered();
     }
 
-    /** The version of the protocol that the node speaks; 0 if it has never started. */
+    /** The node's protocol version; 0 if it has never started. */
     int protocol() {
         return started == null ? 0 : started.protocol();
     }
@@ -61,7 +61,7 @@ final class PortConnection {
             try {
                 return Answer.read(names.answerFromPort(lastAnswer), isNumbered ? inputs : 0, servers);
             } catch (ProtocolException e) {
-                PortCapabilities.lookAt(lastAnswer);
+                PortCapabilities.detect(lastAnswer);
                 throw e;
             }
         } catch (ProtocolException e) {
@@ -70,12 +70,11 @@ final class PortConnection {
     }
 
     /**
-     * Checks whether the real cause of a failure is an unsolicited line that arrived late and was taken for an answer.
-     * In that case, each later answer belongs to the input before, and one more line than inputs is left when the
-     * input is closed.
+     * Checks whether a failure was really caused by unsolicited output that was mistaken for an answer. All later
+     * answers are then off by one, so an extra line remains after stdin is closed.
      *
      * @param kind the kind of failure in the last answer; null if there is none yet
-     * @return the failure that the unsolicited line is; null if there is no such line
+     * @return the failure to report; null if there is no unsolicited output
      */
     @Nullable
     RunAborted unsolicitedLine(Failure.@Nullable Kind kind) throws InterruptedException {

@@ -22,9 +22,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What a node has persisted, reported and applied, as its answers say. */
+/** Tracks and checks the state that a port's node has persisted, reported and applied. */
 final class PortState {
-    private final Voters firstVoters;
+    private final Voters initialVoters;
     /** The entries applied so far by any node. */
     private final List<Entry> committed;
 
@@ -39,7 +39,7 @@ final class PortState {
     private StateReport report = new StateReport(Map.of());
 
     private ReportedState reported = ReportedState.of(report.fields());
-    /** Whether it has reported its commit index after its answer to start, which may be out of date. */
+    /** Whether it has reported a commit index since {@code start}. The one from {@code start} may be stale. */
     private boolean hasReportedCommitIndex = false;
     /** The term of the last AppendEntries that it has sent since it started; 0 if none. */
     private long ledTerm = 0;
@@ -47,7 +47,7 @@ final class PortState {
     private long applied = 0;
 
     PortState(Setup setup, List<Entry> committed) {
-        this.firstVoters = setup.firstVoters();
+        this.initialVoters = setup.firstVoters();
         this.committed = committed;
         this.currentTerm = setup.baseTerm();
         this.log = new ArrayList<>(setup.durableState().log());
@@ -96,7 +96,7 @@ final class PortState {
         applied = snapshotIndex();
         report = new StateReport(answer.state());
         reported = ReportedState.of(report.fields());
-        return StateReport.persisted(currentTerm, votedFor, wholeLog(), null).then(answer);
+        return StateReport.persisted(currentTerm, votedFor, wholeLog(), null).updatedBy(answer);
     }
 
     /** Whether persisting this would change anything. Unchanged state may be persisted again. */
@@ -143,16 +143,16 @@ final class PortState {
     }
 
     /** Compares a snapshot with the committed entries. {@code verb} says what the node did with it. */
-    void checkSnapshot(String verb, Snapshot its) {
-        String what = verb + " " + PortText.value(its) + ", but ";
-        if (its.index() > committed.size()) {
+    void checkSnapshot(String verb, Snapshot actual) {
+        String what = verb + " " + PortText.value(actual) + ", but ";
+        if (actual.index() > committed.size()) {
             throw misbehaved(what + "only " + committed.size() + " entries are committed");
         }
-        Voters voters = voters(committed.subList(0, (int) its.index()), firstVoters);
-        Snapshot right =
-                new Snapshot(its.index(), committed.get((int) its.index() - 1).term(), voters);
-        if (!its.equals(right)) {
-            throw misbehaved(what + "it must be " + PortText.value(right));
+        Voters voters = voters(committed.subList(0, (int) actual.index()), initialVoters);
+        Snapshot expected = new Snapshot(
+                actual.index(), committed.get((int) actual.index() - 1).term(), voters);
+        if (!actual.equals(expected)) {
+            throw misbehaved(what + "it must be " + PortText.value(expected));
         }
     }
 
@@ -175,7 +175,7 @@ final class PortState {
 
     void report(Answer answer) {
         hasReportedCommitIndex |= answer.state().containsKey("commitIndex");
-        report = report.then(answer);
+        report = report.updatedBy(answer);
         reported = ReportedState.of(report.fields());
     }
 
@@ -223,9 +223,9 @@ final class PortState {
         return !reported.role().isEmpty() && !reported.leads();
     }
 
-    /** Checks that no field differs from its last reported value. {@code what} says why, after the node's name. */
+    /** Checks that no reported field has changed. {@code what} follows the node's name in the error message. */
     void checkUnchanged(Answer answer, String what) {
-        String change = report.changeBy(answer, log.size());
+        String change = report.describeChange(answer, log.size());
         if (change != null) {
             throw misbehaved(what + ", but changed " + change);
         }

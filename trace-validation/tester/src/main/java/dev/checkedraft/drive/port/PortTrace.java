@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The trace of a run of a port. Passes events to the checker, relative to the term and log with which the cluster
- * started, and explains failures with the port's own terms and indexes.
+ * Feeds a port's trace events to the {@link SpecChecker}. It rebases terms and indexes on the cluster's initial state,
+ * and converts them back in explanations.
  */
 final class PortTrace {
     private static final Pattern NUMBER = Pattern.compile("\\d+");
@@ -39,17 +39,17 @@ final class PortTrace {
 
     void start() {
         checker.start(setup.traceHeader(Map.of(), Set.of()));
-        checker.adviseWith(this::advise);
+        checker.setAdvisor(this::advise);
     }
 
-    /** A node's current state in the spec; null if there are several possibilities. */
+    /** A node's current spec state; null if it is ambiguous. */
     @Nullable
     ServerView view(String node) {
         ServerView view = checker.validator().server(node);
         return view == null ? null : view.from(setup.baseTerm(), setup.baseLog());
     }
 
-    /** Replays an event reported by a node. Fails if no step of the spec explains it. */
+    /** Validates an event that a node has reported. */
     void feed(TraceEvent reported) {
         reportedEvent = reported;
         checker.accept(RebasedTrace.rebased(setup, reported));
@@ -67,7 +67,7 @@ final class PortTrace {
         if (setup.baseTerm() == 0) {
             return new Advice(null, likely, List.of());
         }
-        // The explanation counts terms and indexes from those with which the cluster started.
+        // The explanation's terms and indexes are relative to the initial state.
         String start =
                 "This cluster started in term " + setup.baseTerm() + " with a log of " + setup.baseLog() + " entries.";
         List<Difference> differences = explanation.reasons().get(0).differences();

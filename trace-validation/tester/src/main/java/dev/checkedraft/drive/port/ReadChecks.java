@@ -1,6 +1,6 @@
 package dev.checkedraft.drive.port;
 
-import static dev.checkedraft.drive.port.OptionChecks.broken;
+import static dev.checkedraft.drive.port.OptionChecks.violation;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
@@ -11,13 +11,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the reads of a node from its start to its crash. Times are numbers of its inputs. */
+/** Checks the ReadIndex protocol for one incarnation of a port's node. Time is a count of the node's inputs. */
 final class ReadChecks {
     private final String name;
     private long now = 0;
 
-    /** For each read without an answer, by id: the number of entries that the answer must include. */
-    private final Map<Long, Integer> open = new HashMap<>();
+    /** For each pending read ID, the number of entries that its result must reflect. */
+    private final Map<Long, Integer> pending = new HashMap<>();
     /** The arrival times of the reads that no quorum has confirmed yet, by id. */
     private final Map<Long, Long> unconfirmed = new HashMap<>();
     /** The time at which each round of Confirm messages was first sent. */
@@ -29,8 +29,8 @@ final class ReadChecks {
         this.name = name;
     }
 
-    boolean isOpen(long id) {
-        return open.containsKey(id);
+    boolean isPending(long id) {
+        return pending.containsKey(id);
     }
 
     /**
@@ -41,17 +41,17 @@ final class ReadChecks {
      * @param applied the entries that this node has applied now
      */
     void checkResults(Exchange exchange, int committed, long applied) {
-        if (exchange.isRefused() || exchange.answer().action() == Action.RESTART) {
+        if (exchange.isRejected() || exchange.answer().action() == Action.RESTART) {
             return;
         } else if (exchange.input() instanceof Read) {
-            open.put((long) exchange.step(), committed);
+            pending.put((long) exchange.step(), committed);
         }
         for (long id : exchange.answer().reads()) {
-            Integer needed = open.remove(id);
+            Integer needed = pending.remove(id);
             if (needed == null) {
-                throw broken("answered the read " + id + ", which is not pending at this node");
+                throw violation("answered the read " + id + ", which is not pending at this node");
             } else if (applied < needed) {
-                throw broken("answered a read after applying " + applied + " entries, but another node had applied "
+                throw violation("answered a read after applying " + applied + " entries, but another node had applied "
                         + needed + " when the read arrived: the read is stale");
             }
         }
@@ -66,28 +66,28 @@ final class ReadChecks {
      */
     void checkConfirmations(Exchange exchange, long term, Voters voters) {
         now++;
-        boolean isOfTerm = exchange.number("term") == term;
-        if (exchange.input() instanceof Read && !exchange.isRefused()) {
+        boolean isCurrentTerm = exchange.number("term") == term;
+        if (exchange.input() instanceof Read && !exchange.isRejected()) {
             unconfirmed.put((long) exchange.step(), now);
-        } else if (isOfTerm && exchange.is(OptionMessages.CONFIRM_RESPONSE)) {
+        } else if (isCurrentTerm && exchange.is(OptionMessages.CONFIRM_RESPONSE)) {
             confirmed.merge(exchange.from(), roundSent.getOrDefault(exchange.number("round"), 0L), Math::max);
         }
         exchange.sent(OptionMessages.CONFIRM).forEach(sent -> roundSent.putIfAbsent(sent.number("round"), now));
         List<PortMessage> responses = exchange.sent(OptionMessages.CONFIRM_RESPONSE);
-        if (!isOfTerm || !exchange.is(OptionMessages.CONFIRM)) {
+        if (!isCurrentTerm || !exchange.is(OptionMessages.CONFIRM)) {
             if (!responses.isEmpty()) {
-                throw broken("sent a ConfirmResponse without a Confirm of its term");
+                throw violation("sent a ConfirmResponse without a Confirm of its term");
             }
         } else if (responses.size() != 1 || !exchange.isAnsweredBy(responses.get(0), "term", "round")) {
-            throw broken("did not answer a Confirm of its term with one ConfirmResponse of the same term and round");
+            throw violation("did not answer a Confirm of its term with one ConfirmResponse of the same term and round");
         }
         // The configuration may change before the answer is given, so remove the reads that are confirmed now.
-        unconfirmed.values().removeIf(arrived -> voters.isQuorum(OptionChecks.since(name, confirmed, arrived)));
+        unconfirmed.values().removeIf(arrived -> voters.isQuorum(OptionChecks.serversSince(name, confirmed, arrived)));
         for (long read : exchange.answer().reads()) {
             Long arrived = unconfirmed.get(read);
             if (arrived != null) {
-                throw broken("served a read without a quorum: of " + voters + ", only "
-                        + String.join(", ", OptionChecks.since(name, confirmed, arrived))
+                throw violation("served a read without a quorum: of " + voters + ", only "
+                        + String.join(", ", OptionChecks.serversSince(name, confirmed, arrived))
                         + " confirmed its leadership after the read arrived");
             }
         }

@@ -1,6 +1,6 @@
 package dev.checkedraft.drive.port;
 
-import dev.checkedraft.drive.RunCounts.Waited;
+import dev.checkedraft.drive.RunCounts.ElapsedTimeout;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,8 +8,8 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks that election timeouts are random, from those of many runs. They usually differ between two nodes, two terms
- * or two seeds, so a long series of equal ones cannot be chance.
+ * Checks across many runs that election timeouts are randomized. Random timeouts usually differ between nodes, terms
+ * and seeds, so a long series of equal ones indicates a bug.
  */
 public final class TimeoutStatistics {
     /** With 11 possible lengths, this many are all equal with a probability of 1 in 11^19. */
@@ -36,12 +36,12 @@ public final class TimeoutStatistics {
     private int first = 0;
 
     /** Adds the timeouts of a run, in the order in which they elapsed. */
-    public void add(List<Waited> run) {
+    public void add(List<ElapsedTimeout> run) {
         Map<Integer, List<Integer>> byNode = new HashMap<>();
-        for (Waited waited : run) {
-            first = first == 0 ? waited.ticks() : first;
-            all.add(first, waited.ticks());
-            byNode.computeIfAbsent(waited.node(), node -> new ArrayList<>()).add(waited.ticks());
+        for (ElapsedTimeout timeout : run) {
+            first = first == 0 ? timeout.ticks() : first;
+            all.add(first, timeout.ticks());
+            byNode.computeIfAbsent(timeout.node(), node -> new ArrayList<>()).add(timeout.ticks());
         }
         byNode.forEach((node, timeouts) -> {
             for (int k = 1; k < timeouts.size(); k++) {
@@ -54,8 +54,8 @@ public final class TimeoutStatistics {
         });
     }
 
-    /** Describes what is wrong with the timeouts; null if nothing. */
-    public @Nullable String wrong() {
+    /** Describes how the timeouts fail to be random; null if they appear random. */
+    public @Nullable String problem() {
         if (all.areAllEqual()) {
             return "the election timeout is always " + first + " ticks; it must be random (5.2)";
         } else if (betweenNodes.areAllEqual()) {

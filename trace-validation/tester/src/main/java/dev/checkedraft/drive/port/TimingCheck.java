@@ -32,7 +32,7 @@ final class TimingCheck {
     private int minElapsed = 0;
     /** The last event that must reset the timer. */
     private String lastReset = "its start";
-    /** For a leader: ticks since its last AppendEntries to each receiver. */
+    /** For a leader: ticks since its last AppendEntries to each recipient. */
     private final int[] sinceAppendEntries;
 
     TimingCheck(ClusterRun run, int node) {
@@ -49,20 +49,20 @@ final class TimingCheck {
         if (before.leads()) {
             checkHeartbeats(exchange, now.leads());
         } else if (exchange.isTick()) {
-            // A node need not start an election at its timeout if it sends PreVotes first, or is no voter.
+            // A non-voter, or a node that uses PreVote, need not start an election at its timeout.
             boolean isVoter = !run.hasOption(Extra.MEMBERS)
                     || before.voters(setup.firstVoters()).include(NodeIds.name(node));
             checkElection(startsElection, isVoter && !run.hasOption(Extra.PRE_VOTE));
         }
-        MessageKind ofTerm = exchange.number("term") == now.currentTerm() ? exchange.kind() : null;
+        MessageKind currentTermKind = exchange.number("term") == now.currentTerm() ? exchange.kind() : null;
         boolean grantsVote = exchange.answer().grantsVote();
-        if (ofTerm == MessageKind.APPEND_ENTRIES) {
+        if (currentTermKind == MessageKind.APPEND_ENTRIES) {
             reset("an AppendEntries from " + exchange.from());
         } else if (grantsVote && (newTerm || !before.hasVoted())) {
             reset("its vote");
         } else if (startsElection) {
             reset("its own election");
-        } else if (newTerm || grantsVote || ofTerm == MessageKind.REQUEST_VOTE_RESPONSE) {
+        } else if (newTerm || grantsVote || currentTermKind == MessageKind.REQUEST_VOTE_RESPONSE) {
             minElapsed = 0; // a response may have ended a candidacy
         }
         if (before.leads() && !now.leads()) {
@@ -80,12 +80,12 @@ final class TimingCheck {
         minElapsed = 0;
     }
 
-    private void checkElection(boolean startsElection, boolean isBinding) {
+    private void checkElection(boolean startsElection, boolean isEnforced) {
         maxElapsed++;
         minElapsed++;
         boolean isWrong =
                 startsElection ? maxElapsed < setup.minElectionTimeout() : minElapsed >= setup.maxElectionTimeout();
-        if (isWrong && isBinding) {
+        if (isWrong && isEnforced) {
             throw run.checker.failed(
                     Failure.Kind.CLOCK,
                     NodeIds.name(node)
@@ -95,7 +95,7 @@ final class TimingCheck {
                             + " to " + setup.maxElectionTimeout() + " ticks",
                     List.of("its election timer was last reset by " + lastReset));
         } else if (!isWrong && startsElection && minElapsed == maxElapsed) {
-            run.counts.timeouts.add(new RunCounts.Waited(node, maxElapsed));
+            run.counts.timeouts.add(new RunCounts.ElapsedTimeout(node, maxElapsed));
         }
     }
 

@@ -10,29 +10,28 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Replaces a Raft's own messages and records by short names, in the lines of protocol 3. The tester only hands these
- * values back and compares them, so a run is the same with any names that are equal for equal values. They would be
- * most of a transcript.
+ * Compresses a transcript by replacing native messages and records with short aliases. The tester only compares these
+ * values and passes them back, so consistent aliases do not change a run.
  */
 final class Abbreviations {
-    /** Longer values are replaced. Every name is longer than this, so that it differs from all values that stay. */
-    private static final int LONGEST = 24;
+    /** Longer values are replaced. Every alias is longer than this, so it cannot collide with a kept value. */
+    private static final int MAX_LENGTH = 24;
 
-    /** Where the lines have such values. {@code []} stands for any element of an array. */
-    private static final Set<String> PLACES =
+    /** The locations of native values in protocol lines. {@code []} matches any array element. */
+    private static final Set<String> JSON_PATHS =
             Set.of(".did[].write", ".did[].send", ".did[].handles", ".message", ".arrived", ".lost", ".start.disk[]");
 
     private final Map<String, String> names = new HashMap<>();
 
-    /** Returns an input or an answer with names for its long values. A line that is not JSON stays as it is. */
-    String shorten(String line) {
+    /** Replaces the long values in an input or answer. Invalid JSON is returned unchanged. */
+    String abbreviate(String line) {
         StringBuilder shorter = new StringBuilder();
         int copied = 0;
         try (JsonParser json = PortJson.parser(line)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
                 JsonStreamContext context = json.getParsingContext();
                 boolean beginsValue = token.isScalarValue() || token.isStructStart();
-                if (beginsValue && PLACES.contains(path(token.isStructStart() ? context.getParent() : context))) {
+                if (beginsValue && JSON_PATHS.contains(path(token.isStructStart() ? context.getParent() : context))) {
                     int from = (int) json.currentTokenLocation().getCharOffset();
                     json.skipChildren();
                     json.finishToken();
@@ -54,13 +53,13 @@ final class Abbreviations {
         return path(context.getParent()) + (context.inArray() ? "[]" : "." + context.getCurrentName());
     }
 
-    /** A JSON string with the beginning of the value, which often shows its type, and a number. */
+    /** A value's alias: its prefix, which often shows its type, and a serial number. */
     private String name(String value) {
-        if (value.length() <= LONGEST) {
+        if (value.length() <= MAX_LENGTH) {
             return value;
         }
-        String beginning = value.substring(1, LONGEST).replaceAll("[^A-Za-z0-9_]", " ");
-        String next = "\"" + beginning + "#" + (names.size() + 1) + "\"";
+        String prefix = value.substring(1, MAX_LENGTH).replaceAll("[^A-Za-z0-9_]", " ");
+        String next = "\"" + prefix + "#" + (names.size() + 1) + "\"";
         return names.computeIfAbsent(value, first -> next);
     }
 }

@@ -13,20 +13,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/**
- * Stands in for the processes of a Raft, and gives the answers of a transcript. It never guesses: an input that differs
- * from the recorded one gets no answer.
- */
+/** Plays back a transcript in place of real processes. An input that differs from the recording fails the run. */
 public final class Playback implements Pipe.Launcher {
     /** How many characters before a difference are shown. */
     private static final int CONTEXT = 20;
 
     private final RunTranscript transcript;
 
-    /** For each input {@code start}, where it is in the transcript. A server may restart with an unchanged disk. */
+    /** The positions of each {@code start} input. It recurs if a server restarts with an unchanged disk. */
     private final Map<String, int[]> starts;
 
-    /** How often each input {@code start} was given. A schedule is replayed several times. */
+    /** How often each {@code start} input has been played. A schedule is replayed several times. */
     private final Map<String, Integer> started = new HashMap<>();
 
     private @Nullable String mismatch = null;
@@ -52,7 +49,7 @@ public final class Playback implements Pipe.Launcher {
         return new Server();
     }
 
-    /** How the first input that got no answer differs from the transcript; null if all got one. */
+    /** Describes the first input that differed from the transcript; null if none did. */
     public synchronized @Nullable String mismatch() {
         return mismatch;
     }

@@ -17,17 +17,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Starts processes, and makes a transcript of one of their runs. A report has the lines of its run; this class notes
- * what a report lacks: the program's first answer, and how a process failed to answer.
+ * Wraps a launcher to record transcripts. A report already has its run's protocol lines, so this class captures only
+ * the handshake and process failures.
  */
 public final class Recorder implements Pipe.Launcher {
     private final Pipe.Launcher processes;
     private final AtomicReference<@Nullable String> capabilities = new AtomicReference<>();
 
-    /** The failures of processes, by the input that they did not answer. */
+    /** Process failures, keyed by the unanswered input. */
     private final Map<String, PortException> failures = new ConcurrentHashMap<>();
 
-    /** What these processes wrote to stderr, by the same input. */
+    /** The stderr of those processes, with the same keys. */
     private final Map<String, List<String>> lastWords = new ConcurrentHashMap<>();
 
     public Recorder(Pipe.Launcher processes) {
@@ -36,15 +36,15 @@ public final class Recorder implements Pipe.Launcher {
 
     @Override
     public Pipe launch() throws IOException {
-        return new Watched(processes.launch());
+        return new RecordingPipe(processes.launch());
     }
 
     @Override
     public Pipe launch(String node) throws IOException {
-        return new Watched(processes.launch(node));
+        return new RecordingPipe(processes.launch(node));
     }
 
-    /** Returns the transcript of the run in which the processes had these conversations. */
+    /** Builds the transcript of a run from its protocol lines. */
     public RunTranscript transcript(List<Conversation> conversations) {
         Abbreviations names = new Abbreviations();
         List<Exchange> exchanges = new ArrayList<>();
@@ -54,24 +54,24 @@ public final class Recorder implements Pipe.Launcher {
                 PortException failure = failures.get(input);
                 if (k < conversation.answers().size()) {
                     String answer = conversation.answers().get(k);
-                    exchanges.add(Exchange.answered(names.shorten(input), names.shorten(answer)));
+                    exchanges.add(Exchange.answered(names.abbreviate(input), names.abbreviate(answer)));
                 } else if (failure != null) {
                     String how = String.valueOf(failure.getMessage());
                     exchanges.add(new Exchange(
-                            names.shorten(input), how, kind(failure), lastWords.getOrDefault(input, List.of())));
+                            names.abbreviate(input), how, kind(failure), lastWords.getOrDefault(input, List.of())));
                 }
             }
         }
         return new RunTranscript(String.valueOf(capabilities.get()), exchanges);
     }
 
-    /** A process that ends before its first answer has died, since the program has answered before. */
+    /** The handshake has already succeeded, so a failure to start counts as a crash. */
     private static Failure.Kind kind(PortException failure) {
         return failure.kind() == Failure.Kind.NOT_STARTED ? Failure.Kind.DIED : failure.kind();
     }
 
-    /** An adapter may correct its first answer, after which the test begins again. */
-    private void noteCorrection(String answer) {
+    /** An adapter may revise its handshake, which restarts the test. */
+    private void recordRevisedHandshake(String answer) {
         try {
             if (PortJson.read(answer) instanceof Map<?, ?> fields && fields.containsKey("again")) {
                 capabilities.set(PortJson.write(fields.get("again")));
@@ -81,11 +81,11 @@ public final class Recorder implements Pipe.Launcher {
         }
     }
 
-    private final class Watched implements Pipe {
+    private final class RecordingPipe implements Pipe {
         private final Pipe process;
         private volatile @Nullable String unanswered;
 
-        Watched(Pipe process) {
+        RecordingPipe(Pipe process) {
             this.process = process;
         }
 
@@ -95,7 +95,7 @@ public final class Recorder implements Pipe.Launcher {
                 String answer = process.ask(input, patience);
                 capabilities.compareAndSet(null, answer);
                 if (answer.contains("\"again\"")) {
-                    noteCorrection(answer);
+                    recordRevisedHandshake(answer);
                 }
                 return answer;
             } catch (PortException e) {
@@ -117,12 +117,12 @@ public final class Recorder implements Pipe.Launcher {
 
         @Override
         public List<String> lastWords() throws InterruptedException {
-            List<String> words = process.lastWords();
+            List<String> stderr = process.lastWords();
             String input = unanswered;
-            if (input != null && !words.isEmpty()) {
-                lastWords.put(input, words);
+            if (input != null && !stderr.isEmpty()) {
+                lastWords.put(input, stderr);
             }
-            return words;
+            return stderr;
         }
 
         @Override

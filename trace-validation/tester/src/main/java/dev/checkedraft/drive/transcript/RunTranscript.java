@@ -5,10 +5,10 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The lines that the servers of an existing Raft read and wrote in one run.
+ * A recording of the protocol lines exchanged with an adapter in one run.
  *
- * @param capabilities the program's answer to its very first input, in which it lists what it supports
- * @param exchanges those of one server after those of another, each in the order of time
+ * @param capabilities the adapter's handshake response
+ * @param exchanges grouped by server, and chronological within each group
  */
 public record RunTranscript(String capabilities, List<Exchange> exchanges) {
     public RunTranscript {
@@ -16,11 +16,11 @@ public record RunTranscript(String capabilities, List<Exchange> exchanges) {
     }
 
     /**
-     * An input of a server, and what came of it.
+     * One input and its outcome.
      *
-     * @param answer the line that the server answered; if it failed, how, as the rest of a sentence about the server
-     * @param failure how the process failed to answer; null if it answered
-     * @param lastWords the last lines that a process which failed wrote to stderr
+     * @param answer the response line or, after a failure, the error message
+     * @param failure the kind of process failure; null if the server answered
+     * @param lastWords the failed process's stderr
      */
     record Exchange(String input, String answer, Failure.@Nullable Kind failure, List<String> lastWords) {
         static Exchange answered(String input, String answer) {

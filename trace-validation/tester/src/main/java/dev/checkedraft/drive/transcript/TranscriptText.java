@@ -13,7 +13,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Reads and writes the file of a transcript: a schedule, followed by the servers' lines as comments. So the file is
- * also a schedule, which can be replayed with the Raft itself.
+ * also a schedule, which can be replayed with the real implementation.
  *
  * <pre>
  * #transcript 1 {"protocol":3}
@@ -28,7 +28,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * </pre>
  *
  * <p>An exchange that occurs again is written only as its number. Transcripts are pasted into bug reports, so the reader
- * ignores indentation, empty lines and other comments, and refuses a file that ends within a line.
+ * ignores indentation, empty lines and other comments, and rejects a file that ends within a line.
  */
 public final class TranscriptText {
     private static final String HEADING = "#transcript ";
@@ -39,7 +39,7 @@ public final class TranscriptText {
     private static final Pattern IS_HEADING =
             Pattern.compile("(#transcript |\\s*(?i:#\\s*transcript) \\d+ \\{).*", Pattern.DOTALL);
 
-    /** The sign of a comment before a line of the transcript. */
+    /** The comment marker that starts a transcript line. */
     private static final Pattern MARK =
             Pattern.compile("#\\s*(?=\\d+[<>!]|(?<=#)\\d+:|again( \\d|$)|(?i:transcript) \\d+ \\{)");
 
@@ -59,7 +59,7 @@ public final class TranscriptText {
         this.position = position;
     }
 
-    /** A line as it was written; empty if it is another comment. */
+    /** Undoes whitespace changes from pasting. Returns an empty string for an ordinary comment. */
     private static String normalized(String pasted) {
         String line = pasted.strip();
         Matcher mark = MARK.matcher(line);
@@ -98,8 +98,8 @@ public final class TranscriptText {
             }
             isRepeating = earlier != null;
         }
-        boolean looksCut = isUnfinished(text.substring(text.lastIndexOf("\n") + 1));
-        return text.append(looksCut ? "\n# end\n" : "\n").toString();
+        boolean looksTruncated = isUnfinished(text.substring(text.lastIndexOf("\n") + 1));
+        return text.append(looksTruncated ? "\n# end\n" : "\n").toString();
     }
 
     /** Whether a line ends before its JSON object does. */
@@ -142,7 +142,7 @@ public final class TranscriptText {
     private RunTranscript transcript() {
         String last = lines.get(lines.size() - 1);
         if (isUnfinished(last)) {
-            throw cutShort("its last line is incomplete. Copy the whole file, or add the line \"# end\" if the"
+            throw truncated("its last line is incomplete. Copy the whole file, or add the line \"# end\" if the"
                     + " recorded response really ended there");
         }
         String capabilities = after(HEADING + VERSION);
@@ -158,12 +158,12 @@ public final class TranscriptText {
             }
         }
         if (all.isEmpty()) {
-            throw cutShort("it has no input");
+            throw truncated("it has no input");
         }
-        // With a further digit, the last number would stand for another answer.
+        // If the file lost a final digit, the last number would refer to the wrong exchange.
         String number = last.substring(last.lastIndexOf(' ') + 1);
         if (!endsWithNewline && last.startsWith(AGAIN + " ") && 10L * Integer.parseInt(number) <= distinct.size()) {
-            throw cutShort("its last number may be incomplete. If it is complete, add a newline");
+            throw truncated("its last number may be incomplete. If it is complete, add a newline");
         }
         return new RunTranscript(capabilities, all);
     }
@@ -214,7 +214,7 @@ public final class TranscriptText {
     private String after(String prefix) {
         String expected = "a line that begins with \"" + prefix.strip() + "\"";
         if (!hasNext()) {
-            throw cutShort(expected + " is missing");
+            throw truncated(expected + " is missing");
         }
         boolean matches = nextBeginsWith(prefix);
         String line = lines.get(position++);
@@ -224,7 +224,7 @@ public final class TranscriptText {
         return line.substring(Math.min(prefix.length(), line.length()));
     }
 
-    private IllegalArgumentException cutShort(String how) {
+    private IllegalArgumentException truncated(String how) {
         return new IllegalArgumentException(lines.size() + ": the transcript is truncated: " + how);
     }
 

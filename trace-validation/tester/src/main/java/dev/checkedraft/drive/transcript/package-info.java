@@ -1,6 +1,5 @@
 /**
- * Saves what the servers of an existing Raft were asked and what they answered in one schedule, and replays that
- * schedule from these answers, without the Raft.
+ * Records an adapter's inputs and answers for one schedule, and replays them without the implementation.
  *
  * <p>Internal: see API.md.
  */

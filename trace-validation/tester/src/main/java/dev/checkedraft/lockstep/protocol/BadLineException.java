@@ -2,7 +2,7 @@ package dev.checkedraft.lockstep.protocol;
 
 import dev.checkedraft.port.JsonFields;
 
-/** Thrown for a line that the protocol does not allow, as opposed to one that a server refuses. */
+/** Thrown for a line that violates the lockstep protocol, as opposed to a valid call that the server rejects. */
 public final class BadLineException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.Save;
 import java.util.List;
 
-/** Answers the inputs that only read and write bytes, and need no server. */
+/** Handles the stateless protocol calls, which encode and decode packets and records without a server. */
 final class CodecCalls {
     private CodecCalls() {}
 
@@ -19,29 +19,29 @@ final class CodecCalls {
     }
 
     static Reply record(String bytes) {
-        return whole(Ownership.decode(bytes, Save::decode));
+        return describe(Ownership.decode(bytes, Save::decode));
     }
 
     static Reply sum(String records) {
-        return whole(Save.sum(records(records)));
+        return describe(Save.sum(records(records)));
     }
 
     private static List<byte[]> records(String list) {
-        return Words.items(list).stream().map(Words::bytes).toList();
+        return Tokens.items(list).stream().map(Tokens::bytes).toList();
     }
 
     static Reply toTable(String record) {
-        Save save = Save.decode(Words.bytes(record));
-        return new Reply().bytes("header", save.header()).list("rows", save.entries(), CodecCalls::ofRow);
+        Save save = Save.decode(Tokens.bytes(record));
+        return new Reply().bytes("header", save.header()).list("rows", save.entries(), CodecCalls::formatRow);
     }
 
     static Reply fromTable(String header, String rows) {
-        return whole(Save.of(
-                Words.bytes(header),
-                Words.items(rows).stream().map(CodecCalls::row).toList()));
+        return describe(Save.of(
+                Tokens.bytes(header),
+                Tokens.items(rows).stream().map(CodecCalls::parseRow).toList()));
     }
 
-    private static Reply whole(Save save) {
+    private static Reply describe(Save save) {
         return new Reply()
                 .bytes("bytes", save.encode())
                 .field("firstIndex", save.firstIndex())
@@ -52,18 +52,18 @@ final class CodecCalls {
                 .name("snapshot", save.snapshot());
     }
 
-    private static String ofRow(LogEntry row) {
+    private static String formatRow(LogEntry row) {
         return row.index() + ":" + row.term() + ":" + (row.isCommand() ? 1 : 0) + ":" + Ownership.consume(row.bytes());
     }
 
-    private static LogEntry row(String word) {
-        List<String> parts = Words.parts(word, 4);
+    private static LogEntry parseRow(String token) {
+        List<String> parts = Tokens.parts(token, 4);
         return Ownership.decode(
                 parts.get(3),
                 bytes -> LogEntry.of(
-                        Words.number(parts.get(0)),
-                        Words.number(parts.get(1)),
-                        Words.number(parts.get(2)) != 0,
+                        Tokens.number(parts.get(0)),
+                        Tokens.number(parts.get(1)),
+                        Tokens.number(parts.get(2)) != 0,
                         bytes));
     }
 }

@@ -7,20 +7,20 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A value in a packet or record, as {@link Formats} has read it.
+ * A node in the parse tree of a packet or record, as produced by {@link Formats}.
  *
- * @param name its name in its group; empty for an item of a list
- * @param type its type on the page of formats
- * @param word a single value, as the protocol writes it; empty for a list or group
- * @param parts the values in a list or group
- * @param from the position of its first byte
- * @param to the position after its last byte
+ * @param name the field name; empty for a list item
+ * @param type the type name in FORMATS.md
+ * @param token a scalar's value in protocol syntax; empty for a list or group
+ * @param parts the children of a list or group
+ * @param from the start offset in bytes
+ * @param to the end offset, exclusive
  */
-public record Field(String name, String type, String word, List<Field> parts, int from, int to) {
-    /** The word of the part with this name; empty if there is no such part. */
-    public String wordOf(String part) {
+public record Field(String name, String type, String token, List<Field> parts, int from, int to) {
+    /** The token of the part with this name; empty if there is no such part. */
+    public String tokenOf(String part) {
         Field field = find(part);
-        return field == null ? "" : field.word;
+        return field == null ? "" : field.token;
     }
 
     /** The part with this name, which must exist. */
@@ -43,10 +43,10 @@ public record Field(String name, String type, String word, List<Field> parts, in
 
     /** The number in the part with this name, which must exist. */
     public long number(String part) {
-        return Words.number(part(part).word);
+        return Tokens.number(part(part).token);
     }
 
-    /** Visits all values within this one, each before its parts, with paths such as {@code entries[0].term}. */
+    /** Visits all descendants in preorder, with paths such as {@code entries[0].term}. */
     public void visit(String path, BiConsumer<String, Field> visitor) {
         for (int k = 0; k < parts.size(); k++) {
             Field part = parts.get(k);
@@ -59,8 +59,8 @@ public record Field(String name, String type, String word, List<Field> parts, in
     /** For example {@code {index=7 term=2 voters=[[a b c]]}}. */
     @Override
     public String toString() {
-        if (!word.isEmpty()) {
-            return word;
+        if (!token.isEmpty()) {
+            return token;
         } else if (parts.isEmpty() || parts.get(0).name.isEmpty()) {
             return parts.stream().map(Field::toString).collect(Collectors.joining(" ", "[", "]"));
         }

@@ -40,9 +40,9 @@ final class Ownership {
         overwrites.clear();
     }
 
-    /** Decodes a word's bytes, and overwrites them before the result is used. */
-    static <T> T decode(String word, Function<byte[], T> decoder) {
-        byte[] bytes = Words.bytes(word);
+    /** Decodes a token's bytes, and overwrites them before the result is used. */
+    static <T> T decode(String token, Function<byte[], T> decoder) {
+        byte[] bytes = Tokens.bytes(token);
         T result = decoder.apply(bytes);
         overwrite(bytes);
         return result;
@@ -50,16 +50,16 @@ final class Ownership {
 
     /** Encodes bytes that the server has returned, and overwrites them, since they now belong to the caller. */
     static String consume(byte[] bytes) {
-        String word = Words.hex(bytes);
+        String token = Tokens.hex(bytes);
         overwrite(bytes);
-        return word;
+        return token;
     }
 
     private static void overwrite(byte[] bytes) {
         Arrays.fill(bytes, (byte) 0xdd);
     }
 
-    /** Returns the encoding of a result, and keeps the result until it is released or the next of its name replaces it. */
+    /** Encodes a result, and retains it for rechecking until it is released or replaced by one of the same name. */
     Reply keep(String name, Supplier<Reply> encoder) {
         release(name);
         Reply reply = encoder.get();

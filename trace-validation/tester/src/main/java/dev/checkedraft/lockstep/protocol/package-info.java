@@ -1,5 +1,5 @@
 /**
- * The lines by which a port of the whole server is driven, and the Java server behind them.
+ * The line protocol that drives a port of the whole server, and its reference implementation in Java.
  *
  * <p>Internal: see API.md.
  */

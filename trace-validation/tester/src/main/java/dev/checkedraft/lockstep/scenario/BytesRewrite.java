@@ -2,13 +2,13 @@ package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import java.io.ByteArrayOutputStream;
 import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Encodes a packet or record again, with its values mapped and its sets in their new order. */
+/** Re-encodes a packet or record under a {@link ValueMapping}, re-sorting its sets of names. */
 final class BytesRewrite {
     private final ValueMapping mapping;
     private final long cluster;
@@ -21,25 +21,25 @@ final class BytesRewrite {
         this.kind = kind;
     }
 
-    /** Takes and returns a word. Bytes that cannot be split into fields stay as they are. */
-    static String of(String word, ValueMapping mapping, long cluster) {
-        byte[] bytes = Words.bytes(word);
-        Field whole = Formats.read(bytes);
-        if (!whole.wordOf(Formats.DAMAGE).isEmpty()) {
-            return word;
+    /** Rewrites hex-encoded bytes. Malformed bytes are returned unchanged. */
+    static String of(String token, ValueMapping mapping, long cluster) {
+        byte[] bytes = Tokens.bytes(token);
+        Field root = Formats.read(bytes);
+        if (!root.tokenOf(Formats.CORRUPTION).isEmpty()) {
+            return token;
         }
-        BytesRewrite rewrite = new BytesRewrite(mapping, cluster, whole.name());
+        BytesRewrite rewrite = new BytesRewrite(mapping, cluster, root.name());
         rewrite.out.write(bytes[0]);
-        whole.parts().forEach(field -> rewrite.write(field, ""));
-        return ForgedPackets.sealed(rewrite.out);
+        root.parts().forEach(field -> rewrite.write(field, ""));
+        return ForgedPackets.withChecksum(rewrite.out);
     }
 
-    /** The checksum by which packets name a cluster with these initial voters. */
-    static long cluster(String clusterName, List<String> voters) {
+    /** The cluster ID in packets: a checksum of the cluster name and the initial voters. */
+    static long clusterId(String clusterName, List<String> voters) {
         BytesRewrite identity = new BytesRewrite(new ValueMapping(), 0, "");
         identity.number(0);
         identity.text(clusterName);
-        identity.names(voters.stream().map(Words::name).sorted().toList());
+        identity.names(voters.stream().map(Tokens::name).sorted().toList());
         CRC32C crc = new CRC32C();
         crc.update(identity.out.toByteArray());
         return crc.getValue();
@@ -48,11 +48,11 @@ final class BytesRewrite {
     /** @param group the type of the value that contains the field; empty at the top level */
     private void write(Field field, String group) {
         switch (field.type()) {
-            case "number", "flag" -> number(mapped(field.name(), Words.number(field.word()), group));
-            case "text" -> text(field.word());
-            case "name" -> text(field.name().equals("start") ? field.word() : mapping.name(field.word()));
+            case "number", "flag" -> number(mapped(field.name(), Tokens.number(field.token()), group));
+            case "text" -> text(field.token());
+            case "name" -> text(field.name().equals("start") ? field.token() : mapping.name(field.token()));
             case "bytes" -> {
-                byte[] command = Words.bytes(mapping.command(field.word()));
+                byte[] command = Tokens.bytes(mapping.command(field.token()));
                 number(command.length);
                 out.writeBytes(command);
             }
@@ -97,18 +97,18 @@ final class BytesRewrite {
 
     private List<String> renamed(Field set) {
         return set.parts().stream()
-                .map(name -> Words.name(mapping.name(name.word())))
+                .map(name -> Tokens.name(mapping.name(name.token())))
                 .sorted()
                 .toList();
     }
 
     private void names(List<String> names) {
         number(names.size());
-        names.forEach(name -> text(Words.ofName(name)));
+        names.forEach(name -> text(Tokens.ofName(name)));
     }
 
-    private void text(String word) {
-        out.writeBytes(ForgedPackets.name(word));
+    private void text(String token) {
+        out.writeBytes(ForgedPackets.name(token));
     }
 
     private void number(long value) {

@@ -2,7 +2,7 @@ package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.core.SplitMix64;
 
-/** A state machine: the index that it has reached, and a checksum of the commands that it has applied. */
+/** A minimal state machine: its applied index and a rolling checksum of the applied commands. */
 record ChecksumMachine(long index, long checksum) {
     static final ChecksumMachine EMPTY = new ChecksumMachine(0, 0);
 

@@ -1,7 +1,7 @@
 package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -12,43 +12,44 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Makes requests, and checks that their answers are linearizable: all state machines apply the same commands, and no
- * request takes effect before an index that a client had seen when the request was made.
+ * Simulates clients and checks linearizability: all state machines apply the same commands, and no request takes effect
+ * before an index that a client had already observed when it was submitted.
  */
 final class Clients {
-    private record Key(String server, int start, long number) {}
+    private record Key(String server, int incarnation, long number) {}
 
     /** @param seen the highest index that a client knew of when the request was made */
     private record Request(Line input, long seen) {}
 
-    private final Map<Key, Request> open = new HashMap<>();
+    private final Map<Key, Request> pending = new HashMap<>();
     private final Map<Long, ChecksumMachine> machines = new HashMap<>();
     private final NavigableMap<Long, String> commands = new TreeMap<>();
     private final Set<String> applied = new HashSet<>();
-    private final Set<String> refused = new HashSet<>();
+    private final Set<String> rejected = new HashSet<>();
     private final Map<String, Integer> done = new HashMap<>();
     private long seen = 0;
     private int values = 0;
 
-    /** How many requests of this input are done. */
+    /** The number of completed requests of this type. */
     int done(String input) {
         return done.getOrDefault(input, 0);
     }
 
-    /** The index of the last command up to one that is applied; that index itself if there is no such command. */
+    /** The index of the last applied command at or before this index; the index itself if there is none. */
     long lastCommandUpTo(long index) {
         Long last = commands.floorKey(index);
         return last == null ? index : last;
     }
 
-    /** Proposes a command that no other request has. */
+    /** Proposes a unique command. */
     void write(Host host, int padding) {
         request(host, "propose " + HexFormat.of().toHexDigits((short) ++values) + "ff".repeat(padding));
     }
 
     void request(Host host, String input) {
-        Key key = new Key(host.id, host.starts(), Words.number(host.ask(input).field("request")));
-        Request before = open.put(key, new Request(Line.of(input), seen));
+        Key key = new Key(
+                host.id, host.incarnation(), Tokens.number(host.call(input).field("request")));
+        Request before = pending.put(key, new Request(Line.of(input), seen));
         Violation.unless(before == null, host.id, "assigns the same ID to two requests");
     }
 
@@ -58,25 +59,25 @@ final class Clients {
                 first == null || first.equals(machine), host.id, "applies different commands than another server");
         if (first == null) {
             commands.put(machine.index(), command);
-            Violation.unless(applied.add(command) || command.equals(Words.EMPTY), host.id, "applies a write twice");
-            Violation.unless(!refused.contains(command), host.id, "applies a write that was rejected");
+            Violation.unless(applied.add(command) || command.equals(Tokens.EMPTY), host.id, "applies a write twice");
+            Violation.unless(!rejected.contains(command), host.id, "applies a write that was rejected");
         }
     }
 
     /** @param answer as in an Output: request, outcome, index or reason, and leader */
     void answered(Host host, List<String> answer) {
-        Request request = open.remove(new Key(host.id, host.starts(), Words.number(answer.get(0))));
+        Request request = pending.remove(new Key(host.id, host.incarnation(), Tokens.number(answer.get(0))));
         if (request == null) {
             throw new Violation(host.id + " answers request " + answer.get(0) + ", which is not pending");
         }
         Line input = request.input();
         if (answer.get(1).equals("DONE")) {
             done.merge(input.head(), 1, Integer::sum);
-            checkDone(host, request, Words.number(answer.get(2)));
+            checkDone(host, request, Tokens.number(answer.get(2)));
         } else if (answer.get(1).equals("REFUSED") && input.head().equals("propose")) {
             String command = input.argument(0);
-            if (!command.equals(Words.EMPTY)) {
-                refused.add(command);
+            if (!command.equals(Tokens.EMPTY)) {
+                rejected.add(command);
                 Violation.unless(!applied.contains(command), host.id, "rejects a write that was applied");
             }
         }

@@ -1,27 +1,27 @@
 package dev.checkedraft.lockstep.scenario;
 
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.server.Save;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The records of one server. The Java code reads them, whichever server has written them. */
+/** One server's simulated disk. It decodes records with the Java code, even if a port wrote them. */
 final class Disk {
-    /** @param bytes as a word */
+    /** @param bytes in hex */
     private record Written(String bytes, long lastIndex) {}
 
     private final List<Written> records = new ArrayList<>();
-    private final Set<Written> free = new HashSet<>();
-    private final Dice dice;
+    private final Set<Written> obsolete = new HashSet<>();
+    private final SeededRandom random;
 
-    /** A free record is deleted at one of so many writes, on average. */
+    /** The average number of writes until an obsolete record is deleted. */
     private final int writesPerDeletion;
 
-    Disk(Dice dice) {
-        this.dice = dice;
-        writesPerDeletion = dice.oneOf(1, 1, 4, Integer.MAX_VALUE);
+    Disk(SeededRandom random) {
+        this.random = random;
+        writesPerDeletion = random.oneOf(1, 1, 4, Integer.MAX_VALUE);
     }
 
     boolean isEmpty() {
@@ -33,21 +33,21 @@ final class Disk {
     }
 
     /**
-     * Appends a record, and deletes free records: at once, late and in any order, or never.
+     * Appends a record, and garbage-collects obsolete ones: immediately, late and out of order, or never.
      *
      * @throws IllegalArgumentException if it cannot be decoded
      */
     void write(String record, boolean replacesEarlier) {
-        Save save = Save.decode(Words.bytes(record));
+        Save save = Save.decode(Tokens.bytes(record));
         records.stream()
                 .filter(earlier -> replacesEarlier || earlier.lastIndex() < save.firstIndex())
-                .forEach(free::add);
-        records.removeIf(earlier -> free.contains(earlier) && dice.oneIn(writesPerDeletion));
+                .forEach(obsolete::add);
+        records.removeIf(earlier -> obsolete.contains(earlier) && random.oneIn(writesPerDeletion));
         records.add(new Written(record, save.lastIndex()));
     }
 
-    /** @throws IllegalArgumentException if the records have no whole state */
+    /** @throws IllegalArgumentException if the records do not form a complete state */
     Save state() {
-        return Save.sum(records().stream().map(Words::bytes).toList());
+        return Save.sum(records().stream().map(Tokens::bytes).toList());
     }
 }

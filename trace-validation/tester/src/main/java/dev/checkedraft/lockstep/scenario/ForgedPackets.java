@@ -2,36 +2,36 @@ package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Derives packets from other packets, without a server that sends them. Packets and names are words of the protocol. */
+/** Builds and edits packets without a sending server. Packets and names are encoded as protocol tokens. */
 final class ForgedPackets {
     private static final int PACKET_FORMAT = 1;
 
     private ForgedPackets() {}
 
-    static String from(String packet, String sender) {
+    static String withSender(String packet, String sender) {
         return with(packet, "from", name(sender));
     }
 
-    static String inTerm(String packet, long term) {
+    static String withTerm(String packet, long term) {
         return with(packet, "term", Formats.encoded(term));
     }
 
-    static String inAttempt(String response, long attempt) {
+    static String withAttempt(String response, long attempt) {
         return with(response, "attempt", Formats.encoded(attempt));
     }
 
     private static String with(String packet, String name, byte[] value) {
-        byte[] bytes = Words.bytes(packet);
+        byte[] bytes = Tokens.bytes(packet);
         Field field = Formats.read(bytes).part(name);
-        return Words.hex(Formats.replaced(bytes, field.from(), field.to(), value));
+        return Tokens.hex(Formats.replaced(bytes, field.from(), field.to(), value));
     }
 
-    /** What the recipient might respond; null if the packet is no request. */
+    /** A plausible response to a request; null if the packet is not a request. */
     static @Nullable String responseTo(Field request, boolean accepts) {
         long flag = accepts ? 1 : 0;
         return switch (request.name()) {
@@ -67,8 +67,8 @@ final class ForgedPackets {
         return packet(
                 request.number("cluster"),
                 request.number("term"),
-                request.wordOf("to"),
-                request.wordOf("from"),
+                request.tokenOf("to"),
+                request.tokenOf("from"),
                 kind,
                 numbers);
     }
@@ -84,16 +84,16 @@ final class ForgedPackets {
         for (long number : numbers) {
             out.writeBytes(Formats.encoded(number));
         }
-        return sealed(out);
+        return withChecksum(out);
     }
 
-    /** The word for these bytes and their checksum. */
-    static String sealed(ByteArrayOutputStream out) {
-        return Words.hex(Formats.replaced(new byte[Integer.BYTES], 0, 0, out.toByteArray()));
+    /** Appends the checksum and returns the bytes in hex. */
+    static String withChecksum(ByteArrayOutputStream out) {
+        return Tokens.hex(Formats.replaced(new byte[Integer.BYTES], 0, 0, out.toByteArray()));
     }
 
-    static byte[] name(String word) {
-        byte[] text = Words.name(word).getBytes(StandardCharsets.UTF_8);
+    static byte[] name(String token) {
+        byte[] text = Tokens.name(token).getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(Formats.encoded(text.length));
         out.writeBytes(text);

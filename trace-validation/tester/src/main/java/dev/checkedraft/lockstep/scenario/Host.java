@@ -4,7 +4,7 @@ import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.server.Packet;
 import java.util.HashMap;
 import java.util.List;
@@ -13,22 +13,22 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The caller of one server, which it knows only by the lines of the protocol. It keeps the duties of a caller. */
+/** Simulates the application around one server: its disk, clock and state machine. It uses only the line protocol. */
 final class Host {
     private static final Line NO_STATUS = Line.of("ok role=FOLLOWER");
 
-    /** Its name, as a word. */
+    /** The server's name, as a protocol token. */
     final String id;
 
     boolean isPaused = false;
     boolean isDiskHanging = false;
 
-    /** Whether it neither reports copies of snapshots, nor makes the snapshots that its server wants. */
-    boolean isForgetful = false;
+    /** Whether it neither reports snapshot transfers nor creates the snapshots that the server requests. */
+    boolean ignoresSnapshots = false;
 
-    private final ScenarioSetup setup;
-    private final Dice dice;
-    private final ScenarioCluster.Servers servers;
+    private final ClusterSetup setup;
+    private final SeededRandom random;
+    private final SimulatedCluster.Servers servers;
     private final PacketNetwork network;
     private final Clients clients;
     private final boolean isMachineDurable;
@@ -36,41 +36,41 @@ final class Host {
     private final Map<String, ChecksumMachine> snapshots = new HashMap<>();
     private Disk disk;
     private ChecksumMachine machine = ChecksumMachine.EMPTY;
-    private boolean isOpened;
-    private int starts = 0;
-    private int names = 0;
+    private boolean hasAsyncWrites;
+    private int incarnation = 0;
+    private int snapshotCount = 0;
 
     /** Null while the host is down. */
     private @Nullable UnaryOperator<String> server = null;
 
     /** The Output whose record is being written; null if there is none. */
-    private @Nullable Line saving = null;
+    private @Nullable Line pendingOutput = null;
 
     private Line status = NO_STATUS;
     private boolean hasOutput = false;
 
-    /** The time of its clock, and the last that the server was told. */
+    /** The current time, and the time last reported to the server. */
     private long clock = 0;
 
-    private long toldClock = 0;
+    private long reportedClock = 0;
 
     Host(
             String id,
-            ScenarioSetup setup,
-            Dice dice,
-            ScenarioCluster.Servers servers,
+            ClusterSetup setup,
+            SeededRandom random,
+            SimulatedCluster.Servers servers,
             PacketNetwork network,
             Clients clients) {
         this.id = id;
         this.setup = setup;
-        this.dice = dice;
+        this.random = random;
         this.servers = servers;
         this.network = network;
         this.clients = clients;
-        disk = new Disk(dice);
-        isMachineDurable = dice.oneIn(2);
-        clockRate = setup.stepNanos == 1 ? 1 : dice.oneOf(0.96, 1.0, 1.04);
-        isOpened = !setup.has(Feature.START) || dice.oneIn(4) || setup.backupIndex > 0;
+        disk = new Disk(random);
+        isMachineDurable = random.oneIn(2);
+        clockRate = setup.stepNanos == 1 ? 1 : random.oneOf(0.96, 1.0, 1.04);
+        hasAsyncWrites = !setup.has(Feature.START) || random.oneIn(4) || setup.backupIndex > 0;
     }
 
     // Starts and crashes ----------------------------------------------------------------------------------------------
@@ -78,15 +78,15 @@ final class Host {
     void start() {
         crash();
         server = servers.next(id);
-        starts++;
-        if (starts == 1 && isOpened) {
+        incarnation++;
+        if (incarnation == 1 && hasAsyncWrites) {
             create();
         }
-        clock = dice.oneIn(8) ? dice.oneOf(dice.any(), -20L, Long.MAX_VALUE - 20) : dice.below(3);
-        toldClock = clock;
-        isOpened |= !disk.isEmpty() && dice.oneIn(5);
-        ask(firstInput() + setup.settings(clock));
-        askStatus();
+        clock = random.oneIn(8) ? random.oneOf(random.nextLong(), -20L, Long.MAX_VALUE - 20) : random.below(3);
+        reportedClock = clock;
+        hasAsyncWrites |= !disk.isEmpty() && random.oneIn(5);
+        call(startInput() + setup.settings(clock));
+        refreshStatus();
         if (setup.has(Feature.SNAPSHOTS)) {
             String needed = status.fields().get("snapshot");
             snapshots.keySet().removeIf(name -> !name.equals(needed));
@@ -94,31 +94,31 @@ final class Host {
     }
 
     private void create() {
-        boolean hasBackup = setup.backupIndex > 0 && setup.firstVoters.contains(id);
+        boolean hasBackup = setup.backupIndex > 0 && setup.initialVoters.contains(id);
         String backup =
                 hasBackup ? " " + setup.backupIndex + " " + store(new ChecksumMachine(setup.backupIndex, 0)) : "";
-        byte[] state = Words.bytes(
-                ask("create " + owner() + backup + setup.clusterName()).field("bytes"));
+        byte[] state = Tokens.bytes(
+                call("create " + identity() + backup + setup.clusterName()).field("bytes"));
         for (Field field : Formats.read(state).parts()) {
-            if (field.name().equals("currentTerm") && setup.firstTerm > 0) {
-                state = Formats.replaced(state, field.from(), field.to(), Formats.encoded(setup.firstTerm));
+            if (field.name().equals("currentTerm") && setup.initialTerm > 0) {
+                state = Formats.replaced(state, field.from(), field.to(), Formats.encoded(setup.initialTerm));
             }
         }
-        write(Words.hex(state), false);
+        write(Tokens.hex(state), false);
     }
 
-    private String owner() {
-        return id + " " + Words.list(setup.firstVoters);
+    private String identity() {
+        return id + " " + Tokens.list(setup.initialVoters);
     }
 
-    private String firstInput() {
-        if (!isOpened) {
-            return "start " + owner() + " " + Words.list(disk.records()) + " " + machine.index();
+    private String startInput() {
+        if (!hasAsyncWrites) {
+            return "start " + identity() + " " + Tokens.list(disk.records()) + " " + machine.index();
         } else if (disk.isEmpty()) {
-            return "rejoin " + owner() + " " + new UUID(setup.servers.indexOf(id), starts);
+            return "rejoin " + identity() + " " + new UUID(setup.servers.indexOf(id), incarnation);
         }
         try {
-            return "open " + owner() + " " + Words.hex(disk.state().encode()) + " " + machine.index();
+            return "open " + identity() + " " + Tokens.hex(disk.state().encode()) + " " + machine.index();
         } catch (IllegalArgumentException e) {
             throw new Violation(id + " has persisted records that cannot be replayed: " + e.getMessage());
         }
@@ -126,7 +126,7 @@ final class Host {
 
     void crash() {
         server = null;
-        saving = null;
+        pendingOutput = null;
         status = NO_STATUS;
         isPaused = false;
         isDiskHanging = false;
@@ -135,11 +135,11 @@ final class Host {
 
     /** Crashes right after the next record is durable. */
     void crashAfterSave() {
-        if (runs()) {
+        if (isRunning()) {
             takeOutput();
         }
-        if (saving != null) {
-            write(saving);
+        if (pendingOutput != null) {
+            write(pendingOutput);
         }
         crash();
     }
@@ -147,19 +147,19 @@ final class Host {
     /** Crashes, and loses all that was durable. The next start rejoins. */
     void loseDisk() {
         crash();
-        disk = new Disk(dice);
+        disk = new Disk(random);
         snapshots.clear();
         machine = ChecksumMachine.EMPTY;
-        isOpened = true;
+        hasAsyncWrites = true;
     }
 
     // Inputs ----------------------------------------------------------------------------------------------------------
 
-    /** Gives the server an input, which it must accept. */
-    Line ask(String input) {
-        if (clock != toldClock && !input.equals("takeOutput")) {
-            toldClock = clock;
-            ask("clock " + Long.toUnsignedString(clock));
+    /** Sends the server an input, which it must accept. */
+    Line call(String input) {
+        if (clock != reportedClock && !input.equals("takeOutput")) {
+            reportedClock = clock;
+            call("clock " + Long.toUnsignedString(clock));
         }
         UnaryOperator<String> running = server;
         if (running == null) {
@@ -178,67 +178,70 @@ final class Host {
         clock += setup.has(Feature.LEASES) ? Math.round(clockRate * (double) setup.stepNanos) : 0;
     }
 
-    void askStatus() {
-        status = ask(setup.has(Feature.REPLICATION) ? "status" : "role");
+    void refreshStatus() {
+        status = call(setup.has(Feature.REPLICATION) ? "status" : "role");
     }
 
-    void receive(Parcel parcel) {
-        ChecksumMachine data = parcel.snapshot();
-        ask(data == null ? "receive " + parcel.packet() : "receiveSnapshot " + parcel.packet() + " " + store(data));
+    void receive(PacketEnvelope envelope) {
+        ChecksumMachine data = envelope.snapshot();
+        call(
+                data == null
+                        ? "receive " + envelope.packet()
+                        : "receiveSnapshot " + envelope.packet() + " " + store(data));
     }
 
-    void copyEnded(Parcel parcel) {
-        if (isUp() && parcel.start() == starts && !isForgetful) {
-            ask("reportSnapshot " + parcel.packet());
+    void onTransferEnd(PacketEnvelope envelope) {
+        if (isUp() && envelope.incarnation() == incarnation && !ignoresSnapshots) {
+            call("reportSnapshot " + envelope.packet());
         }
     }
 
     void compact() {
-        boolean needsNoCopy = isMachineDurable && isOpened && dice.oneIn(2);
-        ask("compact " + machine.index() + (needsNoCopy ? "" : " " + store(machine)));
+        boolean needsNoCopy = isMachineDurable && hasAsyncWrites && random.oneIn(2);
+        call("compact " + machine.index() + (needsNoCopy ? "" : " " + store(machine)));
     }
 
     private String store(ChecksumMachine state) {
-        String name = "s" + ++names;
+        String name = "s" + ++snapshotCount;
         snapshots.put(name, state);
         return name;
     }
 
     // Outputs ---------------------------------------------------------------------------------------------------------
 
-    /** Takes an Output, and does all of it that need not wait for its record. A started server's waits as a whole. */
+    /** Takes and processes an Output. Without asynchronous writes, processing waits until its record is durable. */
     void takeOutput() {
-        if (!isOpened && saving != null) {
+        if (!hasAsyncWrites && pendingOutput != null) {
             return;
         }
-        Line output = ask("takeOutput");
-        boolean saves = output.fields().containsKey(isOpened ? "save" : "record");
+        Line output = call("takeOutput");
+        boolean saves = output.fields().containsKey(hasAsyncWrites ? "save" : "record");
         if (saves) {
-            Violation.unless(saving == null, id, "issues a second Save before the first is durable");
-            saving = output;
+            Violation.unless(pendingOutput == null, id, "issues a second Save before the first is durable");
+            pendingOutput = output;
         }
-        if (isOpened || !saves) {
-            finish(output);
+        if (hasAsyncWrites || !saves) {
+            processOutput(output);
         }
     }
 
-    /** Makes the record durable that is being written, if there is one and the disk works. */
+    /** Completes the pending write, unless the disk is hanging. */
     void flush() {
-        Line output = saving;
+        Line output = pendingOutput;
         if (output == null || isDiskHanging) {
             return;
         }
-        saving = null;
+        pendingOutput = null;
         write(output);
-        if (isOpened) {
-            ask("saved");
+        if (hasAsyncWrites) {
+            call("saved");
         } else {
-            finish(output);
+            processOutput(output);
         }
     }
 
     private void write(Line output) {
-        write(output.field(isOpened ? "save" : "record"), output.has("replacesEarlierRecords"));
+        write(output.field(hasAsyncWrites ? "save" : "record"), output.has("replacesEarlierRecords"));
     }
 
     private void write(String record, boolean replacesEarlier) {
@@ -249,51 +252,51 @@ final class Host {
         }
     }
 
-    private void finish(Line output) {
+    private void processOutput(Line output) {
         output.items("packets").forEach(this::send);
         apply(output);
-        output.items("answers").forEach(answer -> clients.answered(this, Words.parts(answer, 4)));
+        output.items("answers").forEach(answer -> clients.answered(this, Tokens.parts(answer, 4)));
         for (String name : output.items("unusedSnapshots")) {
             Violation.unless(snapshots.remove(name) != null, id, "reports an unknown snapshot as unused");
         }
-        if (output.has("wantsSnapshot") && !isForgetful) {
-            long index = dice.oneIn(2) ? machine.index() : clients.lastCommandUpTo(machine.index());
-            ask("offerSnapshot " + index + " " + store(machine));
+        if (output.has("wantsSnapshot") && !ignoresSnapshots) {
+            long index = random.oneIn(2) ? machine.index() : clients.lastCommandUpTo(machine.index());
+            call("offerSnapshot " + index + " " + store(machine));
         }
         if (output.has("hasStatus")) {
-            askStatus();
+            refreshStatus();
         }
     }
 
-    private void send(String word) {
+    private void send(String token) {
         Packet packet;
         try {
-            packet = Packet.decode(Words.bytes(word));
+            packet = Packet.decode(Tokens.bytes(token));
         } catch (IllegalArgumentException e) {
             throw new Violation(id + " sends a packet that the Java server rejects: " + e.getMessage());
         }
         String name = packet.snapshot();
-        ChecksumMachine data = name == null ? null : snapshot(Words.ofName(name));
-        network.send(new Parcel(word, packet.type(), this, starts, Words.ofName(packet.to()), data));
+        ChecksumMachine data = name == null ? null : snapshot(Tokens.ofName(name));
+        network.send(new PacketEnvelope(token, packet.type(), this, incarnation, Tokens.ofName(packet.to()), data));
     }
 
     private void apply(Line output) {
         for (String restore : output.items("restore")) {
-            List<String> parts = Words.parts(restore, 2);
-            reach(new ChecksumMachine(
-                    Words.number(parts.get(0)), snapshot(parts.get(1)).checksum()));
+            List<String> parts = Tokens.parts(restore, 2);
+            advanceTo(new ChecksumMachine(
+                    Tokens.number(parts.get(0)), snapshot(parts.get(1)).checksum()));
         }
         for (String command : output.items("commands")) {
-            List<String> parts = Words.parts(command, 2);
-            long index = Words.number(parts.get(0));
+            List<String> parts = Tokens.parts(command, 2);
+            long index = Tokens.number(parts.get(0));
             Violation.unless(index > machine.index(), id, "delivers a command twice");
-            reach(machine.applied(index, parts.get(1)));
+            advanceTo(machine.applied(index, parts.get(1)));
             clients.applied(this, machine, parts.get(1));
         }
-        reach(new ChecksumMachine(Words.number(output.field("applied")), machine.checksum()));
+        advanceTo(new ChecksumMachine(Tokens.number(output.field("applied")), machine.checksum()));
     }
 
-    private void reach(ChecksumMachine next) {
+    private void advanceTo(ChecksumMachine next) {
         Violation.unless(next.index() >= machine.index(), id, "rolls back its state machine");
         machine = next;
     }
@@ -306,13 +309,13 @@ final class Host {
         return data;
     }
 
-    // The state -------------------------------------------------------------------------------------------------------
+    // State -----------------------------------------------------------------------------------------------------------
 
     boolean isUp() {
         return server != null;
     }
 
-    boolean runs() {
+    boolean isRunning() {
         return isUp() && !isPaused;
     }
 
@@ -320,20 +323,20 @@ final class Host {
         return hasOutput;
     }
 
-    /** Whether it has lost its disk, and saved nothing since. */
-    boolean isEmpty() {
-        return isOpened && disk.isEmpty();
+    /** Whether it has lost its disk and persisted nothing since. */
+    boolean hasLostDisk() {
+        return hasAsyncWrites && disk.isEmpty();
     }
 
-    int starts() {
-        return starts;
+    int incarnation() {
+        return incarnation;
     }
 
     ChecksumMachine machine() {
         return machine;
     }
 
-    /** The last status that it has asked for. */
+    /** The most recently fetched status. */
     Line status() {
         return status;
     }

@@ -1,7 +1,7 @@
 package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Feature;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.lockstep.scenario.ScriptedPeers.Response;
 import dev.checkedraft.server.Status;
 import java.util.ArrayList;
@@ -10,15 +10,15 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Makes a server the leader, in joint consensus if the port has membership changes, and then plays a few episodes. In most,
- * only some peers respond, such as the old or the new voters, so that each use of a quorum decides an answer. Others
- * change the log under a pending Save, which exposes shared buffers.
+ * Generates a test case that elects a server, enters joint consensus if supported, and performs a few random actions.
+ * Usually only some peers respond, such as the old or new voters, which tests each quorum calculation. Other actions
+ * change the log during a pending Save, which exposes shared buffers.
  */
 final class LeaderScript {
     private static final int MAX_TIMEOUT = 5;
     private static final int LEASE = 1000;
 
-    private final Dice dice;
+    private final SeededRandom random;
     private final Set<Feature> features;
     private final List<String> servers = new ArrayList<>(List.of(ScriptedPeers.ID));
     private final List<String> oldVoters;
@@ -27,19 +27,19 @@ final class LeaderScript {
     private final boolean hasLeases;
     private long clock = 0;
 
-    private LeaderScript(Dice dice, Set<Feature> features) {
-        this.dice = dice;
+    private LeaderScript(SeededRandom random, Set<Feature> features) {
+        this.random = random;
         this.features = features;
         boolean changes = features.contains(Feature.VOTERS);
         // Large clusters overflow bit sets and fixed arrays, and leave the range in which most sorts are stable.
-        int size = dice.oneIn(scriptsPerLargeCluster(features))
-                ? dice.oneOf(9, 14, 17, 34, 66)
-                : dice.oneOf(2, 3, 3, 3, 4, 5);
+        int size = random.oneIn(scriptsPerLargeCluster(features))
+                ? random.oneOf(9, 14, 17, 34, 66)
+                : random.oneOf(2, 3, 3, 3, 4, 5);
         IntStream.range(1, size + (changes ? 3 : 0)).forEach(k -> servers.add("p" + k));
         oldVoters = servers.subList(0, size);
-        newVoters = changes ? dice.shuffled(servers).subList(0, 2 + dice.below(3)) : oldVoters;
-        hasLeases = features.contains(Feature.LEASES) && !dice.oneIn(4);
-        peers = new ScriptedPeers(dice, oldVoters, features.contains(Feature.REPLICATION) ? "status" : "role");
+        newVoters = changes ? random.shuffled(servers).subList(0, 2 + random.below(3)) : oldVoters;
+        hasLeases = features.contains(Feature.LEASES) && !random.oneIn(4);
+        peers = new ScriptedPeers(random, oldVoters, features.contains(Feature.REPLICATION) ? "status" : "role");
     }
 
     private static int scriptsPerLargeCluster(Set<Feature> features) {
@@ -49,40 +49,40 @@ final class LeaderScript {
         return features.contains(Feature.REPLICATION) ? 16 : 4;
     }
 
-    static Life play(Dice dice, Set<Feature> features) {
-        LeaderScript script = new LeaderScript(dice, features);
+    static TestCase play(SeededRandom random, Set<Feature> features) {
+        LeaderScript script = new LeaderScript(random, features);
         script.open();
         if (!features.contains(Feature.REPLICATION)) {
             script.campaign();
         }
-        script.lead();
-        for (int episodes = 0; episodes < 3 && features.contains(Feature.REPLICATION); episodes++) {
-            script.episode();
+        script.becomeLeader();
+        for (int actions = 0; actions < 3 && features.contains(Feature.REPLICATION); actions++) {
+            script.randomAction();
         }
-        return script.peers.life;
+        return script.peers.testCase;
     }
 
     private void open() {
         String settings = "electionTimeout=4:" + MAX_TIMEOUT + " heartbeatInterval=2";
-        long limit = 1L << dice.oneOf(31, 32);
-        settings += features.contains(Feature.SNAPSHOTS) ? " tailBytes=" + dice.oneOf(0L, 0L, limit) : "";
+        long limit = 1L << random.oneOf(31, 32);
+        settings += features.contains(Feature.SNAPSHOTS) ? " tailBytes=" + random.oneOf(0L, 0L, limit) : "";
         peers.open(settings + (hasLeases ? " leases=" + LEASE + ":100" : ""));
     }
 
-    private void lead() {
-        peers.give("campaign");
+    private void becomeLeader() {
+        peers.submit("campaign");
         peers.flush();
         // A voter that never responds keeps the match index 0, far from the others' once indexes are large.
         List<String> running =
-                oldVoters.size() > 2 && dice.oneIn(2) ? oldVoters.subList(0, oldVoters.size() - 1) : oldVoters;
+                oldVoters.size() > 2 && random.oneIn(2) ? oldVoters.subList(0, oldVoters.size() - 1) : oldVoters;
         for (int round = 0; round < 4; round++) {
             peers.respond(running, Response.ACCEPT);
         }
         if (features.contains(Feature.VOTERS)) {
-            if (dice.oneIn(3)) { // The others fall silent, so the change may have to wait for them.
-                tick(dice.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_TIMEOUT + 1);
+            if (random.oneIn(3)) { // The others fall silent, so the change may have to wait for them.
+                tick(random.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_TIMEOUT + 1);
             }
-            peers.give("changeVoters " + Words.list(newVoters));
+            peers.submit("changeVoters " + Tokens.list(newVoters));
             peers.flush();
             for (int round = 0; round < 4 && !peers.hasEnteredJointConsensus(); round++) {
                 peers.respond(
@@ -92,12 +92,15 @@ final class LeaderScript {
     }
 
     private List<String> someServers() {
-        return dice.oneOf(
-                oldVoters, newVoters, dice.shuffled(servers).subList(0, 1 + servers.size() / 2), dice.some(servers));
+        return random.oneOf(
+                oldVoters,
+                newVoters,
+                random.shuffled(servers).subList(0, 1 + servers.size() / 2),
+                random.nonEmptySubset(servers));
     }
 
-    private void episode() {
-        List<Runnable> episodes = peers.leads()
+    private void randomAction() {
+        List<Runnable> actions = peers.leads()
                 ? List.of(
                         this::read,
                         this::read,
@@ -109,7 +112,7 @@ final class LeaderScript {
                         this::truncateUnderPendingSave,
                         this::transfer)
                 : List.of(this::followAndCampaign, this::truncateUnderPendingSave);
-        dice.among(episodes).run();
+        random.pick(actions).run();
     }
 
     private void checkQuorum() {
@@ -124,7 +127,7 @@ final class LeaderScript {
     private void expireLeases() {
         if (hasLeases) {
             clock += 2 * LEASE;
-            peers.give("clock " + clock);
+            peers.submit("clock " + clock);
         }
     }
 
@@ -135,15 +138,15 @@ final class LeaderScript {
         }
         expireLeases();
         for (int reads = 0; reads < 2; reads++) { // The second may use the lease.
-            peers.give("readIndex");
+            peers.submit("readIndex");
             peers.flush();
             peers.respond(someServers(), Response.STAY_JOINT);
         }
     }
 
     private void propose() {
-        for (int left = servers.size() <= 3 && dice.oneIn(12) ? 260 : 1 + dice.below(3); left > 0; left--) {
-            peers.give("propose " + Words.hex(new byte[] {(byte) left, (byte) peers.life.size()}));
+        for (int left = servers.size() <= 3 && random.oneIn(12) ? 260 : 1 + random.below(3); left > 0; left--) {
+            peers.submit("propose " + Tokens.hex(new byte[] {(byte) left, (byte) peers.testCase.size()}));
         }
         peers.flush();
     }
@@ -156,21 +159,21 @@ final class LeaderScript {
 
     private void tick(List<String> responding, int ticks) {
         for (int k = 0; k < ticks; k++) {
-            peers.give("tick");
+            peers.submit("tick");
             peers.respond(responding, Response.STAY_JOINT);
         }
-        peers.loseRequests();
+        peers.dropRequests();
     }
 
-    /** Some voters still owe an earlier leader a promise, and so would not vote for the successor. */
+    /** Transfers leadership while some voters are still bound by an earlier leader's lease. */
     private void transfer() {
         if (!features.contains(Feature.TRANSFER)) {
             commit();
             return;
         }
-        String successor = dice.among(someServers());
+        String successor = random.pick(someServers());
         expireLeases();
-        peers.give("transferLeadership " + successor);
+        peers.submit("transferLeadership " + successor);
         peers.flush();
         peers.respond(List.of(successor), Response.ACCEPT);
         peers.respond(someServers(), Response.STAY_JOINT);
@@ -180,16 +183,16 @@ final class LeaderScript {
 
     private void campaign() {
         expireLeases();
-        peers.loseRequests();
-        peers.give("campaign");
+        peers.dropRequests();
+        peers.submit("campaign");
         peers.flush();
         long term = peers.status(Status::term);
-        peers.respond(someServers(), dice.oneIn(4) ? Response.REJECT : Response.STAY_JOINT);
+        peers.respond(someServers(), random.oneIn(4) ? Response.REJECT : Response.STAY_JOINT);
         if (peers.status(Status::term) == term) {
             peers.respond(servers, Response.STAY_JOINT);
         }
-        peers.respond(someServers(), dice.oneOf(Response.STAY_JOINT, Response.REJECT));
-        tick(List.of(), dice.oneOf(0, MAX_TIMEOUT));
+        peers.respond(someServers(), random.oneOf(Response.STAY_JOINT, Response.REJECT));
+        tick(List.of(), random.oneOf(0, MAX_TIMEOUT));
     }
 
     private void truncateUnderPendingSave() {
@@ -198,13 +201,13 @@ final class LeaderScript {
         if (peers.leads()) {
             propose();
         } else {
-            peers.appendInNextTerm(servers.get(1), last, 1 + dice.below(3));
+            peers.appendInNextTerm(servers.get(1), last, 1 + random.below(3));
             peers.flush();
         }
         peers.appendInNextTerm(
                 servers.get(1),
-                dice.oneOf(last, peers.status(Status::lastIndex) - 1, peers.status(Status::commitIndex)),
-                1 + dice.below(3));
+                random.oneOf(last, peers.status(Status::lastIndex) - 1, peers.status(Status::commitIndex)),
+                1 + random.below(3));
         peers.isDiskStalled = false;
         peers.flush();
     }
@@ -215,7 +218,7 @@ final class LeaderScript {
         peers.isDiskStalled = true;
         propose();
         if (features.contains(Feature.SNAPSHOTS)) {
-            peers.give("compact " + peers.status(Status::appliedIndex) + " s" + peers.life.size());
+            peers.submit("compact " + peers.status(Status::appliedIndex) + " s" + peers.testCase.size());
         }
         propose();
         peers.isDiskStalled = false;

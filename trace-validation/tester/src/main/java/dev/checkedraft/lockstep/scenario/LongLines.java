@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/** The inputs that show whether a port's driver has fixed line buffers. */
+/** Generates very long inputs, to detect a fixed-size line buffer in a port's driver. */
 public final class LongLines {
     /** Short enough that no server mishandles one command. */
     private static final int COMMAND_BYTES = 125;
@@ -13,7 +13,7 @@ public final class LongLines {
     private LongLines() {}
 
     /** Two inputs of a little more than this length: an invalid packet, and a valid one that the answer repeats. */
-    public static Life of(int length) {
+    public static TestCase of(int length) {
         int count = length / 2 / COMMAND_BYTES;
         LongStream.Builder fields = LongStream.builder();
         fields.add(/* prevLogIndex */ 0).add(/* prevLogTerm */ 0).add(count);
@@ -24,6 +24,6 @@ public final class LongLines {
         fields.add(/* leaderCommit */ 0).add(/* attempt */ 1).add(/* acknowledged */ 0);
         String append =
                 ForgedPackets.packet(0, 1, "b", "a", "Append", fields.build().toArray());
-        return Life.of(List.of("packet " + "00".repeat(length / 2), "packet " + append), Set.of(Feature.CODEC));
+        return TestCase.of(List.of("packet " + "00".repeat(length / 2), "packet " + append), Set.of(Feature.CODEC));
     }
 }

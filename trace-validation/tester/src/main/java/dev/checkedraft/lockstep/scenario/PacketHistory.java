@@ -3,7 +3,7 @@ package dev.checkedraft.lockstep.scenario;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -12,21 +12,21 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.NonNull;
 
 /**
- * Recognizes forged packets in one life: a response to a request that was never sent, a second leader in a term, and
- * entries that contradict earlier ones. The Java server accepts many of these, but a port without slips need not.
+ * Detects forged packets in a test case: a response to an unsent request, a second leader in a term, or entries that
+ * contradict earlier ones. Only ports with the {@code slips} feature must handle these as Java does.
  */
 final class PacketHistory {
-    private static final Set<String> OF_LEADERS =
+    private static final Set<String> LEADER_PACKETS =
             Set.of("Append", "Install", "UseSnapshot", "Confirm", "TimeoutNow", "Admit");
 
     private record Position(long term, long index) {}
 
-    /** The highest term in which an earlier life may have sent requests. */
+    /** The highest term in which an earlier incarnation may have sent requests. */
     private final long earlierTerm;
 
     private final String id;
 
-    /** By recipient, the newest first. */
+    /** The sent packets by recipient, newest first. */
     private final Map<String, Deque<Field>> sent = new HashMap<>();
 
     private final Map<Long, String> leaders = new HashMap<>();
@@ -41,17 +41,17 @@ final class PacketHistory {
     PacketHistory(Line start) {
         id = start.argument(0);
         Field state = start.head().equals("open") ? read(start.argument(2)) : null;
-        boolean knowsItsPast = state != null && state.wordOf("hasRejoined").equals("0");
-        earlierTerm = state != null && knowsItsPast ? state.number("currentTerm") : Long.MAX_VALUE;
+        boolean hasKeptDisk = state != null && state.tokenOf("hasRejoined").equals("0");
+        earlierTerm = state != null && hasKeptDisk ? state.number("currentTerm") : Long.MAX_VALUE;
     }
 
-    /** Whether correct peers can have caused this input. It remembers what a leader's packet shows. */
-    boolean admits(Line input) {
+    /** Whether correct peers could have caused this input. Also records what a leader's packet reveals. */
+    boolean isPlausible(Line input) {
         return switch (input.head()) {
             case "receive", "receiveSnapshot" -> mayArrive(read(input.argument(0)));
             case "reportSnapshot" -> {
                 Field packet = read(input.argument(0));
-                yield sentTo(packet.wordOf("to")).contains(packet);
+                yield sentTo(packet.tokenOf("to")).contains(packet);
             }
             default -> true;
         };
@@ -60,10 +60,10 @@ final class PacketHistory {
     /** Adds the packets of an answer. Returns false if they show that an earlier packet was forged. */
     boolean addSent(Line answer) {
         boolean isPossible = true;
-        for (String word : answer.items("packets")) {
-            Field packet = read(word);
-            sentTo(packet.wordOf("to")).addFirst(packet);
-            isPossible &= !OF_LEADERS.contains(packet.name()) || addOfLeader(packet);
+        for (String token : answer.items("packets")) {
+            Field packet = read(token);
+            sentTo(packet.tokenOf("to")).addFirst(packet);
+            isPossible &= !LEADER_PACKETS.contains(packet.name()) || addLeaderPacket(packet);
         }
         return isPossible;
     }
@@ -72,27 +72,28 @@ final class PacketHistory {
         return sent.computeIfAbsent(recipient, first -> new ArrayDeque<>());
     }
 
-    private static Field read(String word) {
-        return Formats.read(Words.bytes(word));
+    private static Field read(String token) {
+        return Formats.read(Tokens.bytes(token));
     }
 
     private boolean mayArrive(Field packet) {
-        if (packet.wordOf("to").isEmpty() || !packet.wordOf(Formats.DAMAGE).isEmpty()) {
+        if (packet.tokenOf("to").isEmpty()
+                || !packet.tokenOf(Formats.CORRUPTION).isEmpty()) {
             return false;
         }
-        if (OF_LEADERS.contains(packet.name())) {
-            return addOfLeader(packet);
+        if (LEADER_PACKETS.contains(packet.name())) {
+            return addLeaderPacket(packet);
         }
         if (packet.name().endsWith("Vote")) {
             return packet.number("lastLogTerm") < packet.number("term");
         }
-        return mayAnswerEarlierLife(packet)
-                || sentTo(packet.wordOf("from")).stream().anyMatch(request -> answers(packet, request));
+        return mayAnswerEarlierIncarnation(packet)
+                || sentTo(packet.tokenOf("from")).stream().anyMatch(request -> answers(packet, request));
     }
 
-    private boolean addOfLeader(Field packet) {
+    private boolean addLeaderPacket(Field packet) {
         long term = packet.number("term");
-        return agrees(leaders, term, packet.wordOf("from"))
+        return agrees(leaders, term, packet.tokenOf("from"))
                 && switch (packet.name()) {
                     case "Append" -> addEntries(term, packet);
                     case "Install", "UseSnapshot" ->
@@ -122,7 +123,7 @@ final class PacketHistory {
         return value.equals(facts.computeIfAbsent(key, first -> value));
     }
 
-    private boolean mayAnswerEarlierLife(Field response) {
+    private boolean mayAnswerEarlierIncarnation(Field response) {
         long term = response.number("term");
         if (response.name().equals("PreVoteResponse")) {
             return term - 1 <= earlierTerm;
@@ -130,7 +131,7 @@ final class PacketHistory {
         if (mayAnswerOlderTerm(response)) {
             return earlierTerm > 0;
         }
-        // A server leads a term in only one of its lives.
+        // Only one incarnation of a server can lead a given term.
         return term <= earlierTerm && (response.name().endsWith("VoteResponse") || !id.equals(leaders.get(term)));
     }
 
@@ -147,24 +148,24 @@ final class PacketHistory {
         if (request.number("term") != response.number("term")) {
             return request.number("term") < response.number("term") && mayAnswerOlderTerm(response);
         }
-        boolean isItsKind = response.name().equals(request.name() + "Response");
+        boolean isMatchingKind = response.name().equals(request.name() + "Response");
         return switch (response.name()) {
             case "AppendResponse" ->
                 lastIndex(request) >= response.number("matchIndex")
                         && (response.number("attempt") == 0
-                                || response.wordOf("attempt").equals(request.wordOf("attempt")));
+                                || response.tokenOf("attempt").equals(request.tokenOf("attempt")));
             case "ConfirmResponse" ->
-                isItsKind
+                isMatchingKind
                         && request.number("round") == response.number("round")
                         && request.number("stamp") == response.number("stamp");
             case "NamedVoteResponse" ->
-                isItsKind
+                isMatchingKind
                         && request.number("lastLogIndex")
                                 == response.part("request").number("index")
                         && request.number("lastLogTerm")
                                 == response.part("request").number("term");
-            case "Rejoin", "HasSnapshot" -> OF_LEADERS.contains(request.name());
-            default -> isItsKind;
+            case "Rejoin", "HasSnapshot" -> LEADER_PACKETS.contains(request.name());
+            default -> isMatchingKind;
         };
     }
 

@@ -6,36 +6,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Carries packets between hosts, and loses, repeats, delays and reorders them. Time is in steps. */
+/** A simulated network that drops, duplicates, delays and reorders packets. Time is measured in steps. */
 final class PacketNetwork {
-    private record Flight(Parcel parcel, long arrival, boolean isLost, boolean isCopy) {}
+    private record Delivery(PacketEnvelope envelope, long arrival, boolean isLost, boolean isDuplicate) {}
 
     private static final Set<String> FREQUENT_KINDS =
             Set.of("AppendEntries", "AppendEntriesResponse", "Confirm", "ConfirmResponse");
 
-    private final Dice dice;
+    private final SeededRandom random;
     private final Set<List<String>> cuts = new HashSet<>();
-    private final List<Parcel> old = new ArrayList<>();
-    private List<Flight> flights = new ArrayList<>();
+    private final List<PacketEnvelope> history = new ArrayList<>();
+    private List<Delivery> inFlight = new ArrayList<>();
     private long now = 0;
     private int lostPercent = 0;
     private int jitter = 0;
 
-    /** The kind of packet that is lost, and the one that waits; empty for none. */
+    /** The packet kind to drop and the one to hold back; empty for none. */
     private String lostKind = "";
 
     private String heldKind = "";
 
-    PacketNetwork(Dice dice) {
-        this.dice = dice;
+    PacketNetwork(SeededRandom random) {
+        this.random = random;
     }
 
-    void changeWeather() {
-        lostPercent = dice.oneOf(0, 0, 10, 25);
-        jitter = dice.oneOf(0, 2, 5, 9);
+    void changeLinkQuality() {
+        lostPercent = random.oneOf(0, 0, 10, 25);
+        jitter = random.oneOf(0, 2, 5, 9);
     }
 
-    void calm() {
+    void makeReliable() {
         heal();
         lostPercent = 0;
         jitter = 0;
@@ -59,7 +59,7 @@ final class PacketNetwork {
         cuts.add(List.of(from, to));
     }
 
-    /** Cuts the links between some servers and all others, and no other link. */
+    /** Replaces the current partition with one between these servers and the rest. */
     void isolate(List<String> side, List<String> all) {
         cuts.clear();
         for (String inside : side) {
@@ -73,42 +73,45 @@ final class PacketNetwork {
     }
 
     /** Delivers some of the earlier packets again. */
-    void sendOldPackets() {
-        for (int k = 0; k < 20 && !old.isEmpty(); k++) {
-            Parcel parcel = old.get(old.size() - 1 - dice.mostlyLow(old.size()));
-            flights.add(new Flight(parcel, now + dice.below(8), false, true));
+    void sendStalePackets() {
+        for (int k = 0; k < 20 && !history.isEmpty(); k++) {
+            PacketEnvelope envelope = history.get(history.size() - 1 - random.mostlyLow(history.size()));
+            inFlight.add(new Delivery(envelope, now + random.below(8), false, true));
         }
     }
 
-    void send(Parcel parcel) {
-        if (!FREQUENT_KINDS.contains(parcel.kind()) || dice.oneIn(10)) {
-            old.add(parcel);
+    void send(PacketEnvelope envelope) {
+        if (!FREQUENT_KINDS.contains(envelope.kind()) || random.oneIn(10)) {
+            history.add(envelope);
         }
-        int copying = parcel.snapshot() == null ? 0 : dice.mostlyLow(40);
-        boolean isLost = dice.below(100) < lostPercent || parcel.kind().equals(lostKind);
-        flights.add(new Flight(parcel, now + copying + dice.below(jitter + 1), isLost, false));
-        if (dice.below(200) < lostPercent) {
-            flights.add(new Flight(parcel, now + dice.mostlyLow(100), false, true));
+        int transferSteps = envelope.snapshot() == null ? 0 : random.mostlyLow(40);
+        boolean isLost = random.below(100) < lostPercent || envelope.kind().equals(lostKind);
+        inFlight.add(new Delivery(envelope, now + transferSteps + random.below(jitter + 1), isLost, false));
+        if (random.below(200) < lostPercent) {
+            inFlight.add(new Delivery(envelope, now + random.mostlyLow(100), false, true));
         }
     }
 
-    /** Delivers what is due. A packet for a paused host waits. */
+    /** Advances one step and delivers the packets that are due, except to paused hosts. */
     void step(Map<String, Host> hosts) {
         now++;
-        List<Flight> due = flights;
-        flights = new ArrayList<>();
-        for (Flight flight : due) {
-            Parcel parcel = flight.parcel();
-            Host to = hosts.get(parcel.to());
-            if (flight.arrival() >= now || parcel.kind().equals(heldKind) || (to != null && to.isPaused)) {
-                flights.add(flight);
+        List<Delivery> due = inFlight;
+        inFlight = new ArrayList<>();
+        for (Delivery delivery : due) {
+            PacketEnvelope envelope = delivery.envelope();
+            Host to = hosts.get(envelope.to());
+            if (delivery.arrival() >= now || envelope.kind().equals(heldKind) || (to != null && to.isPaused)) {
+                inFlight.add(delivery);
                 continue;
             }
-            if (!flight.isLost() && to != null && to.runs() && !cuts.contains(List.of(parcel.from().id, to.id))) {
-                to.receive(parcel);
+            if (!delivery.isLost()
+                    && to != null
+                    && to.isRunning()
+                    && !cuts.contains(List.of(envelope.from().id, to.id))) {
+                to.receive(envelope);
             }
-            if (parcel.snapshot() != null && !flight.isCopy()) {
-                parcel.from().copyEnded(parcel);
+            if (envelope.snapshot() != null && !delivery.isDuplicate()) {
+                envelope.from().onTransferEnd(envelope);
             }
         }
     }

@@ -4,7 +4,7 @@ import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.server.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** One Java server, and peers that respond to its requests only when a script says so. */
+/** Records a test case from one Java server, with simulated peers that respond only when a script tells them to. */
 final class ScriptedPeers {
     static final String ID = "a";
 
@@ -26,12 +26,12 @@ final class ScriptedPeers {
 
     static final long COMMAND_KIND = 1;
 
-    final Life life = Life.empty();
+    final TestCase testCase = TestCase.empty();
 
     /** Whether the pending Save stays pending. */
     boolean isDiskStalled = false;
 
-    private final Dice dice;
+    private final SeededRandom random;
     private final JavaServer server = JavaServer.reference();
     private final List<Field> requests = new ArrayList<>();
 
@@ -44,27 +44,27 @@ final class ScriptedPeers {
     private boolean isSaving = false;
     private long jointIndex = Long.MAX_VALUE;
 
-    ScriptedPeers(Dice dice, List<String> voters, String statusCall) {
-        this.dice = dice;
+    ScriptedPeers(SeededRandom random, List<String> voters, String statusCall) {
+        this.random = random;
         this.voters = voters;
         this.statusCall = statusCall;
-        cluster = BytesRewrite.cluster(Words.EMPTY, voters);
+        cluster = BytesRewrite.clusterId(Tokens.EMPTY, voters);
     }
 
     /** Starts the server with an empty log. */
     void open(String settings) {
-        String identity = ID + " " + Words.list(voters);
+        String identity = ID + " " + Tokens.list(voters);
         String state = Line.of(server.answer("create " + identity)).field("bytes");
-        give(("open " + identity + " " + state + " 0 " + settings).strip());
+        submit(("open " + identity + " " + state + " 0 " + settings).strip());
     }
 
-    /** A script can contradict a commit that the status does not show yet. The server then stops, and gets no more inputs. */
-    Line give(String input) {
-        boolean hasStopped = life.size() > 0 && !server.isRunning();
-        return Line.of(hasStopped ? Line.BROKEN : life.add(input, server.answer(input)));
+    /** Submits an input, unless the server has stopped because the script contradicted a committed entry. */
+    Line submit(String input) {
+        boolean hasStopped = testCase.size() > 0 && !server.isRunning();
+        return Line.of(hasStopped ? Line.BROKEN : testCase.add(input, server.answer(input)));
     }
 
-    /** A number of the server's status; 0 once it has stopped. */
+    /** A numeric status field; 0 once the server has stopped. */
     long status(ToLongFunction<Status> field) {
         Status status = server.status();
         return status == null ? 0 : field.applyAsLong(status);
@@ -83,17 +83,17 @@ final class ScriptedPeers {
         takeOutput();
         while (isSaving && !isDiskStalled) {
             isSaving = false;
-            give("saved");
+            submit("saved");
             takeOutput();
         }
     }
 
     private void takeOutput() {
-        Line output = give("takeOutput");
-        output.items("packets").forEach(word -> requests.add(Formats.read(Words.bytes(word))));
-        for (String word : output.items("save")) {
+        Line output = submit("takeOutput");
+        output.items("packets").forEach(token -> requests.add(Formats.read(Tokens.bytes(token))));
+        for (String token : output.items("save")) {
             isSaving = true;
-            Field save = Formats.read(Words.bytes(word));
+            Field save = Formats.read(Tokens.bytes(token));
             long index = save.number("lastIndex") - save.part("entries").parts().size();
             for (Field entry : save.part("entries").parts()) {
                 entryTerms.put(++index, entry.number("term"));
@@ -104,22 +104,22 @@ final class ScriptedPeers {
         }
     }
 
-    void loseRequests() {
+    void dropRequests() {
         requests.clear();
     }
 
-    /** Some peers respond to their open requests, in any order. */
+    /** Makes these peers respond to their pending requests, in random order. */
     void respond(List<String> peers, Response kind) {
-        for (String peer : dice.shuffled(peers)) {
+        for (String peer : random.shuffled(peers)) {
             for (Field request : requests) {
-                String response = request.wordOf("to").equals(peer) ? response(request, kind) : null;
+                String response = request.tokenOf("to").equals(peer) ? response(request, kind) : null;
                 if (response != null) {
-                    give("receive " + response);
+                    submit("receive " + response);
                 }
             }
         }
-        requests.removeIf(request -> peers.contains(request.wordOf("to")));
-        give(statusCall);
+        requests.removeIf(request -> peers.contains(request.tokenOf("to")));
+        submit(statusCall);
         flush();
     }
 
@@ -134,12 +134,12 @@ final class ScriptedPeers {
         return ForgedPackets.responseTo(request, kind != Response.REJECT);
     }
 
-    /** A leader of the next term sends commands after an index, which a Save must already have had. */
+    /** Delivers commands from a leader of the next term. The entry at {@code after} must already be in a Save. */
     void appendInNextTerm(String leader, long after, int count) {
         append(leader, status(Status::term) + 1, after, entryTerms.getOrDefault(after, 0L), count);
     }
 
-    /** A leader sends commands of one byte, which depend only on their index and term. */
+    /** Delivers an Append with one-byte commands, which depend only on their index and term. */
     void append(String leader, long term, long prevLogIndex, long prevLogTerm, int count) {
         List<Long> fields = new ArrayList<>(List.of(prevLogIndex, prevLogIndex == 0 ? 0 : prevLogTerm, (long) count));
         for (long index = prevLogIndex + 1; index <= prevLogIndex + count; index++) {
@@ -160,6 +160,6 @@ final class ScriptedPeers {
 
     /** @param fields those of the packet's layout in {@link Formats} */
     void send(String peer, long term, String kind, long... fields) {
-        give("receive " + ForgedPackets.packet(cluster, term, peer, ID, kind, fields));
+        submit("receive " + ForgedPackets.packet(cluster, term, peer, ID, kind, fields));
     }
 }

@@ -4,7 +4,7 @@ import static dev.checkedraft.lockstep.scenario.ScriptedPeers.Response.ACCEPT;
 import static dev.checkedraft.lockstep.scenario.ScriptedPeers.Response.REJECT;
 
 import dev.checkedraft.lockstep.protocol.Feature;
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.server.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Scripts that run once for each value of a parameter: a byte limit, the length of a silence, or the end of a candidate's log.
- * So a comparison sees values below, at and above its threshold, whatever the seed.
+ * Parameter sweeps: scripts that run once for each value of a byte limit, a delay or a candidate's last entry. They
+ * test comparisons below, at and above their thresholds, independently of the seed.
  */
 final class Sweeps {
     private static final List<String> VOTERS = List.of(ScriptedPeers.ID, "b", "c");
@@ -28,88 +28,88 @@ final class Sweeps {
 
     private static final List<Long> WIDE_LIMITS = List.of((1L << 31) - 1, (1L << 32) - 1, 1L << 33, 1L << 59);
 
-    /** All durations differ, so that none can stand in for another. */
+    /** All durations differ, so that using the wrong one is detected. */
     private static final String TIMING = "heartbeatInterval=2 electionTimeout=5:7 requestTimeout=9";
 
-    private static final int BEYOND_TIMEOUTS = 10;
-    private static final int BEYOND_A_BYTE = 260;
+    private static final int TICKS_PAST_TIMEOUTS = 10;
+    private static final int BYTE_OVERFLOW_COUNT = 260;
 
-    /** What follower c does instead of keeping up. */
+    /** How follower c falls behind. */
     private enum Lag {
         SILENT,
         REJECTS,
         REJOINS
     }
 
-    private final ScriptedPeers peers = new ScriptedPeers(new Dice(0), VOTERS, "status");
+    private final ScriptedPeers peers = new ScriptedPeers(new SeededRandom(0), VOTERS, "status");
 
     private Sweeps() {}
 
-    /** The lives that need this feature and earlier ones. */
-    static List<Life> of(Feature feature) {
-        List<Life> lives = new ArrayList<>();
+    /** The test cases that need this feature and earlier ones. */
+    static List<TestCase> of(Feature feature) {
+        List<TestCase> cases = new ArrayList<>();
         switch (feature) {
             case REPLICATION -> {
-                sweepLimit(lives, "maxBytesInFlight", Sweeps::reorderAppends);
+                sweepLimit(cases, "maxBytesInFlight", Sweeps::reorderAppends);
                 for (String limit : List.of("maxBytesInFlight", "maxPacketBytes", "maxWaitingBytes")) {
-                    sweepLimit(lives, limit, Sweeps::loseAppends);
+                    sweepLimit(cases, limit, Sweeps::loseAppends);
                 }
-                lives.add(play("", Sweeps::countAttempts));
+                cases.add(play("", Sweeps::countAttempts));
             }
             case READS -> {
-                sweepLimit(lives, "maxWaitingBytes", Sweeps::queueRequests);
+                sweepLimit(cases, "maxWaitingBytes", Sweeps::queueRequests);
                 for (int timeout : List.of(1, 2, 1 << 16, Integer.MAX_VALUE)) {
-                    lives.add(play("requestTimeout=" + timeout, Sweeps::queueRequests));
+                    cases.add(play("requestTimeout=" + timeout, Sweeps::queueRequests));
                 }
-                lives.add(play("", Sweeps::countReadRounds));
+                cases.add(play("", Sweeps::countReadRounds));
             }
             case SNAPSHOTS -> {
-                sweepLimit(lives, "tailBytes", script -> script.growTail(BEYOND_TIMEOUTS));
-                sweepLimit(lives, "tailBytes=0 maxKeptBytes", script -> script.growTail(0));
-                sweepLag(lives, TIMING + " tailBytes=0", List.of(Lag.SILENT), Sweeps::sendSnapshot);
+                sweepLimit(cases, "tailBytes", script -> script.growTail(TICKS_PAST_TIMEOUTS));
+                sweepLimit(cases, "tailBytes=0 maxKeptBytes", script -> script.growTail(0));
+                sweepLag(cases, TIMING + " tailBytes=0", List.of(Lag.SILENT), Sweeps::sendSnapshot);
                 for (int timeout : List.of(8, 9, Integer.MAX_VALUE)) {
-                    lives.add(play("electionTimeout=5:7 tailBytes=0 requestTimeout=" + timeout, Sweeps::awaitRestore));
+                    cases.add(play("electionTimeout=5:7 tailBytes=0 requestTimeout=" + timeout, Sweeps::awaitRestore));
                 }
-                lives.add(play(TIMING + " tailBytes=0", Sweeps::useCopy));
-                lives.add(play("", Sweeps::releaseSnapshots));
+                cases.add(play(TIMING + " tailBytes=0", Sweeps::reuseSnapshot));
+                cases.add(play("", Sweeps::releaseSnapshots));
             }
             case TRANSFER -> {
-                sweepLag(lives, TIMING, List.of(Lag.SILENT, Lag.REJECTS), Sweeps::transfer);
-                sweepCandidates(lives);
+                sweepLag(cases, TIMING, List.of(Lag.SILENT, Lag.REJECTS), Sweeps::transfer);
+                sweepCandidates(cases);
             }
             case VOTERS -> {
-                sweepLimit(lives, "maxBytesInFlight", Sweeps::throttle);
-                sweepLag(lives, TIMING, List.of(Lag.SILENT, Lag.REJECTS), Sweeps::changeVoters);
-                lives.add(play(TIMING, Sweeps::replaceAllVoters));
+                sweepLimit(cases, "maxBytesInFlight", Sweeps::throttle);
+                sweepLag(cases, TIMING, List.of(Lag.SILENT, Lag.REJECTS), Sweeps::changeVoters);
+                cases.add(play(TIMING, Sweeps::replaceAllVoters));
             }
             case REJOIN -> {
-                lives.add(play(TIMING + " tailBytes=0", Sweeps::rejoinWithoutQuorum));
-                sweepLag(lives, TIMING + " tailBytes=0", List.of(Lag.REJOINS), Sweeps::sendSnapshot);
-                sweepLag(lives, TIMING, List.of(Lag.REJOINS), Sweeps::transfer);
+                cases.add(play(TIMING + " tailBytes=0", Sweeps::rejoinWithoutQuorum));
+                sweepLag(cases, TIMING + " tailBytes=0", List.of(Lag.REJOINS), Sweeps::sendSnapshot);
+                sweepLag(cases, TIMING, List.of(Lag.REJOINS), Sweeps::transfer);
             }
             default -> {}
         }
-        return lives;
+        return cases;
     }
 
-    private static Life play(String settings, Consumer<Sweeps> steps) {
+    private static TestCase play(String settings, Consumer<Sweeps> steps) {
         Sweeps script = new Sweeps();
         script.peers.open(settings);
         steps.accept(script);
-        return script.peers.life;
+        return script.peers.testCase;
     }
 
-    private static void sweepLimit(List<Life> lives, String setting, Consumer<Sweeps> steps) {
+    private static void sweepLimit(List<TestCase> cases, String setting, Consumer<Sweeps> steps) {
         List<Number> limits = new ArrayList<>(BYTE_LIMITS);
         limits.addAll(WideSettings.INT_LIMITS.contains(setting) ? List.of(1L << 30) : WIDE_LIMITS);
-        limits.forEach(limit -> lives.add(play(TIMING + " " + setting + "=" + limit, steps)));
+        limits.forEach(limit -> cases.add(play(TIMING + " " + setting + "=" + limit, steps)));
     }
 
-    private static void sweepLag(List<Life> lives, String settings, List<Lag> lags, Consumer<Sweeps> then) {
+    private static void sweepLag(List<TestCase> cases, String settings, List<Lag> lags, Consumer<Sweeps> then) {
         for (Lag lag : lags) {
-            IntStream.range(2, BEYOND_TIMEOUTS)
-                    .forEach(ticks -> lives.add(play(settings, script -> {
-                        script.lead();
+            IntStream.range(2, TICKS_PAST_TIMEOUTS)
+                    .forEach(ticks -> cases.add(play(settings, script -> {
+                        script.becomeLeader();
                         script.commit(lag == Lag.SILENT ? 0 : 1);
                         script.lag(lag, ticks);
                         then.accept(script);
@@ -117,21 +117,21 @@ final class Sweeps {
         }
     }
 
-    private static void sweepCandidates(List<Life> lives) {
+    private static void sweepCandidates(List<TestCase> cases) {
         for (int lastTerm : List.of(1, 2)) {
             for (int lastIndex : List.of(1, 2, 3)) {
-                lives.add(play("", script -> script.meetSuccessor(lastIndex, lastTerm, List.of("b", "c"))));
-                lives.add(play("", script -> script.meetSuccessor(lastIndex, lastTerm, List.of("c", "b"))));
+                cases.add(play("", script -> script.voteAfterTransfer(lastIndex, lastTerm, List.of("b", "c"))));
+                cases.add(play("", script -> script.voteAfterTransfer(lastIndex, lastTerm, List.of("c", "b"))));
             }
         }
     }
 
     private void call(String input) {
-        peers.give(input);
+        peers.submit(input);
         peers.flush();
     }
 
-    private void lead() {
+    private void becomeLeader() {
         call("campaign");
         respond(VOTERS, 3); // PreVote, Vote and the no-op
     }
@@ -144,7 +144,7 @@ final class Sweeps {
 
     private void propose(int count) {
         for (int k = 0; k < count; k++) {
-            peers.give("propose " + Words.hex(new byte[] {(byte) peers.life.size()}));
+            peers.submit("propose " + Tokens.hex(new byte[] {(byte) peers.testCase.size()}));
         }
         peers.flush();
     }
@@ -156,7 +156,7 @@ final class Sweeps {
 
     private void lag(Lag lag, int ticks) {
         for (int k = 0; k < ticks; k++) {
-            peers.give("tick");
+            peers.submit("tick");
             if (lag == Lag.REJECTS) {
                 peers.respond(C, REJECT);
             } else if (lag == Lag.REJOINS) {
@@ -167,10 +167,10 @@ final class Sweeps {
     }
 
     private void snapshot(String call, String name) {
-        peers.give(call + " " + peers.status(Status::appliedIndex) + " " + name);
+        peers.submit(call + " " + peers.status(Status::appliedIndex) + " " + name);
     }
 
-    /** Each group overtakes its first Append. The first group crosses index 10, where string order differs. */
+    /** Each group's first Append arrives last. The first group crosses index 10, where string order differs. */
     private void reorderAppends() {
         peers.append("b", 1, 0, 1, 7);
         for (List<Integer> group : List.of(List.of(9, 8, 8, 10, 11, 12, 7), List.of(14, 15, 16, 17, 18, 13))) {
@@ -182,30 +182,30 @@ final class Sweeps {
     }
 
     private void loseAppends() {
-        lead();
+        becomeLeader();
         commit(6);
         peers.reject("c", 2, 1);
         propose(3);
         respond(VOTERS, 2);
         for (int length : List.of(19, 18, 17)) { // One command alone meets the smaller limits.
-            peers.give("propose " + "2a".repeat(length));
+            peers.submit("propose " + "2a".repeat(length));
         }
         respond(VOTERS, 2);
     }
 
     private void countAttempts() {
-        lead();
+        becomeLeader();
         propose(1);
-        for (int k = 0; k < BEYOND_A_BYTE; k++) {
+        for (int k = 0; k < BYTE_OVERFLOW_COUNT; k++) {
             peers.reject("c", 2, k + 1);
             peers.flush();
         }
     }
 
     private void countReadRounds() {
-        lead();
-        for (int k = 0; k < BEYOND_A_BYTE; k++) {
-            peers.loseRequests();
+        becomeLeader();
+        for (int k = 0; k < BYTE_OVERFLOW_COUNT; k++) {
+            peers.dropRequests();
             call("readIndex");
         }
         respond(B, 1);
@@ -213,25 +213,25 @@ final class Sweeps {
 
     /** More than ten requests wait in several batches, until they expire or the leader is deposed. */
     private void queueRequests() {
-        lead();
+        becomeLeader();
         for (int batch = 0; batch < 3; batch++) {
-            peers.give("tick");
-            peers.give("readIndex");
-            peers.give("readIndex");
+            peers.submit("tick");
+            peers.submit("readIndex");
+            peers.submit("readIndex");
             propose(2);
         }
-        peers.give("readIndex");
-        peers.give("tick");
+        peers.submit("readIndex");
+        peers.submit("tick");
         peers.appendInNextTerm("b", 1, 0);
         peers.flush();
     }
 
     private void growTail(int silentTicks) {
-        lead();
+        becomeLeader();
         lag(Lag.SILENT, silentTicks);
         for (int count : List.of(3, 2, 1, 1, 1)) {
             commit(count);
-            snapshot("compact", "" + peers.life.size());
+            snapshot("compact", "" + peers.testCase.size());
             call("tick");
         }
     }
@@ -245,9 +245,9 @@ final class Sweeps {
         commit(1);
     }
 
-    private void leaveBehind() {
-        lead();
-        lag(Lag.SILENT, BEYOND_TIMEOUTS);
+    private void compactPastFollower() {
+        becomeLeader();
+        lag(Lag.SILENT, TICKS_PAST_TIMEOUTS);
         commit(2);
         snapshot("compact", "first");
         lag(Lag.SILENT, 2);
@@ -255,21 +255,21 @@ final class Sweeps {
 
     /** The leader keeps its log for a follower that is silent while it restores a snapshot. */
     private void awaitRestore() {
-        leaveBehind();
+        compactPastFollower();
         peers.reject("c", 3, 1);
-        for (int k = 0; k < BEYOND_TIMEOUTS; k++) {
+        for (int k = 0; k < TICKS_PAST_TIMEOUTS; k++) {
             commit(1);
             snapshot("compact", "" + k);
-            peers.give("tick");
+            peers.submit("tick");
         }
         commit(1);
     }
 
     /** The follower has a copy of the snapshot, but rejects Appends until the leader sends its own. */
-    private void useCopy() {
-        leaveBehind();
+    private void reuseSnapshot() {
+        compactPastFollower();
         peers.send("c", 1, "HasSnapshot", 3);
-        for (int attempt = 1; attempt < BEYOND_TIMEOUTS; attempt++) {
+        for (int attempt = 1; attempt < TICKS_PAST_TIMEOUTS; attempt++) {
             lag(Lag.SILENT, 1);
             peers.reject("c", 3, attempt);
             lag(Lag.SILENT, 1);
@@ -278,21 +278,22 @@ final class Sweeps {
 
     /** A server that asks to rejoin keeps the log from being trimmed, but does not count toward a quorum. */
     private void rejoinWithoutQuorum() {
-        lead();
+        becomeLeader();
         commit(1);
         snapshot("compact", "first");
-        for (int k = 0; k < 2 * BEYOND_TIMEOUTS; k++) {
+        for (int k = 0; k < 2 * TICKS_PAST_TIMEOUTS; k++) {
             peers.askToRejoin("c", 0);
             call("tick");
-            respond(k < BEYOND_TIMEOUTS ? B : List.of(), 1);
+            respond(k < TICKS_PAST_TIMEOUTS ? B : List.of(), 1);
         }
     }
 
     private void releaseSnapshots() {
-        lead();
+        becomeLeader();
         NUMERIC_NAMES.forEach(name -> snapshot("offerSnapshot", name));
         commit(NUMERIC_NAMES.size());
-        NUMERIC_NAMES.forEach(name -> peers.give("compact " + (peers.status(Status::snapshotIndex) + 1) + " " + name));
+        NUMERIC_NAMES.forEach(
+                name -> peers.submit("compact " + (peers.status(Status::snapshotIndex) + 1) + " " + name));
         peers.flush();
     }
 
@@ -304,10 +305,10 @@ final class Sweeps {
     }
 
     /** The log ends at index 2 in term 2. After a TimeoutNow to b, these candidates ask for a vote. */
-    private void meetSuccessor(int lastIndex, int lastTerm, List<String> candidates) {
+    private void voteAfterTransfer(int lastIndex, int lastTerm, List<String> candidates) {
         peers.appendInNextTerm("b", 0, 1);
-        IntStream.range(0, BEYOND_TIMEOUTS).forEach(tick -> peers.give("tick"));
-        lead();
+        IntStream.range(0, TICKS_PAST_TIMEOUTS).forEach(tick -> peers.submit("tick"));
+        becomeLeader();
         call("transferLeadership b");
         respond(VOTERS, 1);
         for (String candidate : candidates) {
@@ -323,9 +324,9 @@ final class Sweeps {
 
     /** A new voter that catches up halves the windows of the others. */
     private void throttle() {
-        lead();
-        peers.give("changeVoters a,b,c,d");
-        peers.give("tick");
+        becomeLeader();
+        peers.submit("changeVoters a,b,c,d");
+        peers.submit("tick");
         commit(5);
     }
 
@@ -335,13 +336,13 @@ final class Sweeps {
         respond(VOTERS, 2);
     }
 
-    /** Followers come and go together, and the leader chooses among equally good successors. */
+    /** Adds and removes several followers at once, so that the leader must break a tie between successors. */
     private void replaceAllVoters() {
-        lead();
-        call("setLearners " + Words.list(NUMERIC_NAMES));
+        becomeLeader();
+        call("setLearners " + Tokens.list(NUMERIC_NAMES));
         call("setLearners x"); // It stays the oldest follower, although its name sorts last.
-        lag(Lag.SILENT, BEYOND_TIMEOUTS);
-        call("changeVoters " + Words.list(NUMERIC_NAMES));
+        lag(Lag.SILENT, TICKS_PAST_TIMEOUTS);
+        call("changeVoters " + Tokens.list(NUMERIC_NAMES));
         for (int round = 0; round < 4; round++) {
             respond(NUMERIC_NAMES, 1);
             respond(VOTERS, 1);

@@ -1,14 +1,14 @@
 package dev.checkedraft.lockstep.scenario;
 
-import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Maps the small values of one life to values at a boundary. Names and commands are words of the protocol. */
+/** Maps a test case's small values to boundary values. Names and commands are encoded as protocol tokens. */
 final class ValueMapping {
-    /** No name contains ", ", with which two different voter sets could tie in their order. */
+    /** No name contains ", ", which could make two different voter sets compare as equal. */
     private static final List<List<String>> NAME_POOLS = List.of(
             // UTF-8 and UTF-16 order these differently.
             List.of("\uFF5E", "\uD83D\uDE00", "\uE000", "\uD800\uDC00", "\uFFFD", "\uD83D\uDE01"),
@@ -23,7 +23,7 @@ final class ValueMapping {
     private static final List<String> LONG_NAMES =
             List.of("x".repeat(128), "x".repeat(256), "x".repeat(256) + "y", "\u00E9".repeat(130));
 
-    /** Adds a distance to all numbers from some point on. Unless that is 0, it opens a gap there. */
+    /** Adds {@code distance} to every number at or above {@code from}. A nonzero {@code from} creates a gap. */
     record Shift(long from, long distance) {
         static final Shift NONE = new Shift(0, 0);
 
@@ -40,7 +40,7 @@ final class ValueMapping {
     Shift indexes = Shift.NONE;
     Shift terms = Shift.NONE;
 
-    /** For the numbers of Saves, and for the attempts and read rounds of other leaders. */
+    /** Shifts Save sequence numbers, and other leaders' attempt and read-round numbers. */
     Shift counters = Shift.NONE;
 
     /** Multiplies lease durations and the time since the start. */
@@ -55,7 +55,7 @@ final class ValueMapping {
     /** Where the search for an election seed begins. */
     long firstSeed = 0;
 
-    /** Values for the settings that the life does not give. */
+    /** Values for the settings that the case omits. */
     final Map<String, String> defaults = new TreeMap<>();
 
     /** The bytes to add to each command. */
@@ -64,25 +64,26 @@ final class ValueMapping {
     private List<String> pool = List.of();
     private final Map<String, String> names = new HashMap<>();
 
-    void rename(Dice dice) {
-        pool = dice.shuffled(dice.oneIn(4) ? NAME_POOLS.get(0) : dice.among(NAME_POOLS));
+    void rename(SeededRandom random) {
+        pool = random.shuffled(random.oneIn(4) ? NAME_POOLS.get(0) : random.pick(NAME_POOLS));
     }
 
-    void lengthenNames(Dice dice) {
-        pool = dice.shuffled(LONG_NAMES);
+    void lengthenNames(SeededRandom random) {
+        pool = random.shuffled(LONG_NAMES);
     }
 
-    String name(String word) {
-        if (pool.isEmpty() || word.equals(Words.EMPTY)) {
-            return word;
+    String name(String token) {
+        if (pool.isEmpty() || token.equals(Tokens.EMPTY)) {
+            return token;
         }
         int count = names.size();
         return names.computeIfAbsent(
-                word, first -> Words.ofName(pool.get(count % pool.size()) + (count < pool.size() ? "" : "0" + count)));
+                token,
+                first -> Tokens.ofName(pool.get(count % pool.size()) + (count < pool.size() ? "" : "0" + count)));
     }
 
-    String command(String word) {
-        return word.equals(Words.EMPTY) ? word : "00e9ff".repeat(padding / 3) + "80".repeat(padding % 3) + word;
+    String command(String token) {
+        return token.equals(Tokens.EMPTY) ? token : "00e9ff".repeat(padding / 3) + "80".repeat(padding % 3) + token;
     }
 
     /** The term of a log position. That of the empty log stays 0, unless a snapshot takes its place. */

@@ -1,6 +1,6 @@
 package dev.checkedraft.lockstep.scenario;
 
-/** Thrown if a cluster gives a wrong answer or stalls, or if a server does what its caller must not have to expect. */
+/** Thrown if a simulated cluster gives a wrong answer or stalls, or if a server breaks its API contract. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -8,9 +8,9 @@ public final class Violation extends RuntimeException {
         super(message);
     }
 
-    static void unless(boolean holds, String server, String wrong) {
+    static void unless(boolean holds, String server, String problem) {
         if (!holds) {
-            throw new Violation(server + " " + wrong);
+            throw new Violation(server + " " + problem);
         }
     }
 }

@@ -7,36 +7,36 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Large values for the settings that a life leaves at their defaults. A short life reaches neither value, so it keeps its path
- * through a correct server. In a narrow integer, these values become zero or negative.
+ * Generates large setting values that overflow a narrow integer type. They replace only defaults, and a short test case
+ * reaches neither limit, so a correct server behaves the same.
  */
 final class WideSettings {
-    /** The byte limits that end at 2^30. The others end at 2^59. */
+    /** The byte limits whose maximum is 2^30. The maximum of the others is 2^59. */
     static final List<String> INT_LIMITS = List.of("maxPacketBytes", "maxWaitingBytes");
 
     private WideSettings() {}
 
-    static Map<String, String> draw(Dice dice, Set<Feature> features) {
+    static Map<String, String> draw(SeededRandom random, Set<Feature> features) {
         Map<String, String> settings = new TreeMap<>();
         if (features.contains(Feature.REPLICATION)) {
             settings.put("requestTimeout", "" + Integer.MAX_VALUE);
             INT_LIMITS.forEach(limit -> settings.put(limit, "" + (1 << 30)));
-            settings.put("maxBytesInFlight", longLimit(dice));
+            settings.put("maxBytesInFlight", longLimit(random));
         }
         if (features.contains(Feature.SNAPSHOTS)) {
-            settings.put("maxKeptBytes", longLimit(dice));
-            settings.put("tailBytes", longLimit(dice));
+            settings.put("maxKeptBytes", longLimit(random));
+            settings.put("tailBytes", longLimit(random));
         }
         return settings;
     }
 
-    /** Unlike the others, these do change a life that waits for a timeout. */
-    static Map<String, String> timing(Dice dice) {
-        int timeout = 1 << dice.oneOf(16, 17, 20);
+    /** Large timeouts. Unlike the other settings, these do change a case that waits for a timeout. */
+    static Map<String, String> timing(SeededRandom random) {
+        int timeout = 1 << random.oneOf(16, 17, 20);
         return Map.of("electionTimeout", timeout + ":" + 2 * timeout, "heartbeatInterval", "" + timeout / 2);
     }
 
-    private static String longLimit(Dice dice) {
-        return "" + ((1L << dice.oneOf(31, 32, 33, 53, 59)) - dice.below(2));
+    private static String longLimit(SeededRandom random) {
+        return "" + ((1L << random.oneOf(31, 32, 33, 53, 59)) - random.below(2));
     }
 }

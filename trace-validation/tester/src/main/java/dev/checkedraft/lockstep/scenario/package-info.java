@@ -1,5 +1,5 @@
 /**
- * Makes the inputs of a comparison: clusters under faults, slips of a caller, and damaged bytes.
+ * Generates lockstep test cases: directed, boundary-value and random cases, API misuse and corrupted bytes.
  *
  * <p>Internal: see API.md.
  */

@@ -17,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * tests can call it with another version of the core.
  */
 public final class ExplorerComparison {
-    private static final int MOST_STATES = 200_000;
+    private static final int MAX_STATES = 200_000;
 
     /** Accepts every step. */
     static final StepCheck NO_CHECK = (before, value, message, after, ready) -> null;
@@ -36,7 +36,7 @@ public final class ExplorerComparison {
         Bounds within = new Bounds(bounds.get(0), bounds.get(1), bounds.get(2), bounds.get(3));
         Recorder plainSteps = new Recorder(new SpecStepCheck(within));
         PlainExplorer plain = new PlainExplorer(within, plainSteps);
-        if (!plain.run(MOST_STATES)) {
+        if (!plain.run(MAX_STATES)) {
             throw new IllegalArgumentException("too large for a naive exploration: " + bounds);
         }
         Recorder explorerSteps = new Recorder(new SpecStepCheck(within));

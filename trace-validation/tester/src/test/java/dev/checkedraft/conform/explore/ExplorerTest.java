@@ -46,7 +46,7 @@ class ExplorerTest {
         assertEquals(transitions, found.transitions(), "transitions");
     }
 
-    /** Checks each step against {@code spec/RaftMembership.tla}. A log has at most one change of voters. */
+    /** Checks each step against {@code spec/RaftMembership.tla}. A log has at most one membership change. */
     @ParameterizedTest(name = "{0} servers, {1} terms, {2} entries, {3} restarts, {4} voters: {5} states")
     @CsvSource({
         "2, 2, 3, 0, 1, 1248, 44596",
@@ -130,7 +130,7 @@ class ExplorerTest {
         assertTrue(mismatch != null && mismatch.contains("StartElection"), mismatch);
     }
 
-    /** An event of a trace omits the receiver of a vote, so the check compares it separately. */
+    /** An event of a trace omits the recipient of a vote, so the check compares it separately. */
     @Test
     void refusesVoteSentToWrongServer() {
         List<String> servers = List.of("n1", "n2", "n3");

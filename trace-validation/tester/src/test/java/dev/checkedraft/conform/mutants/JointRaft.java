@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A Raft as in the paper: a leader repeats its entries until they are acknowledged, and voters change by joint consensus
- * as soon as they are in the log. As in a course, a leader has no no-op unless members or reads need one.
+ * An implementation as in the paper: a leader repeats its entries until they are acknowledged, and voters change by
+ * joint consensus as soon as they are in the log. As in a course, a leader has no no-op unless members or reads need
+ * one.
  */
 public class JointRaft extends MutableServer {
     private record Read(String name, int index, int round) {}

@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The storage and the adapter of a Raft that {@link Mutants} changes. This class is not changed, so a mutant is always
- * described truthfully. Terms are {@code long} and indexes {@code int}, so that no mutant confuses them.
+ * The storage and adapter for the implementations that {@link Mutants} mutates. This class is not mutated, so its
+ * descriptions stay accurate. Terms are {@code long} and indexes {@code int}, so that no mutant confuses them.
  */
 public abstract class MutableServer implements RaftServer {
-    /** A mutant that passes more changed places than this in one input is in an endless loop. */
-    private static final int MOST_PLACES = 20_000;
+    /** A mutant that passes more mutation points than this in one input is in an endless loop. */
+    private static final int MAX_PLACES = 20_000;
 
     protected enum Role {
         Follower,
@@ -41,7 +41,7 @@ public abstract class MutableServer implements RaftServer {
 
     protected record Install(Snapshot snapshot) implements Body {}
 
-    /** The index is the last that matches; in a refusal, where to try again. */
+    /** The index is the last that matches; in a rejection, where to try again. */
     protected record Appended(boolean success, int index) implements Body {}
 
     protected record Heartbeat(int commit) implements Body {}
@@ -94,7 +94,7 @@ public abstract class MutableServer implements RaftServer {
 
     /** Whether the change with this number is switched on. */
     protected final boolean isMutant(int number) {
-        if (++places > MOST_PLACES) {
+        if (++places > MAX_PLACES) {
             throw new IllegalStateException("an endless loop");
         }
         return mutant == number;
@@ -114,11 +114,11 @@ public abstract class MutableServer implements RaftServer {
     }
 
     @Override
-    public final void start(Config itsConfig, List<String> with, List<?> disk, Deeds deeds) {
+    public final void start(Config itsConfig, List<String> with, List<?> disk, Deeds effects) {
         config = itsConfig;
         id = config.id();
         options = with;
-        did = deeds;
+        did = effects;
         random = new Random(new Random(config.seed() + 31L * id.hashCode() + 1009L * disk.size()).nextLong());
         voters = config.voters();
         snapshot = new Snapshot(0, 0, voters);
@@ -236,11 +236,11 @@ public abstract class MutableServer implements RaftServer {
     // Outputs ---------------------------------------------------------------------------------------------------------
 
     protected void send(String to, long itsTerm, Body body) {
-        MessageFields is = describes ? describe(to, itsTerm, body) : null;
-        if (is == null) {
+        MessageFields description = describes ? describe(to, itsTerm, body) : null;
+        if (description == null) {
             did.sent(new Message(id, itsTerm, body), to);
         } else {
-            did.sent(new Message(id, itsTerm, body), is);
+            did.sent(new Message(id, itsTerm, body), description);
         }
     }
 

@@ -36,8 +36,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * Generates the mutants of a Raft mechanically: each drops a statement or a condition, or changes a comparison or an
- * operand. All are compiled into one class, in which a number switches one of them on.
+ * Generates the mutants of an implementation mechanically: each drops a statement or a condition, or changes a
+ * comparison or an operand. All are compiled into one class, in which a number switches one of them on.
  */
 public final class Mutants {
     private static final Map<Kind, List<String>> OTHER_OPERATORS = Map.of(
@@ -53,7 +53,7 @@ public final class Mutants {
             TypeKind.INT, List.of("commit", "lastIndex()", "snapshot.index()"),
             TypeKind.LONG, List.of("term", "lastTerm()", "snapshot.term()"));
 
-    /** A Raft with one change. Its name says what is changed, such as {@code JointRaft.compact: drop sync();} */
+    /** One mutant. Its name describes the mutation, such as {@code JointRaft.compact: drop sync();} */
     public record Mutant(String name, int number, Constructor<? extends MutableServer> raft) {
         /** Whether it belongs to the half with which the search may be tuned. */
         public boolean isForTuning() {
@@ -84,9 +84,10 @@ public final class Mutants {
     }
 
     /**
-     * Generates and compiles the mutants of a Raft in this package. Call it only once for each Raft.
+     * Generates and compiles the mutants of an implementation in this package. Call it only once for each
+     * implementation.
      *
-     * @param file the source of the Raft
+     * @param file the source of the implementation
      * @param folder for temporary files
      */
     public static List<Mutant> of(Path file, Path folder) throws IOException, ReflectiveOperationException {
@@ -100,7 +101,7 @@ public final class Mutants {
                     (JavacTask) javac.getTask(null, files, null, options, null, files.getJavaFileObjects(file));
             CompilationUnitTree unit = task.parse().iterator().next();
             task.analyze();
-            mutants.new Places(Trees.instance(task), unit).scan(unit, null);
+            mutants.new MutationPoints(Trees.instance(task), unit).scan(unit, null);
             Path changed = Files.writeString(folder.resolve(raft + "Mutants.java"), mutants.changedSource());
             if (!javac.getTask(null, files, null, options, null, files.getJavaFileObjects(changed))
                     .call()) {
@@ -132,12 +133,12 @@ public final class Mutants {
     }
 
     /** Finds the places to change. */
-    private final class Places extends TreePathScanner<Void, Void> {
+    private final class MutationPoints extends TreePathScanner<Void, Void> {
         private final Trees trees;
         private final CompilationUnitTree unit;
         private String method = "";
 
-        Places(Trees trees, CompilationUnitTree unit) {
+        MutationPoints(Trees trees, CompilationUnitTree unit) {
             this.trees = trees;
             this.unit = unit;
         }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A Raft as in many libraries: it sends each entry once, has separate heartbeats, PreVote and reads at followers, stores
- * its commit index in a write of its own, and changes one voter at a time, once that is committed.
+ * An implementation as in many libraries: it sends each entry once, has separate heartbeats, PreVote and reads at
+ * followers, stores its commit index in a write of its own, and changes one voter at a time, once that is committed.
  */
 public class PipelinedRaft extends MutableServer {
     private record Read(String name, String origin, int index, int round) {}
@@ -309,7 +309,7 @@ public class PipelinedRaft extends MutableServer {
             }
         } else if (!response.success() && match.get(peer) < lastIndex()) {
             int retry = Math.max(match.get(peer) + 1, Math.min(response.index(), lastIndex() + 1));
-            // Entries that were sent after the refused ones are refused, too.
+            // Entries that were sent after the rejected ones are rejected, too.
             if (retry < next.get(peer) || response.index() == Integer.MAX_VALUE) {
                 next.put(peer, retry);
                 replicate(peer);

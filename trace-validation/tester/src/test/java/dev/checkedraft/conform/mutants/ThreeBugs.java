@@ -2,7 +2,7 @@ package dev.checkedraft.conform.mutants;
 
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A Raft that answers reads at once, saves a new term with the candidate of its last vote first, and takes the voters of any snapshot. */
+/** Has three bugs: unconfirmed reads, a new term persisted with the old vote, and voters from stale snapshots. */
 public final class ThreeBugs extends JointRaft {
     /** For whom it has last voted, in any term. */
     private @Nullable String lastCandidate = null;

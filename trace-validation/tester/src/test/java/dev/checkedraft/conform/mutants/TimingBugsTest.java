@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A test with default options finds bugs that need a crash between a send and its sync, or a request of an earlier life. */
+/** Checks that a default test finds bugs that need a crash between a send and its fsync, or a stale request. */
 class TimingBugsTest {
     /** A server that does not lead syncs at its next tick, and its messages wait for that. */
     private static final class SlowDisk extends PipelinedRaft {
@@ -63,7 +63,7 @@ class TimingBugsTest {
         }
     }
 
-    /** Refuses an outdated snapshot with a number that its sender, after a restart, takes for a confirmation of reads. */
+    /** Rejects an outdated snapshot with a number that its sender, after a restart, takes for a confirmation of reads. */
     private static final class OldNumber extends PipelinedRaft {
         @Override
         public List<String> abilities() {

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.lockstep.scenario.Damage;
-import dev.checkedraft.lockstep.scenario.Dice;
+import dev.checkedraft.lockstep.scenario.Corruption;
+import dev.checkedraft.lockstep.scenario.SeededRandom;
 import dev.checkedraft.server.LogEntry;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
@@ -31,29 +31,29 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds FORMATS.md to the code. Its tables are those by which {@link Formats} reads. These find in the server's bytes the
- * values of the server's objects, and the server refuses exactly what breaks one of the page's {@link Rule}s.
+ * Checks FORMATS.md against the code. Its tables must match {@link Formats} and decode the server's bytes correctly,
+ * and the server must reject exactly the bytes that break one of its {@link Rule}s.
  */
 class FormatsPageTest {
     private static final Path PAGE = Path.of("..", "impl", "core", "FORMATS.md");
 
-    /** The valid packets, records, headers and rows of the vectors, as words, by their kind. */
+    /** The valid packets, records, headers and rows of the vectors, as tokens, by their kind. */
     private static final Map<String, List<String>> SAMPLES = new TreeMap<>();
 
     @BeforeAll
     static void readSamples() throws IOException {
         Pattern written = Pattern.compile("(?<=[=,:])(01|4[1-4])([0-9a-f]{2}){8,}+(?=[ ,]|$)");
-        Set<String> words = new TreeSet<>();
+        Set<String> tokens = new TreeSet<>();
         for (Feature feature : Feature.values()) {
             for (String line : Files.readAllLines(Path.of("vectors", "server", feature.label() + ".txt"))) {
                 String answer = line.substring(line.indexOf(" => ")).replaceAll(" commands=\\S+", "");
-                written.matcher(answer).results().map(MatchResult::group).forEach(words::add);
+                written.matcher(answer).results().map(MatchResult::group).forEach(tokens::add);
             }
         }
-        for (String word : words) {
-            Field whole = Formats.read(Words.bytes(word));
-            assertEquals("", whole.wordOf(Formats.DAMAGE), word);
-            SAMPLES.computeIfAbsent(whole.name(), first -> new ArrayList<>()).add(word);
+        for (String token : tokens) {
+            Field whole = Formats.read(Tokens.bytes(token));
+            assertEquals("", whole.tokenOf(Formats.CORRUPTION), token);
+            SAMPLES.computeIfAbsent(whole.name(), first -> new ArrayList<>()).add(token);
         }
     }
 
@@ -110,17 +110,18 @@ class FormatsPageTest {
     @Test
     void fieldsHaveTheValuesOfTheServersObjects() throws ReflectiveOperationException {
         Set<String> unnamed = new TreeSet<>();
-        for (String word : SAMPLES.values().stream().flatMap(List::stream).toList()) {
-            byte[] bytes = Words.bytes(word);
+        for (String token : SAMPLES.values().stream().flatMap(List::stream).toList()) {
+            byte[] bytes = Tokens.bytes(token);
             if (bytes[0] == 1 || bytes[0] == 65 || bytes[0] == 66) {
                 Map<String, String> values = new TreeMap<>();
                 addValues("", bytes[0] == 1 ? Packet.decode(bytes) : Save.decode(bytes), values);
                 Formats.read(bytes).visit("", (path, field) -> {
-                    String found = path.contains("[") || field.word().isEmpty() ? field.word() : valueAt(path, values);
+                    String found =
+                            path.contains("[") || field.token().isEmpty() ? field.token() : valueAt(path, values);
                     if (found == null) {
                         unnamed.add(path);
                     } else {
-                        assertEquals(found, field.word(), path + " of " + word);
+                        assertEquals(found, field.token(), path + " of " + token);
                     }
                 });
             }
@@ -144,7 +145,7 @@ class FormatsPageTest {
         } else if (value instanceof Integer checksum) {
             values.put(path, Integer.toUnsignedString(checksum));
         } else if (value instanceof Long || value instanceof String) {
-            values.put(path, Words.ofName(value.toString()));
+            values.put(path, Tokens.ofName(value.toString()));
         } else if (value != null && value.getClass().getName().startsWith("dev.checkedraft.")) {
             if (value instanceof Save save) {
                 values.put(".lastIndex", "" + save.lastIndex());
@@ -161,13 +162,13 @@ class FormatsPageTest {
     @Test
     void serverRefusesExactlyWhatBreaksARule() {
         Set<Rule> brokenAlone = new HashSet<>();
-        SAMPLES.forEach((kind, words) -> {
+        SAMPLES.forEach((kind, tokens) -> {
             for (int seed = 0; seed < (kind.startsWith("record") ? 3_000 : 500); seed++) {
-                String sample = words.get(seed % words.size());
-                byte[] bytes = Words.bytes(Damage.any(new Dice(seed), sample));
+                String sample = tokens.get(seed % tokens.size());
+                byte[] bytes = Tokens.bytes(Corruption.corrupt(new SeededRandom(seed), sample));
                 List<Rule> broken = Rule.brokenBy(bytes);
-                String where = "seed " + seed + ", " + Words.hex(bytes) + ", " + Formats.read(bytes);
-                assertEquals(broken.isEmpty(), isRead(Words.bytes(sample)[0], bytes), () -> broken + " at " + where);
+                String where = "seed " + seed + ", " + Tokens.hex(bytes) + ", " + Formats.read(bytes);
+                assertEquals(broken.isEmpty(), isRead(Tokens.bytes(sample)[0], bytes), () -> broken + " at " + where);
                 if (broken.size() == 1) {
                     brokenAlone.add(broken.get(0));
                 }
@@ -212,11 +213,12 @@ class FormatsPageTest {
         String example = Files.readString(PAGE).split("```\n", -1)[1].replaceAll("\\s", "");
         RaftServer server = RaftServer.builder("a", List.of("c", "b", "a")).start(List.of(), 0);
         server.campaign();
-        assertEquals(example, Words.hex(server.takeOutput().packets().get(0).encode()));
+        assertEquals(example, Tokens.hex(server.takeOutput().packets().get(0).encode()));
 
         CRC32C cluster = new CRC32C();
         cluster.update(new byte[] {0, 0, 3, 1, 'a', 1, 'b', 1, 'c'});
-        assertEquals("" + cluster.getValue(), Formats.read(Words.bytes(example)).wordOf("cluster"));
-        assertTrue(Rule.brokenBy(Words.bytes(example)).isEmpty());
+        assertEquals(
+                "" + cluster.getValue(), Formats.read(Tokens.bytes(example)).tokenOf("cluster"));
+        assertTrue(Rule.brokenBy(Tokens.bytes(example)).isEmpty());
     }
 }

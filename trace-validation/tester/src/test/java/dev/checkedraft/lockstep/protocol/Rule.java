@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The rules under "What a decoder refuses" in FORMATS.md, written from that page and without the server's code. */
+/** The decoder's validity rules from FORMATS.md, implemented independently of the server's code. */
 enum Rule {
     WHOLE,
     NUMBER,
@@ -40,10 +40,10 @@ enum Rule {
         return label;
     }
 
-    /** Of bytes that are not whole, or whose texts cannot be read, it says only that. */
+    /** For truncated bytes or invalid text, only that rule is reported. */
     static List<Rule> brokenBy(byte[] bytes) {
         Field whole = Formats.read(bytes);
-        if (!whole.wordOf(Formats.DAMAGE).isEmpty()) {
+        if (!whole.tokenOf(Formats.CORRUPTION).isEmpty()) {
             return List.of(WHOLE);
         }
         List<Field> fields = new ArrayList<>(List.of(whole));
@@ -64,7 +64,7 @@ enum Rule {
             case NUMBER -> !beginsWithNumber(field) || isGoodNumber(field, bytes);
             case FLAG ->
                 type.equals("flag")
-                        ? field.word().matches("[01]")
+                        ? field.token().matches("[01]")
                         : !type.startsWith("optional") || field.parts().size() < 2;
             case TEXT -> !(type.equals("text") || type.equals("name")) || isGoodText(field, bytes);
             case NAMES -> !type.equals("names") || (!field.parts().isEmpty() && ascend(names(field)));
@@ -79,7 +79,7 @@ enum Rule {
                 !(kind.equals("Install") || kind.equals("UseSnapshot"))
                         || number(part(field, "snapshot"), "term") <= number(field, "term");
             case VOTED_FOR ->
-                !field.wordOf("currentTerm").equals("0")
+                !field.tokenOf("currentTerm").equals("0")
                         || part(field, "votedFor").parts().isEmpty();
             case STORED_SNAPSHOT -> !(kind.equals("record") || kind.equals("header")) || hasGoodSnapshot(field);
             case FIRST_ENTRY ->
@@ -97,7 +97,7 @@ enum Rule {
     }
 
     private static long number(Field group, String name) {
-        return Words.number(group.wordOf(name));
+        return Tokens.number(group.tokenOf(name));
     }
 
     /** All but groups do: a list with its count, a text with its length. */
@@ -116,7 +116,7 @@ enum Rule {
     private static boolean isGoodNumber(Field field, byte[] bytes) {
         int end = endOfNumber(field, bytes);
         boolean isShortest = end == field.from() + 1 || bytes[end - 1] != 0;
-        return isShortest && (!field.type().equals("number") || Words.number(field.word()) < 1L << 59);
+        return isShortest && (!field.type().equals("number") || Tokens.number(field.token()) < 1L << 59);
     }
 
     private static boolean isGoodText(Field field, byte[] bytes) {
@@ -126,7 +126,7 @@ enum Rule {
     }
 
     private static List<String> names(Field names) {
-        return names.parts().stream().map(name -> Words.name(name.word())).toList();
+        return names.parts().stream().map(name -> Tokens.name(name.token())).toList();
     }
 
     /** Java compares strings by their UTF-16 code units. */
@@ -154,7 +154,7 @@ enum Rule {
     private static boolean isGoodAddress(Field packet) {
         return number(packet, "cluster") < 1L << 32
                 && number(packet, "term") >= 1
-                && !packet.wordOf("from").equals(packet.wordOf("to"));
+                && !packet.tokenOf("from").equals(packet.tokenOf("to"));
     }
 
     private static boolean isGoodVote(Field vote) {

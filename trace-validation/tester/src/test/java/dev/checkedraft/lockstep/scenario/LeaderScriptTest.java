@@ -18,9 +18,9 @@ class LeaderScriptTest {
         Set<Feature> features = EnumSet.range(Feature.CODEC, feature);
         int whole = 0;
         for (int seed = 0; seed < 300; seed++) {
-            Dice dice = new Dice(seed);
-            Life life = assertDoesNotThrow(() -> LeaderScript.play(dice, features), "seed " + seed);
-            whole += NeededFeatures.prefixWithin(life, features).size() == life.size() ? 1 : 0;
+            SeededRandom random = new SeededRandom(seed);
+            TestCase testCase = assertDoesNotThrow(() -> LeaderScript.play(random, features), "seed " + seed);
+            whole += NeededFeatures.prefixWithin(testCase, features).size() == testCase.size() ? 1 : 0;
         }
         assertTrue(whole >= 270, whole + " of 300");
     }

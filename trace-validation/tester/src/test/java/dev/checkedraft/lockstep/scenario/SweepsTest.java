@@ -10,13 +10,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SweepsTest {
     @ParameterizedTest
     @EnumSource(Feature.class)
-    void noLifeIsCutShortByAForgedPacketOrALaterFeature(Feature feature) {
-        for (Life life : Sweeps.of(feature)) {
-            Life prefix = NeededFeatures.prefixWithin(life, feature.withEarlier(EnumSet.allOf(Feature.class)));
+    void noCaseIsCutShortByAForgedPacketOrALaterFeature(Feature feature) {
+        for (TestCase testCase : Sweeps.of(feature)) {
+            TestCase prefix = NeededFeatures.prefixWithin(testCase, feature.withEarlier(EnumSet.allOf(Feature.class)));
             assertEquals(
-                    life.size(),
+                    testCase.size(),
                     prefix.size(),
-                    () -> life.inputs().get(0) + " ... " + life.inputs().get(prefix.size()));
+                    () -> testCase.inputs().get(0) + " ... " + testCase.inputs().get(prefix.size()));
         }
     }
 }

@@ -1,0 +1,353 @@
+package dev.checkedraft.cause;
+
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.TraceMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Finds mistakes in handling terms, votes and elections. */
+final class ElectionAnalyzer {
+    private static final String ONE_VOTE_RULE =
+            "A server votes for at most one candidate per term, even across restarts (5.2).";
+
+    private static final String LAST_ENTRY_RULE =
+            "RequestVote carries the index and term of the candidate's last entry, even if that entry has"
+                    + " been compacted into a snapshot (5.4.1, 7).";
+
+    private record ServerTerm(String server, long term) {}
+
+    private record Vote(Event event, String candidate) {}
+
+    private record Request(Event event, Position last) {}
+
+    private final EventIndex history;
+    private final SuspectStep.Sink suspects;
+    private final Map<ServerTerm, Vote> votes = new HashMap<>();
+    /** Each server's last vote request with its term, and the voters of each candidate. */
+    private final Map<String, Map.Entry<Long, Request>> requests = new HashMap<>();
+
+    private final Map<ServerTerm, Set<String>> granted = new HashMap<>();
+    private final Set<ServerTerm> leaders = new HashSet<>();
+    /** The highest term that each server has sent, with the event that sent it. */
+    private final Map<Integer, Map.Entry<Event, Long>> highestSent = new HashMap<>();
+
+    ElectionAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
+        this.history = history;
+        this.suspects = suspects;
+    }
+
+    void analyze(Event event) {
+        for (ReportedMessage message : event.sent) {
+            if (message.kind() == TraceMessage.REQUEST_VOTE) {
+                checkVoteRequest(event, message);
+            } else if (message.isOfElection() && message.accepts()) {
+                checkGrantedVote(event, message);
+            }
+        }
+        long led = event.ledTerm();
+        if (led > 0 && leaders.add(new ServerTerm(event.name, led))) {
+            checkElection(event, led);
+        }
+        ReportedMessage request = event.message;
+        if (request != null && !request.isResponse()) {
+            checkStaleRequest(event, request);
+        }
+        for (ReportedMessage message : event.sent) {
+            Map.Entry<Event, Long> highest = highestSent.get(event.node);
+            if (highest == null || message.term() > highest.getValue()) {
+                highestSent.put(event.node, Map.entry(event, message.term()));
+            }
+        }
+    }
+
+    /** An election only matters if the candidate wins it. */
+    private LongPredicate ifElected(String candidate, long term) {
+        return index -> leaders.contains(new ServerTerm(candidate, term));
+    }
+
+    private void checkVoteRequest(Event event, ReportedMessage request) {
+        checkSingleVote(event, request.term(), event.name);
+        Position advertised = new Position(request.logTerm(), request.logIndex());
+        var before = requests.put(event.name, Map.entry(request.term(), new Request(event, advertised)));
+        if (before != null) {
+            compareVoteRequests(before.getValue(), before.getKey() == request.term(), event, request);
+        }
+        Position own = end(event.log);
+        if (history.knowsLogs && !event.crashes() && !own.isAtLeast(advertised)) {
+            suspects.add(
+                    MistakeKind.REQUEST,
+                    new SuspectStep(
+                            event,
+                            "requests votes with lastLogIndex " + request.logIndex() + " and lastLogTerm "
+                                    + request.logTerm() + ", but its log ends with " + text(own)
+                                    + history.recentLogChange(event),
+                            LAST_ENTRY_RULE,
+                            ifElected(event.name, request.term())));
+        }
+    }
+
+    /** Compares two vote requests from one server. This works without described log writes. */
+    private void compareVoteRequests(Request first, boolean isSameTerm, Event event, ReportedMessage request) {
+        Position advertised = new Position(request.logTerm(), request.logIndex());
+        LongPredicate endangers = ifElected(event.name, request.term());
+        if (isSameTerm
+                && !advertised.isAtLeast(first.last)
+                && eventsBetween(first.event, event).stream().anyMatch(Event::restarts)) {
+            suspects.add(
+                    MistakeKind.REQUEST,
+                    new SuspectStep(
+                            first.event,
+                            "requests votes in term " + request.term() + " with " + first.last.asLog()
+                                    + ", before persisting it. After a crash, in step " + event.step()
+                                    + ", it campaigns in the same term with " + advertised.asLog(),
+                            "A candidate persists its term, vote and log before it sends RequestVote (figure 2).",
+                            endangers,
+                            event));
+        } else if (!history.knowsLogs
+                && advertised.index() == first.last.index()
+                && advertised.term() > first.last.term()
+                && hadNoLeader(advertised.term())) {
+            suspects.add(
+                    MistakeKind.REQUEST,
+                    new SuspectStep(
+                            event,
+                            "requests votes with " + advertised.asLog() + ", although term " + advertised.term()
+                                    + " had no leader. In step " + first.event.step() + ", that entry had term "
+                                    + first.last.term() + history.recentLogChange(event),
+                            LAST_ENTRY_RULE,
+                            endangers));
+        }
+    }
+
+    /** Whether the described votes show that no candidate has won a term. */
+    private boolean hadNoLeader(long term) {
+        return !history.hasMembershipChanges
+                && !granted.isEmpty()
+                && history.servers > 1
+                && granted.entrySet().stream()
+                        .noneMatch(entry -> entry.getKey().term == term
+                                && 2 * (entry.getValue().size() + 1) > history.servers)
+                && leaders.stream().noneMatch(leader -> leader.term == term);
+    }
+
+    private void checkGrantedVote(Event event, ReportedMessage response) {
+        ReportedMessage request = event.requestOf(response);
+        long term = request == null ? response.term() : request.term();
+        checkSingleVote(event, term, response.to());
+        granted.computeIfAbsent(new ServerTerm(response.to(), term), first -> new HashSet<>())
+                .add(event.name);
+        Position own = end(event.logBefore);
+        // A vote granted after the election, as for a duplicate request, did not affect it.
+        if (request != null && history.knowsLogs && !leaders.contains(new ServerTerm(request.from(), term))) {
+            Position candidateLast = new Position(request.logTerm(), request.logIndex());
+            if (!candidateLast.isAtLeast(own)) {
+                suspects.add(
+                        MistakeKind.LOG,
+                        new SuspectStep(
+                                event,
+                                "votes for " + request.from() + ", whose log ends with " + text(candidateLast)
+                                        + ", although its own ends with " + text(own) + history.recentLogChange(event),
+                                "A server votes only for a candidate whose log is at least as up to date"
+                                        + " as its own: compare the last terms, and then the lengths (5.4.1).",
+                                ifElected(request.from(), term)));
+            }
+        }
+    }
+
+    private static Position end(ObservedLog log) {
+        return new Position(log.termAt(log.last()), log.last());
+    }
+
+    private static String text(Position position) {
+        return "index " + position.index() + " of term " + position.term();
+    }
+
+    private void checkSingleVote(Event event, long term, String candidate) {
+        Vote first = votes.putIfAbsent(new ServerTerm(event.name, term), new Vote(event, candidate));
+        if (first == null || first.candidate.equals(candidate)) {
+            return;
+        }
+        // A double vote loses data only if both candidates win.
+        LongPredicate endangers = ifElected(first.candidate, term).and(ifElected(candidate, term));
+        Consumer<SuspectStep> add = mistake -> suspects.add(
+                MistakeKind.VOTE, new SuspectStep(mistake.event(), mistake.text(), mistake.rule(), endangers));
+        String vote = "vote for " + first.candidate + " in term " + term;
+        String again = ". In step " + event.step() + ", it votes for " + candidate + " in that term";
+        Event regression = findTermRegression(first.event, term);
+        Event voteLoss = eventsBetween(first.event, event).stream()
+                .filter(later -> later.after.term() == term && later.after.vote() != null)
+                .filter(later -> !first.candidate.equals(later.after.vote()))
+                .findFirst()
+                .orElse(null);
+        if (regression != null && (voteLoss == null || regression.step() <= voteLoss.step())) {
+            add.accept(termRegression(regression, first.event, term, again));
+        } else if (voteLoss == null) {
+            String since =
+                    eventsBetween(first.event, event).stream().anyMatch(Event::restarts) && event.after.vote() == null
+                            ? ", and has restarted since"
+                            : "";
+            add.accept(new SuspectStep(
+                    event,
+                    "votes for " + candidate + ", although it cast its " + vote + " in step " + first.event.step()
+                            + since,
+                    ONE_VOTE_RULE));
+        } else if (voteLoss.equals(first.event)) {
+            add.accept(new SuspectStep(
+                    voteLoss, "does not record its " + vote + again, ONE_VOTE_RULE + " So it must record each vote."));
+        } else if (voteLoss.restarts()) {
+            add.accept(new SuspectStep(
+                    voteLoss,
+                    "restarts without its " + vote + ", which it cast in step " + first.event.step() + again,
+                    "A server persists its vote before sending it, and restores it on restart (figure 2)."));
+        } else {
+            add.accept(new SuspectStep(
+                    voteLoss,
+                    "forgets its " + vote + voteLoss.describeTrigger() + again,
+                    ONE_VOTE_RULE + " So votedFor is only reset when the term increases, not when the role changes."));
+        }
+    }
+
+    /** A server's events from {@code first}, inclusive, to {@code end}, exclusive. */
+    private List<Event> eventsBetween(Event first, Event end) {
+        List<Event> own = history.of(first.node);
+        return own.subList(own.indexOf(first), own.lastIndexOf(end));
+    }
+
+    /** The first event since {@code from} that leaves its server below this term; null if there is none. */
+    private @Nullable Event findTermRegression(Event from, long term) {
+        List<Event> own = history.of(from.node);
+        return own.subList(own.indexOf(from), own.size()).stream()
+                .filter(event -> event.after.isReported() && event.after.term() < term)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static SuspectStep termRegression(Event regression, Event evidence, long term, String consequence) {
+        if (regression.restarts()) {
+            return new SuspectStep(
+                    regression,
+                    "restarts in term " + regression.after.term() + ", although it sent a message of term " + term
+                            + " in step " + evidence.step() + consequence,
+                    "A server persists its term and vote before sending a message, and restores them on"
+                            + " restart (figure 2).");
+        }
+        String what = regression.equals(evidence)
+                ? "responds in term " + term + ", but stays in"
+                : "goes back from term " + regression.before.term() + " to";
+        return new SuspectStep(
+                regression,
+                what + " term " + regression.after.term() + regression.describeTrigger() + consequence,
+                "A server adopts every higher term that it sees, and its term never decreases (5.1).");
+    }
+
+    /** A server must not act on a request with a stale term. */
+    private void checkStaleRequest(Event event, ReportedMessage request) {
+        Map.Entry<Event, Long> highest = highestSent.get(event.node);
+        long known =
+                Math.max(event.before.isReported() ? event.before.term() : 0, highest == null ? 0 : highest.getValue());
+        boolean acts = request.isFromLeader() ? event.changesLog() && !event.crashes() : event.accepts();
+        if (request.term() >= known || !acts) {
+            return;
+        }
+        String what = request.isFromLeader()
+                ? "accepts " + Event.nameOf(request)
+                : "grants " + request.from() + "'s RequestVote";
+        Event regression = highest == null ? null : findTermRegression(highest.getKey(), highest.getValue());
+        if (highest != null && regression != null && event.before.term() < known) {
+            String consequence = ". In step " + event.step() + ", it " + what + " of term " + request.term();
+            suspects.add(
+                    MistakeKind.LOG, termRegression(regression, highest.getKey(), highest.getValue(), consequence));
+        } else {
+            suspects.add(
+                    MistakeKind.LOG,
+                    new SuspectStep(
+                            event,
+                            what + " of term " + request.term() + ", although it has been in term " + known,
+                            "A server rejects requests with a stale term (5.1)."));
+        }
+    }
+
+    /** A sole voter needs no messages to be elected, but must still start a new term. */
+    private void checkSoleVoter(Event event, long term) {
+        leaders.stream()
+                .filter(other -> other.term == term && !other.server.equals(event.name))
+                .map(ServerTerm::server)
+                .min(String::compareTo)
+                .ifPresent(other -> suspects.add(
+                        MistakeKind.ELECTION,
+                        new SuspectStep(
+                                event,
+                                "is the only voter, and becomes leader without an" + " election, in term " + term
+                                        + ", which " + other + " has won",
+                                "Even a sole voter starts a new term and votes for itself before"
+                                        + " becoming leader (5.2).")));
+    }
+
+    private void checkElection(Event event, long term) {
+        Set<String> voters = new TreeSet<>(Set.of(event.name));
+        List<String> others = new ArrayList<>();
+        Vote own = votes.get(new ServerTerm(event.name, term));
+        boolean hasCampaigned = own != null && own.candidate.equals(event.name);
+        for (Event earlier : history.of(event.node)) {
+            NetworkMessage received = earlier.source.received;
+            ReportedMessage response = received == null ? null : received.description;
+            boolean isInElection = own == null ? votes.isEmpty() : earlier.step() > own.event.step();
+            if (received != null && response == null && isInElection) {
+                return; // an undescribed message may be a vote
+            } else if (response == null || response.kind() != TraceMessage.REQUEST_VOTE_RESPONSE) {
+                continue;
+            }
+            Event voter = history.senderFor(earlier);
+            ReportedMessage request = voter == null ? null : voter.requestOf(response);
+            long voteTerm = request == null ? response.term() : request.term();
+            boolean counts = response.accepts() && voteTerm == term && voters.add(response.from());
+            if (!counts && (earlier.equals(event) || (response.accepts() && voteTerm == term))) {
+                String what = response.accepts() ? "vote" : "rejection";
+                others.add(response.from() + "'s " + what
+                        + (voteTerm == term ? response.accepts() ? " again" : "" : " of term " + voteTerm) + " in step "
+                        + earlier.step());
+            } else if (!counts && response.accepts() && own != null && earlier.step() > own.event.step()) {
+                others.add(response.from() + "'s vote of term " + voteTerm + " in step " + earlier.step());
+            }
+        }
+        if (EventIndex.isQuorum(event, voters)) {
+            if (!hasCampaigned) {
+                checkSoleVoter(event, term);
+            }
+            return;
+        }
+        if (!hasCampaigned || (event.after.isReported() && !event.after.leads() && !event.crashes())) {
+            suspects.add(
+                    MistakeKind.ELECTION,
+                    new SuspectStep(
+                            event,
+                            "acts as leader of term " + term + event.describeTrigger()
+                                    + ", although it has not won that term",
+                            "Only the winner of a term's election may act as its leader. A leader that"
+                                    + " sees a higher term steps down and stops sending entries (5.1, 5.2)."));
+            return;
+        }
+        String besides = others.isEmpty()
+                ? ""
+                : ". It also received "
+                        + String.join(", ", others.subList(Math.max(0, others.size() - 3), others.size()));
+        suspects.add(
+                MistakeKind.ELECTION,
+                new SuspectStep(
+                        event,
+                        "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
+                                + history.describeCluster(event) + EventIndex.nonVoterNote(event) + besides,
+                        "A candidate needs votes from a majority of voters. Each voter counts once, and"
+                                + " only for a vote granted in the current term (5.2)."));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.checkedraft.cause;
+
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.RunHistory.NodeEvent;
+import dev.checkedraft.schedule.Setup;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Indexes the events analyzed so far by server, sent message and term. */
+final class EventIndex {
+    final int servers;
+
+    final boolean hasMembershipChanges;
+
+    final Voters initialVoters;
+
+    /** Whether the servers describe their logs. */
+    final boolean knowsLogs;
+
+    private final Map<Integer, List<Event>> byNode = new HashMap<>();
+    private final IdentityHashMap<NetworkMessage, Event> senders = new IdentityHashMap<>();
+    /** For each term, the last event in which a server has acted as its leader. */
+    private final Map<Long, Event> leaders = new HashMap<>();
+
+    EventIndex(Setup setup, boolean knowsLogs) {
+        this.servers = setup.nodes();
+        this.hasMembershipChanges = setup.voters() > 0;
+        this.initialVoters = setup.firstVoters();
+        this.knowsLogs = knowsLogs;
+    }
+
+    Event add(NodeEvent nodeEvent) {
+        List<Event> nodeEvents = byNode.computeIfAbsent(nodeEvent.node, first -> new ArrayList<>());
+        Event event = new Event(nodeEvent, nodeEvents.isEmpty() ? null : nodeEvents.get(nodeEvents.size() - 1));
+        nodeEvents.add(event);
+        nodeEvent.sent.forEach(message -> senders.put(message, event));
+        if (event.ledTerm() > 0) {
+            leaders.put(event.ledTerm(), event);
+        }
+        return event;
+    }
+
+    /** Whether these servers are a quorum in the configuration before or after an event. */
+    static boolean isQuorum(Event event, Collection<String> servers) {
+        return event.before.voters().isQuorum(servers) || event.after.voters().isQuorum(servers);
+    }
+
+    /** A phrase such as " of 5 servers", to follow a list of servers that are not a quorum. */
+    String describeCluster(Event event) {
+        return hasMembershipChanges
+                ? ", while its configuration is " + event.before.voters()
+                : " of " + servers + " servers";
+    }
+
+    /** A note that a non-voter must not count itself; empty for a voter. */
+    static String nonVoterNote(Event event) {
+        return event.before.voters().include(event.name) ? "" : ". It is not a voter, so it must not count itself";
+    }
+
+    long longestLog() {
+        return byNode.values().stream()
+                .flatMap(List::stream)
+                .mapToLong(event -> Math.max(event.log.last(), event.commit))
+                .max()
+                .orElse(0);
+    }
+
+    List<Event> of(int node) {
+        return byNode.getOrDefault(node, List.of());
+    }
+
+    /** A server's last matching event; null if there is none. */
+    @Nullable
+    Event last(int node, Predicate<Event> matches) {
+        List<Event> nodeEvents = of(node);
+        for (int k = nodeEvents.size() - 1; k >= 0; k--) {
+            if (matches.test(nodeEvents.get(k))) {
+                return nodeEvents.get(k);
+            }
+        }
+        return null;
+    }
+
+    /** The event that sent the message received in this one; null if none was received. */
+    @Nullable
+    Event senderFor(Event event) {
+        NetworkMessage message = event.source.received;
+        return message == null ? null : senders.get(message);
+    }
+
+    /** The last event of a term's leader; null if the term has none. */
+    @Nullable
+    Event leaderOf(long term) {
+        return leaders.get(term);
+    }
+
+    /** Describes the server's last compaction, snapshot or restart, which often cause index errors. */
+    String recentLogChange(Event event) {
+        Event last = last(
+                event.node,
+                earlier -> earlier.step() < event.step()
+                        && (earlier.compacts()
+                                || earlier.restarts()
+                                || earlier.log.snapshotEnd() > earlier.logBefore.snapshotEnd()));
+        if (last == null) {
+            return "";
+        }
+        String what = last.compacts()
+                ? "was asked to compact its log up to index " + last.commit
+                : last.restarts() ? "restarted" : "installed a snapshot up to index " + last.log.snapshotEnd();
+        return ". In step " + last.step() + ", it " + what;
+    }
+}

@@ -1,0 +1,170 @@
+package dev.checkedraft.cause;
+
+import dev.checkedraft.core.Voters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Finds membership mistakes that let a server win an election with a quorum disjoint from an earlier commit's. */
+final class MembershipAnalyzer {
+    private static final String OVERLAP_RULE =
+            "Any two active configurations must have overlapping quorums. So a leader makes one"
+                    + " membership change at a time, after committing an entry in its term, and a server derives"
+                    + " its configuration from its log, even after a restart or truncation (dissertation, 4.1).";
+
+    private static final String LATEST_CONFIGURATION_RULE =
+            "A server uses the latest configuration in its log, or else the one in its snapshot (dissertation, 4.1).";
+
+    private final EventIndex history;
+    private final SuspectStep.Sink suspects;
+
+    /** The events in which a leader appended a configuration entry. */
+    private final List<Event> changes = new ArrayList<>();
+
+    /** The event in which a leader has committed the highest index; null before the first. */
+    private @Nullable Event commit = null;
+
+    MembershipAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
+        this.history = history;
+        this.suspects = suspects;
+    }
+
+    void analyze(Event event) {
+        if (event.before.leads()
+                && event.fromLeader() == null
+                && event.log.last() > event.logBefore.last()
+                && event.log.votersAt(event.log.last()) != null) {
+            changes.add(event);
+        }
+        Event last = commit;
+        if (event.before.leads() && event.commit > Math.max(event.commitBefore, last == null ? 0 : last.commit)) {
+            commit = event;
+        } else if (last != null
+                && event.after.leads()
+                && !event.before.leads()
+                && event.after.term() >= last.before.term()) {
+            checkElection(event, last);
+        }
+    }
+
+    private void checkElection(Event event, Event last) {
+        Voters own = event.before.voters();
+        Voters other = last.before.voters();
+        if (!last.log.knows(last.commit)
+                || !event.logBefore.lacks(last.commit, last.log.termAt(last.commit))
+                || own.equals(other)) {
+            return;
+        } else if (own.overlap(other) && own.overlap(last.after.voters())) {
+            return; // every quorum has a server with the entry, so membership is not the cause
+        }
+        String text = "is elected under configuration " + own + describeLogged(event.logBefore, own)
+                + ", although it lacks "
+                + last.log.describe(last.commit) + ". " + last.name + " committed that entry in step " + last.step()
+                + " under configuration " + other + describeLogged(last.logBefore, other);
+        String consequence = ". In step " + event.step() + ", " + event.name + " " + text;
+        SuspectStep first = new SuspectStep(event, text + history.recentLogChange(event), OVERLAP_RULE, 1, last.commit);
+        for (Event start : List.of(event, last)) {
+            // Trace each configuration back through the leaders that appended it and its predecessors.
+            for (Event origin = start; origin != null; origin = appendEvent(origin)) {
+                first = earlier(first, configurationWithoutEntry(origin, consequence, last.commit));
+                first = earlier(first, prematureChange(origin, consequence, last.commit));
+            }
+        }
+        suspects.add(MistakeKind.ELECTION, first);
+    }
+
+    private static SuspectStep earlier(SuspectStep one, @Nullable SuspectStep other) {
+        return other != null && other.event().step() < one.event().step() ? other : one;
+    }
+
+    /** The event that appended the configuration in use before this event; null if there is none. */
+    private @Nullable Event appendEvent(Event event) {
+        return changes.stream()
+                .filter(change -> change.step() < event.step()
+                        && Objects.equals(event.before.voters(), change.log.votersAt(change.log.last())))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
+    /** Finds the event since which a server has used a configuration that is not in its log. */
+    private @Nullable SuspectStep configurationWithoutEntry(Event event, String consequence, long endangered) {
+        Voters own = event.before.voters();
+        Event lastConsistent = history.last(
+                event.node,
+                earlier -> earlier.step() < event.step()
+                        && (!earlier.after.voters().equals(own) || earlier.log.indexOf(own) > 0));
+        List<Event> events = history.of(event.node);
+        Event first = lastConsistent == null ? event : events.get(events.lastIndexOf(lastConsistent) + 1);
+        long entryIndex = first.logBefore.indexOf(own);
+        if (first.equals(event) || own.equals(history.initialVoters)) {
+            return null;
+        } else if (entryIndex > first.log.snapshotEnd()) {
+            Event compaction = history.last(
+                    event.node,
+                    earlier -> earlier.step() < first.step()
+                            && earlier.compacts()
+                            && earlier.after.voters().equals(own));
+            String snapshot = compaction == null || !(first.crashes() || first.restarts())
+                    ? ""
+                    : ". While that configuration was active, in step " + compaction.step()
+                            + ", it took a snapshot up to index " + compaction.commit
+                            + ", which must contain the configuration as of that index";
+            return new SuspectStep(
+                    first,
+                    "still uses configuration " + own + ", although it loses that configuration's entry at index "
+                            + entryIndex + (first.crashes() ? " in a crash" : first.describeTrigger()) + snapshot
+                            + consequence,
+                    LATEST_CONFIGURATION_RULE,
+                    1,
+                    endangered);
+        }
+        // A snapshot may cover the configuration's entry.
+        return appendEvent(first) != null
+                ? null
+                : new SuspectStep(
+                        first,
+                        "adopts configuration " + own + first.describeTrigger() + ", although no leader has appended it"
+                                + consequence,
+                        LATEST_CONFIGURATION_RULE,
+                        1,
+                        endangered);
+    }
+
+    /** Finds a membership change that a leader appended while another could still take effect. */
+    private @Nullable SuspectStep prematureChange(Event change, String consequence, long endangered) {
+        if (!changes.contains(change)) {
+            return null;
+        }
+        ObservedLog log = change.logBefore;
+        long previous = log.lastConfigurationIndex();
+        Voters voters = change.log.votersAt(change.log.last());
+        String why;
+        if (previous > change.commit) {
+            why = "before it has committed " + log.describe(previous);
+        } else if (Objects.equals(change.after.voters(), voters) && log.termAt(change.commit) < change.after.term()) {
+            // This rule does not apply if changes take effect only on commit.
+            why = "before it has committed an entry of its term " + change.after.term();
+        } else if (voters != null && !change.before.voters().overlap(voters)) {
+            why = "whose quorums need not overlap those of " + change.before.voters();
+        } else {
+            return null;
+        }
+        return new SuspectStep(
+                change,
+                "appends " + change.log.describe(change.log.last()) + ", " + why + consequence,
+                OVERLAP_RULE,
+                1,
+                endangered);
+    }
+
+    /** Describes the log's latest configuration, relative to the one in use. */
+    private static String describeLogged(ObservedLog log, Voters used) {
+        long index = log.lastConfigurationIndex();
+        return index == 0
+                ? ""
+                : Objects.equals(used, log.votersAt(index))
+                        ? " of index " + index
+                        : " (its log has " + log.describe(index) + ")";
+    }
+}

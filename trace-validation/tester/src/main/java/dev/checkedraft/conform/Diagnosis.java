@@ -1,0 +1,150 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.cause.Cause;
+import dev.checkedraft.cause.Loss;
+import dev.checkedraft.conform.ConformReport.Place;
+import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.drive.RunHistory.NodeEvent;
+import dev.checkedraft.drive.RunMonitor;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Explains a finding for the report: the lost value, the root cause, and related milder findings in the same run. */
+final class Diagnosis {
+    private static final int MAX_DEVIATIONS = 3;
+    private static final String RULE = "rule: ";
+
+    final FailedRun failed;
+    private final @Nullable Loss loss;
+    private final @Nullable Cause cause;
+    private final List<Failure> related = new ArrayList<>();
+
+    Diagnosis(FailedRun failed) {
+        this.failed = failed;
+        Failure failure = failed.failure();
+        RunResult run = failed.result();
+        boolean isStaleRead = failure.name().equals(RunMonitor.STALE_READ);
+        boolean losesValue = failure.grade() == Grade.LOSES_DATA && !isStaleRead;
+        Loss lost = losesValue ? Loss.find(run.history(), failure.step()) : null;
+        Cause found = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure, lost) : null;
+        loss = lost;
+        cause = found;
+        if (failure.grade() == Grade.DEVIATES) {
+            return;
+        }
+        List<Failure> earlier = run.findings().all().stream()
+                .filter(other -> other.step() <= failure.step() && !other.isSameFinding(failure))
+                .sorted(Comparator.comparingInt(Failure::step))
+                .toList();
+        earlier.stream().filter(other -> other.grade() == Grade.UNSAFE).forEach(related::add);
+        // Later deviations, and those on other servers, are probably consequences. But a bad membership change on one
+        // server can cause a violation on another.
+        List<Failure> deviations = earlier.stream()
+                .filter(other -> other.grade() == Grade.DEVIATES)
+                .filter(other -> found == null
+                        || run.setup().voters() > 0
+                        || (other.step() <= lastSymptomStep(found, run) && occurredOn(run, other, found.node())))
+                .filter(other -> found == null || !isStaleRead || other.step() == failure.step())
+                .toList();
+        related.addAll(deviations.subList(Math.max(0, deviations.size() - MAX_DEVIATIONS), deviations.size()));
+    }
+
+    boolean explainsLoss() {
+        return failed.failure().grade() == Grade.LOSES_DATA && cause != null;
+    }
+
+    /** A key for deduplicating findings by bug: the rule that the root cause broke, or else the finding's name. */
+    String bugKey() {
+        return failed.failure().grade() + ": "
+                + (cause == null ? failed.failure().name() : cause.rule());
+    }
+
+    List<String> relatedNames() {
+        return related.stream().map(Failure::name).toList();
+    }
+
+    /** Whether the run has one of these findings, and no other deviation explains its violation better. */
+    boolean followsFrom(Set<String> names) {
+        boolean hasOne = failed.result().findings().all().stream()
+                .anyMatch(other -> other.step() <= failed.failure().step() && names.contains(other.name()));
+        return hasOne
+                && (related.stream().anyMatch(other -> names.contains(other.name()))
+                        || related.stream().noneMatch(other -> other.grade() == Grade.DEVIATES));
+    }
+
+    /** The last step in which the cause can show. Data lost in a crash shows only at the restart. */
+    private static int lastSymptomStep(Cause cause, RunResult run) {
+        List<NodeEvent> own = run.history().upTo(run.steps().size()).stream()
+                .filter(event -> event.node == cause.node() && event.step() >= cause.visibleAt())
+                .toList();
+        return own.size() > 1 && own.get(0).crashes() ? own.get(1).step() : cause.visibleAt();
+    }
+
+    private static boolean occurredOn(RunResult run, Failure failure, int node) {
+        return run.history().upTo(failure.step()).stream()
+                .anyMatch(event -> event.step() == failure.step() && event.node == node);
+    }
+
+    /** Where another finding appears in a report headed by this one. */
+    Place placeOf(FailedRun other) {
+        if (other.equals(failed)) {
+            return Place.FIRST;
+        }
+        boolean isShown = related.contains(other.failure())
+                && other.result().steps().equals(failed.result().steps());
+        boolean isSameDeviation =
+                other.failure().grade() == Grade.DEVIATES && related.stream().anyMatch(other.failure()::isSameFinding);
+        return isShown || isSameDeviation ? Place.WITHIN_FIRST : Place.APART;
+    }
+
+    List<String> lines() {
+        Failure failure = failed.failure();
+        List<String> lines = new ArrayList<>(failure.details());
+        lines.addAll(failure.states());
+        Cause found = cause;
+        if (found != null) {
+            lines.add("cause, " + at(found.step()) + ": " + found.text());
+            addDetail(lines, RULE + found.rule());
+        } else if (failure.isAtLeast(Grade.UNSAFE) && Cause.isTooLong(failed.result(), failure)) {
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "root-cause analysis was skipped, since the run has more than %,d inputs",
+                    Cause.MAX_EVENTS));
+        }
+        Loss lost = loss;
+        if (lost != null) {
+            lines.add("lost, " + at(lost.step()) + ": " + NodeIds.name(lost.node()) + " applied "
+                    + lost.value().text());
+        }
+        for (Failure other : related) {
+            // Server states are omitted, since they follow from the schedule.
+            lines.add((other.grade() == Grade.UNSAFE ? "unsafe, " : "deviation, ") + at(other.step()) + ": "
+                    + other.text());
+            // The cause has already stated the rule for its step, more precisely than the spec's comment does.
+            boolean isCause = found != null && found.step() == other.step() && other.grade() == Grade.DEVIATES;
+            other.details().stream()
+                    .filter(line -> !(isCause && line.startsWith(RULE)))
+                    .forEach(line -> addDetail(lines, line));
+        }
+        return lines;
+    }
+
+    /** Adds an indented line, unless it quotes a rule again. */
+    private static void addDetail(List<String> lines, String detail) {
+        if (!detail.startsWith(RULE) || lines.stream().map(String::strip).noneMatch(detail::equals)) {
+            lines.add("  " + detail);
+        }
+    }
+
+    static String at(int step) {
+        return step == 0 ? "before the first step" : "step " + step;
+    }
+}

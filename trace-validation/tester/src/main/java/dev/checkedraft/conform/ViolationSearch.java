@@ -1,0 +1,210 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Decision.Send;
+import dev.checkedraft.schedule.LinkedSchedule;
+import dev.checkedraft.schedule.LinkedSchedule.Item;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Searches for a safety violation or data loss after a milder finding. It runs new {@linkplain Scenario scenarios}, and
+ * extends schedule prefixes that end in a finding. Each finding name gets an equal share of the extensions, so that a
+ * frequent harmless deviation cannot dominate the search.
+ */
+final class ViolationSearch {
+    /** The number of prefixes kept per finding name. */
+    private static final int MAX_PREFIXES = 30;
+
+    /** The first runs prefer three servers and no synthetic messages, so that their schedules are easy to read. */
+    private static final int SIMPLE_RUNS = 150;
+
+    /** In {@link #search}, one run in this many is a {@link DirectedScenario}. */
+    private static final int DIRECTED_INTERVAL = 8;
+
+    private final TestCluster cluster;
+    private final ConformOptions options;
+    private final Rng rng;
+    /** A separate generator, so that the other runs do not depend on which directed scenarios are supported. */
+    private final Rng directedRng;
+    /** The prefixes that end in a rule violation or a deviation, by finding name. */
+    private final Map<String, List<LinkedSchedule>> unsafe = new TreeMap<>();
+
+    private final Map<String, List<LinkedSchedule>> deviating = new TreeMap<>();
+
+    /** Selects the finding names whose prefixes are extended. */
+    private Predicate<String> isTarget = name -> true;
+
+    /** The grade of the worst finding so far. */
+    private Grade worst = Grade.DEVIATES;
+
+    /** The number of runs so far, excluding directed scenarios. */
+    private int runs = 0;
+
+    private int directedRuns = 0;
+
+    ViolationSearch(TestCluster cluster, ConformOptions options) {
+        this.cluster = cluster;
+        this.options = options;
+        this.rng = new Rng(options.seed());
+        this.directedRng = new Rng(~options.seed());
+    }
+
+    /** Keeps the prefix of a run up to one of its findings, for later extension. */
+    void addPrefix(RunResult result, Failure finding) {
+        LinkedSchedule schedule = result.upTo(finding).schedule();
+        // Remove synthetic messages, which would cap the grade of any later finding.
+        List<Item> items = schedule.items().stream()
+                .filter(item -> !(ClusterRun.input(item.decision()) instanceof Send))
+                .toList();
+        boolean isUnsafe = finding.grade() == Grade.UNSAFE && items.equals(schedule.items());
+        if (items.isEmpty() || !isTarget.test(finding.name()) || !(isUnsafe || finding.grade() == Grade.DEVIATES)) {
+            return;
+        }
+        List<LinkedSchedule> prefixes =
+                (isUnsafe ? unsafe : deviating).computeIfAbsent(finding.name(), name -> new ArrayList<>());
+        if (prefixes.size() == MAX_PREFIXES) {
+            List<LinkedSchedule> pair = List.of(Phase.pick(rng, prefixes), Phase.pick(rng, prefixes));
+            prefixes.remove(
+                    pair.get(pair.get(0).items().size() > pair.get(1).items().size() ? 0 : 1));
+        }
+        prefixes.add(schedule.with(items));
+    }
+
+    /** From now on, extends only the prefixes that end in these findings. */
+    void restrictTo(Predicate<String> names) {
+        isTarget = isTarget.and(names);
+        unsafe.keySet().removeIf(names.negate());
+        deviating.keySet().removeIf(names.negate());
+    }
+
+    /** The number of runs so far. */
+    int runs() {
+        return runs + directedRuns;
+    }
+
+    /**
+     * Returns the run with the worst finding, if that is worse than the baseline; otherwise null.
+     *
+     * @param goal the grade at which to stop
+     * @param budget in units of {@link TestCluster#cost}; directed scenarios are free
+     */
+    @Nullable
+    RunResult search(Grade baseline, Grade goal, long budget) throws InterruptedException {
+        long end = cluster.cost() + budget;
+        worst = baseline;
+        RunResult best = null;
+        while (cluster.cost() < end && !worst.isAtLeast(goal)) {
+            long before = cluster.cost();
+            RunResult directed =
+                    (runs + directedRuns) % DIRECTED_INTERVAL == DIRECTED_INTERVAL - 1 ? directedRun() : null;
+            end += cluster.cost() - before; // directed scenarios target rare bugs, and must not starve the other runs
+            RunResult result = directed == null ? nextRun() : directed;
+            Failure failure = result.failure();
+            Grade grade = failure == null ? null : failure.grade();
+            if (failure == null || grade == null) {
+                continue;
+            }
+            boolean isShorter = grade == worst
+                    && best != null
+                    && failure.step() < best.steps().size();
+            if (!worst.isAtLeast(grade) || isShorter) {
+                worst = grade;
+                best = result.upTo(failure);
+            }
+        }
+        return best;
+    }
+
+    /**
+     * Executes one run of a {@link TargetedSearch}: a directed scenario, a random scenario or an extension, with equal
+     * probability. All finding names have equal weight regardless of grade, so that one bug cannot dominate.
+     */
+    RunResult balancedRun() throws InterruptedException {
+        int part = rng.below(3);
+        RunResult directed = part == 0 ? directedRun() : null;
+        if (directed != null) {
+            return directed;
+        }
+        runs++;
+        List<List<LinkedSchedule>> corpus = new ArrayList<>(deviating.values());
+        corpus.addAll(unsafe.values());
+        return part == 1 || corpus.isEmpty() ? newScenario() : extend(Phase.pick(rng, Phase.pick(rng, corpus)));
+    }
+
+    private @Nullable RunResult directedRun() throws InterruptedException {
+        TestCluster.DirectedRun drawn = cluster.drawDirectedRun(directedRng);
+        if (drawn == null) {
+            return null;
+        }
+        directedRuns++;
+        RunResult result = cluster.executeWithoutSpecCheck(drawn.setup(), drawn.scenario());
+        Failure failure = result.failure();
+        return failure != null && failure.isAtLeast(Grade.UNSAFE) ? collectPrefixes(result, 0) : result;
+    }
+
+    private RunResult nextRun() throws InterruptedException {
+        runs++;
+        boolean extendsUnsafe = !unsafe.isEmpty() && rng.chance(0.5);
+        if (extendsUnsafe || (!deviating.isEmpty() && rng.chance(0.4))) {
+            Map<String, List<LinkedSchedule>> corpus = extendsUnsafe ? unsafe : deviating;
+            LinkedSchedule prefix = Phase.pick(rng, Phase.pick(rng, List.copyOf(corpus.values())));
+            if (!isTooLarge(prefix.setup())) {
+                return extend(prefix);
+            }
+        } else if (runs > SIMPLE_RUNS && rng.chance(0.02)) {
+            // An ordinary random run, in place of those that the test skipped by ending early.
+            RandomRun plan = RandomRun.any(options, rng, false);
+            Setup setup = cluster.setup(plan);
+            return collectPrefixes(cluster.executeWithoutSpecCheck(setup, plan.steps(setup, cluster.isPort())), 0);
+        }
+        return newScenario();
+    }
+
+    private RunResult newScenario() throws InterruptedException {
+        Setup drawn = cluster.scenarioSetup(rng);
+        Setup setup = isTooLarge(drawn) ? drawn.with(3, drawn.maxEntries()) : drawn;
+        Scheduler scenario = run -> scenario(run).play();
+        // Only trace validation finds new deviations, but it makes a run several times slower.
+        return collectPrefixes(
+                rng.chance(0.25)
+                        ? cluster.execute(setup, scenario, () -> false, false)
+                        : cluster.executeWithoutSpecCheck(setup, scenario),
+                0);
+    }
+
+    private boolean isTooLarge(Setup setup) {
+        return runs <= SIMPLE_RUNS && setup.nodes() > 3 && setup.voters() == 0 && options.nodes() == 0;
+    }
+
+    private RunResult extend(LinkedSchedule prefix) throws InterruptedException {
+        RunResult result = cluster.executeWithoutSpecCheck(prefix.setup(), run -> {
+            prefix.items().forEach(run::execute);
+            scenario(run).play(rng.below(4));
+        });
+        return collectPrefixes(result, prefix.items().size());
+    }
+
+    private Scenario scenario(ClusterRun run) {
+        boolean slicesMayHelp = cluster.isPort() && worst != Grade.UNSAFE && runs > SIMPLE_RUNS;
+        return new Scenario(run, rng.below(Integer.MAX_VALUE), slicesMayHelp && rng.chance(0.3));
+    }
+
+    /** Keeps the run's prefixes that end in a finding after this step. */
+    private RunResult collectPrefixes(RunResult result, int step) {
+        result.findings().unknown().stream()
+                .filter(finding -> finding.step() > step)
+                .forEach(finding -> addPrefix(result, finding));
+        return result;
+    }
+}

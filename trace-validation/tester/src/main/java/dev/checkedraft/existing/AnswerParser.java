@@ -1,0 +1,261 @@
+package dev.checkedraft.existing;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.port.AnswerLimits;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.port.PortJson;
+import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceAction;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Parses an adapter's answers (protocol version 3): {@code {"did":[...],"state":{...}}}. The implementation's native
+ * messages and records are kept as opaque text.
+ */
+final class AnswerParser {
+    /** The fields whose values are kept as text. */
+    private static final Set<String> NATIVE_FIELDS = Set.of("write", "send", "handles");
+
+    private static final List<TraceAction> READS =
+            Arrays.stream(TraceAction.values()).filter(TraceAction::isRead).toList();
+    private static final List<String> READ_LABELS =
+            READS.stream().map(TraceAction::label).toList();
+
+    private final String node;
+    private final List<String> servers;
+
+    /** The text of the last state. The next one is often the same, and then need not be parsed. */
+    private String stateText = "";
+
+    /** The last line, if it had no effects. Most ticks get the same answer, which need not be parsed again. */
+    private String idleLine = "";
+
+    private StateFields state = new StateFields();
+    private List<Entry> firstLog = List.of();
+    private boolean isWitness = false;
+
+    AnswerParser(String node, List<String> servers) {
+        this.node = node;
+        this.servers = servers;
+    }
+
+    /** The last state, without the log. */
+    StateFields state() {
+        return state;
+    }
+
+    /** The log that came with the last state. */
+    List<Entry> firstLog() {
+        return firstLog;
+    }
+
+    /** Whether any state so far has declared the server a witness. */
+    boolean isWitness() {
+        return isWitness;
+    }
+
+    /** Parses an answer and appends its effects to {@code effects}. */
+    void read(String line, Deeds effects) throws ProtocolException {
+        if (line.equals(idleLine)) {
+            return;
+        }
+        idleLine = "";
+        StateFields before = state;
+        boolean hasEffects = false;
+        try (JsonParser json = PortJson.parser(line)) {
+            if (json.nextToken() != JsonToken.START_OBJECT) {
+                throw new ProtocolException("an answer must be a JSON object with the fields \"did\" and \"state\"");
+            }
+            boolean hasState = false;
+            while (json.nextToken() == JsonToken.FIELD_NAME) {
+                String field = json.currentName();
+                json.nextToken();
+                switch (field) {
+                    case "did" -> hasEffects = readEffects(json, line, effects);
+                    case "state" -> {
+                        hasState = json.currentToken() != JsonToken.VALUE_NULL;
+                        if (hasState) {
+                            readState(json, line);
+                        }
+                    }
+                    case "again" -> {
+                        PortCapabilities.detect(PortJson.text(json, line));
+                        throw new ProtocolException("\"again\" must contain a handshake response with \"protocol\":3");
+                    }
+                    default ->
+                        throw new ProtocolException("unknown field " + JsonFields.shorten(field)
+                                + "; an answer has the fields \"did\" and \"state\"");
+                }
+            }
+            if (!hasState && !stateText.isEmpty()) {
+                throw new ProtocolException("the response has no \"state\" field, but the previous one did");
+            }
+            if (json.nextToken() != null) {
+                throw new ProtocolException("unexpected text after the JSON value");
+            }
+            RpcResponses.correctTerms(effects.recorded(), before, state);
+            idleLine = hasEffects ? "" : line;
+        } catch (IOException e) {
+            throw PortJson.notJson(e);
+        }
+    }
+
+    private void readState(JsonParser json, String line) throws IOException, ProtocolException {
+        String text = PortJson.text(json, line);
+        if (!text.equals(stateText)) {
+            JsonFields fields = JsonFields.of(PortJson.read(text), "state");
+            firstLog = fields.has("log") ? fields.logChange("log").entries() : List.of();
+            isWitness |= fields.isTrue("witness");
+            state = state(fields);
+            stateText = text;
+        }
+    }
+
+    private StateFields state(JsonFields fields) throws ProtocolException {
+        fields.only(
+                List.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "voters", "log", "witness"));
+        StateFields read = new StateFields();
+        // Once a server has reported a field, it must keep reporting it.
+        Predicate<String> isRequired = field -> fields.has(field) || state.map().containsKey(field);
+        if (isRequired.test("currentTerm")) {
+            read.currentTerm(fields.number("currentTerm", 0));
+        }
+        if (isRequired.test("role")) {
+            read.role(fields.oneOf("role", StateField.ROLES));
+        }
+        if (isRequired.test("commitIndex")) {
+            read.commitIndex(fields.number("commitIndex", 0));
+        }
+        if (fields.has("votedFor")) {
+            read.votedFor(server(fields, "votedFor"));
+        }
+        if (fields.has("matchIndex")) {
+            JsonFields indexes = fields.object("matchIndex").only(servers);
+            Map<String, Long> matches = new LinkedHashMap<>();
+            for (String other : indexes.names()) {
+                if (!other.equals(node)) {
+                    matches.put(other, indexes.number(other, 0));
+                }
+            }
+            read.matchIndex(matches);
+        }
+        return fields.has("voters") ? read.voters(fields.voters("voters")) : read;
+    }
+
+    private @Nullable String server(JsonFields fields, String name) throws ProtocolException {
+        return fields.stringOrNull(name) == null ? null : fields.oneOf(name, servers);
+    }
+
+    // Effects ---------------------------------------------------------------------------------------------------------
+
+    /** Parses the {@code did} array, and returns whether it has any elements. */
+    private boolean readEffects(JsonParser json, String line, Deeds effects) throws IOException, ProtocolException {
+        if (json.currentToken() != JsonToken.START_ARRAY) {
+            throw new ProtocolException("\"did\" must be an array");
+        }
+        int k = 0;
+        int messages = 0;
+        for (; json.nextToken() != JsonToken.END_ARRAY; k++) {
+            String path = "did[" + k + "]";
+            if (json.currentToken() != JsonToken.START_OBJECT) {
+                throw new ProtocolException(path + " must be an object");
+            }
+            JsonFields effect = JsonFields.read(json, line, NATIVE_FIELDS, path);
+            messages += effect.has("send") ? 1 : 0;
+            AnswerLimits.checkMessages(messages);
+            if (!effect.names().isEmpty()) {
+                readEffect(effect, path, effects);
+            }
+        }
+        return k > 0;
+    }
+
+    private void readEffect(JsonFields effect, String path, Deeds effects) throws ProtocolException {
+        if (effect.has("write")) {
+            effect.only(List.of("write", "is", "file", "text"));
+            readWrite(effect, effects.wrote(effect.string("write")));
+        } else if (effect.has("send")) {
+            effect.only(List.of("send", "to", "is", "tell", "requestTerm", "text"));
+            String to = effect.oneOf("to", servers);
+            MessageFields description = effect.has("is") ? Descriptions.message(effect.object("is"), node, to) : null;
+            Deeds.Sent sent = new Deeds.Sent(effect.string("send"), to, description, effect.isTrue("tell"));
+            if (effect.has("requestTerm") && (sent.description == null || !sent.description.isResponse())) {
+                throw new ProtocolException(path + " has requestTerm, so its \"is\" field must describe a response");
+            }
+            sent.requestTerm = effect.has("requestTerm") ? effect.number("requestTerm", 0) : 0;
+            sent.text = effect.has("text") ? effect.string("text") : "";
+            effects.add(sent);
+        } else if (effect.has("handles")) {
+            effects.handles(effect.only(List.of("handles")).string("handles"));
+        } else if (effect.has("sync")) {
+            if (effect.only(List.of("sync")).value("sync") instanceof String file) {
+                effects.synced(file);
+            } else if (effect.flag("sync")) {
+                effects.synced();
+            }
+        } else if (effect.has("apply")) {
+            JsonFields apply = effect.only(List.of("apply")).object("apply").only(List.of("index", "value"));
+            effects.applied(apply.number("index", 1), apply.string("value"));
+        } else if (effect.has("skip")) {
+            effects.add(new Deeds.Skipped(effect.only(List.of("skip")).number("skip", 1)));
+        } else if (effect.has("read")) {
+            JsonFields read = effect.only(List.of("read")).object("read").only(List.of("event", "value", "index"));
+            TraceAction event = READS.get(READ_LABELS.indexOf(read.oneOf("event", READ_LABELS)));
+            if (read.has("index") && !event.answersRead()) {
+                throw new ProtocolException(path + ".read has an index, so its event must be AnswerRead or LeaseRead");
+            }
+            effects.add(
+                    new Deeds.Told(event, read.string("value"), read.has("index") ? read.number("index", 0) : null));
+        } else if (effect.has("state")) {
+            JsonFields between = effect.only(List.of("state")).object("state");
+            effects.stepped(between.has("log") ? state(between).log(between.logChange("log")) : state(between));
+        } else if (effect.has("stop")) {
+            if (effect.only(List.of("stop")).flag("stop")) {
+                effects.ended();
+            }
+        } else {
+            throw new ProtocolException(
+                    path + " must have one of the fields write, sync, send, apply, read, state, handles, stop");
+        }
+    }
+
+    private void readWrite(JsonFields effect, Deeds.Written written) throws ProtocolException {
+        written.text = effect.has("text") ? effect.string("text") : "";
+        if (effect.has("file")) {
+            written.file(effect.string("file"));
+        }
+        if (!effect.has("is")) {
+            return;
+        }
+        JsonFields description =
+                effect.object("is").only(List.of("currentTerm", "votedFor", "log", "snapshot", "commitIndex"));
+        if (description.has("commitIndex")) {
+            written.commitIndex(description.number("commitIndex", 0));
+        }
+        if (description.has("currentTerm") || description.has("votedFor")) {
+            written.term(description.number("currentTerm", 0), server(description, "votedFor"));
+        }
+        if (description.has("snapshot")) {
+            JsonFields snapshot = description.object("snapshot").only(List.of("index", "term"));
+            written.snapshot(snapshot.number("index", 1, AnswerLimits.SNAPSHOT_INDEX), snapshot.number("term", 1));
+        }
+        if (description.has("log")) {
+            written.log(
+                    description.logChange("log").from(),
+                    description.logChange("log").entries());
+        }
+    }
+}

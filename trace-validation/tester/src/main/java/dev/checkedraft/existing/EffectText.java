@@ -1,0 +1,82 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.existing.Deeds.Applied;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Told;
+import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.PortText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Formats a server's effects, such as writes, sends and applied entries, for reports. */
+final class EffectText {
+    private EffectText() {}
+
+    /**
+     * @param deferred the queued message that each {@code Handles} effect refers to
+     * @param completed the number of effects that complete before a crash
+     */
+    static List<String> of(List<Deed> effects, Map<Deed, Sent> deferred, int completed) {
+        int end = Math.min(completed, effects.size());
+        List<String> lines = new ArrayList<>();
+        // Consecutive sends of the same message are merged into one line.
+        Map<String, List<String>> receivers = new LinkedHashMap<>();
+        for (Deed effect : effects.subList(0, end)) {
+            Sent handled = effect instanceof Deeds.Handles ? deferred.get(effect) : null;
+            String text = handled == null ? text(effect) : "handles " + handled + sender(handled);
+            if (effect instanceof Sent sent) {
+                receivers.computeIfAbsent(text, same -> new ArrayList<>()).add(sent.to);
+            } else if (!text.isEmpty()) {
+                addSent(lines, receivers);
+                lines.add(text);
+            }
+        }
+        addSent(lines, receivers);
+        if (end < effects.size()) {
+            String next = text(effects.get(end));
+            lines.add("crashes" + (next.isEmpty() ? "" : " before it " + next));
+        }
+        return lines;
+    }
+
+    private static String sender(Sent sent) {
+        return sent.description == null ? "" : " from " + sent.description.from();
+    }
+
+    private static void addSent(List<String> lines, Map<String, List<String>> receivers) {
+        receivers.forEach((text, to) -> lines.add(text + " to " + String.join(", ", to)));
+        receivers.clear();
+    }
+
+    private static String text(Deed effect) {
+        if (effect instanceof Written written) {
+            String changes = String.join(", ", written.changes());
+            return "writes "
+                    + (changes.isEmpty()
+                            ? PortText.nativeText(written.record, written.text)
+                            : changes + PortText.remark(written.text));
+        } else if (effect instanceof Deeds.Changed changed) {
+            return "has in-memory log " + PortText.value(changed.log());
+        } else if (effect instanceof Sent sent) {
+            return "sends " + sent;
+        } else if (effect instanceof Applied applied) {
+            String value = applied.value().isEmpty() ? "a no-op" : JsonFields.shorten(applied.value());
+            return "applies " + value + " at index " + applied.index();
+        } else if (effect instanceof Deeds.Skipped skipped) {
+            return "skips index " + skipped.index();
+        } else if (effect instanceof Told read) {
+            String index = read.index() == null ? "" : " with index " + read.index();
+            return read.event().label() + " " + JsonFields.shorten(read.read()) + index;
+        } else if (effect instanceof Deeds.Handles handles) {
+            return "handles " + PortText.nativeText(handles.message(), "");
+        } else if (effect instanceof Deeds.Synced synced) {
+            String file = synced.file();
+            return file == null ? "syncs" : "syncs " + JsonFields.shorten(file);
+        }
+        return effect instanceof Deeds.Ended ? "shuts itself down" : "";
+    }
+}

@@ -1,0 +1,60 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Stepped;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.StateFields;
+import java.util.List;
+
+/**
+ * Normalizes the terms of RPC responses. An RPC caller knows which request a response belongs to, so many
+ * implementations leave the response's term at 0, or set it before adopting the request's term.
+ */
+final class RpcResponses {
+    private RpcResponses() {}
+
+    /** Rewrites the responses among one answer's effects, given the server's states before and after. */
+    static void correctTerms(List<Deed> effects, StateFields before, StateFields after) {
+        StateFields last = before;
+        for (int k = 0; k < effects.size(); k++) {
+            Deed effect = effects.get(k);
+            if (effect instanceof Stepped stepped) {
+                last = stepped.state();
+            } else if (effect instanceof Sent sent && sent.requestTerm > 0) {
+                ReportedMessage description = sent.description;
+                if (description != null) {
+                    MessageFields normalized =
+                            withEffectiveTerm(description, sent.requestTerm, last, nextState(effects, k, after));
+                    Sent corrected = new Sent(sent.message, sent.to, normalized, sent.notifiesSender);
+                    corrected.text = sent.text;
+                    effects.set(k, corrected);
+                }
+            }
+        }
+    }
+
+    private static StateFields nextState(List<Deed> effects, int from, StateFields last) {
+        for (Deed effect : effects.subList(from, effects.size())) {
+            if (effect instanceof Stepped stepped) {
+                return stepped.state();
+            }
+        }
+        return last;
+    }
+
+    /** A vote or acknowledgement counts in the request's term. A rejection has the server's current term. */
+    private static MessageFields withEffectiveTerm(
+            ReportedMessage response, long requestTerm, StateFields before, StateFields after) {
+        boolean accepts = response.accepts();
+        long adopted = Math.min(requestTerm, ReportedState.of(after).currentTerm());
+        long serverTerm = Math.max(ReportedState.of(before).currentTerm(), adopted);
+        long term = Math.max(response.term(), accepts ? requestTerm : serverTerm);
+        return response.isOfElection()
+                ? MessageFields.requestVoteResponse(term, response.from(), response.to(), accepts)
+                : MessageFields.appendEntriesResponse(
+                        term, response.from(), response.to(), accepts, response.matchIndex());
+    }
+}

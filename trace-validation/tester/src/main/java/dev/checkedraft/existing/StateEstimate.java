@@ -1,0 +1,146 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.existing.Deeds.Applied;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Estimates the role and term of a server that reports no state, from the pattern of its writes and sends. The estimate
+ * only guides the generators. No finding depends on it.
+ */
+final class StateEstimate {
+    /** The kind of an input other than a message. */
+    enum InputKind {
+        ELECTION_TIMEOUT,
+        PROPOSAL,
+        OTHER
+    }
+
+    private final boolean isSingleNode;
+
+    private boolean leads = false;
+    /** Whether it has requested votes without writing anything, as in PreVote. */
+    private boolean isPreCandidate = false;
+    /** Incremented by each election, and raised by the terms of received messages. */
+    private long term = 0;
+
+    private long lastApplied = 0;
+
+    /** The last unanswered request from each sender. The server may respond after a later fsync. */
+    private final Map<Integer, NetworkMessage> unanswered = new HashMap<>();
+
+    StateEstimate(int nodes) {
+        isSingleNode = nodes == 1;
+    }
+
+    boolean leads() {
+        return leads;
+    }
+
+    long term() {
+        return term;
+    }
+
+    long lastApplied() {
+        return lastApplied;
+    }
+
+    void onCrash() {
+        leads = false;
+        isPreCandidate = false;
+        lastApplied = 0;
+        unanswered.clear();
+    }
+
+    void onLocalInput(InputKind kind, List<Deed> effects) {
+        boolean writes = has(Written.class, effects);
+        boolean mayAnswer = kind == InputKind.OTHER && !writes && !leads;
+        boolean sends = effects.stream()
+                .anyMatch(effect -> effect instanceof Sent sent
+                        && !(sent.description != null
+                                ? sent.description.isResponse()
+                                : mayAnswer && unanswered.containsKey(NodeIds.number(sent.to))));
+        if (kind == InputKind.PROPOSAL) {
+            leads |= writes;
+        } else if (isSingleNode) {
+            leads |= writes || kind == InputKind.ELECTION_TIMEOUT;
+        } else if (kind == InputKind.ELECTION_TIMEOUT || (sends && writes)) {
+            campaign(writes);
+        } else if (sends) {
+            leads = true; // only heartbeats need no write
+        }
+        if (sends) {
+            unanswered.clear();
+        }
+        classifyMessages(effects, null);
+        if (has(Sent.class, effects)) {
+            unanswered.clear();
+        }
+    }
+
+    void onMessage(NetworkMessage message, List<Deed> effects) {
+        Sent sent = (Sent) message.payload;
+        if (sent.senderTerm > term) {
+            term = sent.senderTerm;
+            leads = false;
+        } else if (isResponse(message.kind()) && has(Sent.class, effects)) {
+            if (isPreCandidate && !leads) {
+                campaign(true);
+            } else {
+                leads = true;
+            }
+        }
+        classifyMessages(effects, message);
+        if (!isResponse(message.kind()) && has(Written.class, effects) && !has(Sent.class, effects)) {
+            unanswered.put(message.from(), message);
+        }
+    }
+
+    private void campaign(boolean writes) {
+        leads = false;
+        isPreCandidate = !writes;
+        term += writes ? 1 : 0;
+    }
+
+    /** Estimates each sent message's type and term. An adapter's description overrides the estimate. */
+    private void classifyMessages(List<Deed> effects, @Nullable NetworkMessage handled) {
+        for (Deed effect : effects) {
+            if (effect instanceof Applied applied) {
+                lastApplied = Math.max(lastApplied, applied.index());
+            } else if (effect instanceof Sent sent) {
+                if (sent.description != null && !sent.description.isResponse()) {
+                    term = sent.description.term();
+                    leads = !sent.description.isOfElection();
+                    isPreCandidate = false;
+                }
+                sent.senderTerm = term;
+                sent.estimatedKind = kind(sent, handled != null ? handled : unanswered.get(NodeIds.number(sent.to)));
+            }
+        }
+    }
+
+    private MessageKind kind(Sent sent, @Nullable NetworkMessage handled) {
+        if (handled != null && !isResponse(handled.kind()) && handled.from() == NodeIds.number(sent.to)) {
+            return handled.kind() == MessageKind.REQUEST_VOTE
+                    ? MessageKind.REQUEST_VOTE_RESPONSE
+                    : MessageKind.APPEND_ENTRIES_RESPONSE;
+        }
+        return leads ? MessageKind.APPEND_ENTRIES : MessageKind.REQUEST_VOTE;
+    }
+
+    private static boolean isResponse(MessageKind kind) {
+        return kind == MessageKind.REQUEST_VOTE_RESPONSE || kind == MessageKind.APPEND_ENTRIES_RESPONSE;
+    }
+
+    private static boolean has(Class<? extends Deed> type, List<Deed> effects) {
+        return effects.stream().anyMatch(type::isInstance);
+    }
+}

@@ -1,0 +1,230 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Boundary-value testing: repeats a feature's directed and scripted cases with large numbers, long commands and unusual
+ * names. Random clusters use such values too, but seldom in the rare states that those cases reach.
+ */
+public final class BoundaryCases {
+    /** The numeric limit near which a round places terms, indexes and counters. */
+    private enum Boundary {
+        INT32,
+        UINT32,
+        DOUBLE,
+        /** Numbers jump by about 2^32, which overflows a narrow difference. */
+        GAP
+    }
+
+    public static final int ROUNDS = Boundary.values().length;
+
+    private static final long MAX_LEASE_NANOS = 3_600_000_000_000L;
+    private static final int MAX_INPUTS = 400;
+    private static final int JOINT_SCRIPTS = 48;
+    private static final int STATELESS_INPUTS = 300;
+
+    /** Long names and commands are slow, so only cases up to this size get them. */
+    private static final int SHORT_CASE_CHARACTERS = 3_000;
+
+    private final Feature focus;
+    private final Set<Feature> features;
+    private final SeededRandom random;
+    private final List<CaseProfile> directed = new ArrayList<>();
+    private final List<TestCase> sweeps = new ArrayList<>();
+    private int round = 0;
+
+    /** The arguments are as for {@link RandomCases}. */
+    public BoundaryCases(Feature focus, Set<Feature> features, long seed) {
+        this.focus = focus;
+        this.features = features;
+        random = new SeededRandom(~seed ^ ((long) focus.label().hashCode() << 32));
+    }
+
+    /** The test cases of the next round. */
+    public List<TestCase> next() {
+        if (round == 0) {
+            sweeps.addAll(Sweeps.of(focus));
+            // A large index needs a snapshot, so the earlier features' cases run again with that feature.
+            for (Feature feature : focus == Feature.SNAPSHOTS ? features : Set.of(focus)) {
+                DirectedCases.of(feature, features).stream()
+                        .filter(testCase -> testCase.size() <= MAX_INPUTS
+                                && (testCase.size() > 1
+                                        || testCase.answers().get(0).startsWith(Line.OK)))
+                        .forEach(testCase -> directed.add(new CaseProfile(testCase)));
+            }
+        }
+        List<TestCase> cases = new ArrayList<>();
+        for (CaseProfile profile : directed) {
+            if (!isGapRound() || random.oneIn(2)) { // A gap ends many cases early.
+                ValueMapping mapping = mapping(profile);
+                cases.add(rewritten(profile, mapping));
+                // A directed case may be a comparison's only test, so rounding must not depend on the seed.
+                if (boundary() == Boundary.DOUBLE && raiseBeyondDoubles(mapping)) {
+                    cases.add(rewritten(profile, mapping));
+                }
+            }
+        }
+        for (TestCase testCase : sweeps) {
+            if (round == 0) {
+                cases.add(NeededFeatures.prefixWithin(testCase, features));
+            }
+            if (testCase.size() <= MAX_INPUTS && random.oneIn(12)) {
+                cases.add(rewritten(new CaseProfile(testCase)));
+            }
+        }
+        for (TestCase testCase : generated()) {
+            cases.add(rewritten(new CaseProfile(testCase)));
+        }
+        // These do not depend on the seed, so that every run checks each use of a quorum.
+        SeededRandom fixed = new SeededRandom(round);
+        for (int k = 0; focus == Feature.VOTERS && k < JOINT_SCRIPTS; k++) {
+            cases.add(withinFeatures(LeaderScript.play(fixed, features)));
+        }
+        round++;
+        return focus == Feature.STORAGE
+                ? cases.stream().map(this::withTableRoundTrip).toList()
+                : cases;
+    }
+
+    private List<TestCase> generated() {
+        return switch (focus) {
+            case CODEC, STORAGE -> validCalls();
+            case ELECTIONS ->
+                Stream.concat(
+                                Stream.generate(() -> TestCase.of(ElectionScript.play(random), features))
+                                        .limit(10),
+                                scripts(10).stream())
+                        .toList();
+            case VOTERS -> scripts(isGapRound() ? 2 : 16);
+            case SLIPS, START -> List.of();
+            case REJOIN -> scripts(3);
+            default -> scripts(isGapRound() ? 2 : 8);
+        };
+    }
+
+    private boolean isGapRound() {
+        return boundary() == Boundary.GAP;
+    }
+
+    private Boundary boundary() {
+        return Boundary.values()[round % ROUNDS];
+    }
+
+    private List<TestCase> scripts(int count) {
+        return Stream.generate(() -> LeaderScript.play(random, features))
+                .limit(count)
+                .toList();
+    }
+
+    private List<TestCase> validCalls() {
+        List<TestCase> calls = new ArrayList<>();
+        for (TestCase testCase : new RandomCases(focus, features, random.nextLong()).next()) {
+            for (int k = 0; k < testCase.size(); k++) {
+                if (testCase.answers().get(k).startsWith(Line.OK)) {
+                    calls.add(new TestCase(
+                            testCase.inputs().subList(k, k + 1),
+                            testCase.answers().subList(k, k + 1)));
+                }
+            }
+        }
+        return random.shuffled(calls).stream().limit(STATELESS_INPUTS).toList();
+    }
+
+    /** Appends the calls that convert each resulting table back to a record. */
+    private TestCase withTableRoundTrip(TestCase testCase) {
+        List<String> inputs = new ArrayList<>(testCase.inputs());
+        for (String header : testCase.collect("header")) {
+            inputs.add("fromTable " + header + " " + Tokens.list(testCase.collect("rows")));
+        }
+        return TestCase.of(inputs, features);
+    }
+
+    /** Shifts numbers from 2^53 to 2^58, where adjacent integers are equal as doubles. Returns whether any moved. */
+    private static boolean raiseBeyondDoubles(ValueMapping mapping) {
+        List<ValueMapping.Shift> before = List.of(mapping.terms, mapping.indexes, mapping.counters);
+        mapping.terms = raised(mapping.terms);
+        mapping.indexes = raised(mapping.indexes);
+        mapping.counters = raised(mapping.counters);
+        return !before.equals(List.of(mapping.terms, mapping.indexes, mapping.counters));
+    }
+
+    private static ValueMapping.Shift raised(ValueMapping.Shift shift) {
+        boolean isLow = shift.distance() > 0 && shift.distance() <= 1L << 53;
+        return isLow ? new ValueMapping.Shift(0, shift.distance() + (1L << 58) - (1L << 53)) : shift;
+    }
+
+    private TestCase rewritten(CaseProfile profile) {
+        return rewritten(profile, mapping(profile));
+    }
+
+    private TestCase rewritten(CaseProfile profile, ValueMapping mapping) {
+        List<String> inputs = CaseRewrite.of(profile.inputs, profile.timedTerms, mapping);
+        if (inputs.size() > 1 && features.contains(Feature.REPLICATION)) {
+            // A directed case ends as soon as it kills its mutant, so probe a little further.
+            inputs.addAll(List.of("status", "takeOutput", "saved", "takeOutput"));
+        }
+        return withinFeatures(TestCase.validPrefix(inputs, features));
+    }
+
+    private TestCase withinFeatures(TestCase testCase) {
+        return features.contains(Feature.SLIPS) ? testCase : NeededFeatures.prefixWithin(testCase, features);
+    }
+
+    private ValueMapping mapping(CaseProfile profile) {
+        ValueMapping mapping = new ValueMapping();
+        boolean isStateless = CodecInputs.isCodecCall(profile.inputs.get(0));
+        if (profile.canBeShifted()) {
+            mapping.terms = shift(profile.maxTerm);
+            mapping.counters = shift(3);
+            if (isStateless || (features.contains(Feature.SNAPSHOTS) && !profile.isSynchronous)) {
+                mapping.indexes = shift(profile.maxIndex);
+            }
+        }
+        boolean isShort = profile.characters <= SHORT_CASE_CHARACTERS;
+        if (profile.characters <= 2 * SHORT_CASE_CHARACTERS && random.oneIn(20)) {
+            mapping.lengthenNames(random);
+        } else if (!random.oneIn(3)) {
+            mapping.rename(random);
+        }
+        if (profile.leaseDuration > 0) {
+            long duration = random.oneOf(1L, 3L << 30, 5L << 30, MAX_LEASE_NANOS);
+            mapping.timeScale = Math.max(1, duration / profile.leaseDuration);
+            mapping.uptime = random.oneOf(0L, 0L, (1L << random.oneOf(31, 32, 53, 57)) - 1);
+            // The clock itself crosses a boundary within the first lease.
+            mapping.clockOffset = random.oneOf(1L << 32, 1L << 53, Long.MIN_VALUE, 0L) - duration / 2 - 1;
+        }
+        mapping.firstSeed = random.oneOf(0L, random.nextLong());
+        if (!random.oneIn(4)) {
+            mapping.defaults.putAll(WideSettings.draw(random, features));
+        }
+        if (profile.hasDefaultTiming && random.oneIn(16)) {
+            mapping.defaults.putAll(WideSettings.timing(random));
+        }
+        if (random.oneIn(isShort ? 4 : 12)) {
+            boolean isLong = isShort && random.oneIn(focus == Feature.REPLICATION ? 3 : 24);
+            mapping.padding = (1 << (isLong ? random.oneOf(14, 16) : random.oneOf(7, 8))) - random.below(4);
+        }
+        return mapping;
+    }
+
+    /** A shift that moves a value up to {@code max}, usually a high one, onto this round's boundary. */
+    private ValueMapping.Shift shift(long max) {
+        long first = max - random.mostlyLow((int) max);
+        return switch (boundary()) {
+            case INT32 -> new ValueMapping.Shift(0, (1L << 31) - first);
+            case UINT32 -> new ValueMapping.Shift(0, (1L << 32) - first);
+            // Right at 2^53, a double still tells most neighbors apart.
+            case DOUBLE -> new ValueMapping.Shift(0, (1L << random.oneOf(53, 58, 58, 58)) - first);
+            case GAP ->
+                random.oneIn(3)
+                        ? ValueMapping.Shift.NONE
+                        : new ValueMapping.Shift(first, random.oneOf(1L << 31, (1L << 32) - 1));
+        };
+    }
+}

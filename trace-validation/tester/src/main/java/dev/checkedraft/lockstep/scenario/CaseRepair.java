@@ -1,0 +1,71 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Field;
+import dev.checkedraft.lockstep.protocol.Formats;
+import dev.checkedraft.lockstep.protocol.JavaServer;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Tokens;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/**
+ * Repairs a shrunk test case for ports that do not handle forged packets. Shrinking removes the calls that send a
+ * request, which makes its response a forgery. This restores those calls and drops any remaining forgeries.
+ */
+final class CaseRepair {
+    /** A request may wait for the Save that is being written, and for the next one. */
+    private static final List<String> FLUSH = List.of("takeOutput", "saved", "takeOutput", "saved", "takeOutput");
+
+    private final JavaServer server = JavaServer.reference();
+    private final TestCase testCase = TestCase.empty();
+    private final PacketHistory history;
+    private boolean isSaving = false;
+
+    private CaseRepair(Line start) {
+        history = new PacketHistory(start);
+    }
+
+    /** @param inputs the first must start a server */
+    static TestCase of(List<String> inputs) {
+        CaseRepair repair = new CaseRepair(Line.of(inputs.get(0)));
+        repair.testCase.add(inputs.get(0), repair.server.answer(inputs.get(0)));
+        inputs.subList(1, inputs.size()).forEach(repair::submitWhenValid);
+        FLUSH.forEach(repair::submit);
+        return repair.testCase;
+    }
+
+    private void submitWhenValid(String text) {
+        Line input = Line.of(text);
+        for (int k = 0; !history.isPlausible(input); k++) {
+            if (k == FLUSH.size()) {
+                submitForEarlierAttempt(input);
+                return;
+            }
+            submit(FLUSH.get(k));
+        }
+        submit(text);
+    }
+
+    /** Shrinking also removes the rejections that have raised a leader's attempt number. */
+    private void submitForEarlierAttempt(Line input) {
+        String packet = input.argument(0);
+        Field fields = Formats.read(Tokens.bytes(packet));
+        if (fields.name().equals("AppendResponse")
+                && fields.tokenOf(Formats.CORRUPTION).isEmpty()) {
+            LongStream.iterate(Math.min(fields.number("attempt"), testCase.size()), k -> k > 0, k -> k - 1)
+                    .mapToObj(attempt -> "receive " + ForgedPackets.withAttempt(packet, attempt))
+                    .filter(text -> history.isPlausible(Line.of(text)))
+                    .findFirst()
+                    .ifPresent(this::submit);
+        }
+    }
+
+    private void submit(String input) {
+        boolean endsSave = input.equals("saved");
+        if (server.isRunning() && (isSaving || !endsSave)) {
+            Line answer = Line.of(testCase.add(input, server.answer(input)));
+            history.addSent(answer);
+            isSaving = !endsSave && (isSaving || answer.fields().containsKey("save"));
+        }
+    }
+}

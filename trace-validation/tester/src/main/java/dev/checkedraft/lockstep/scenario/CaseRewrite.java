@@ -1,0 +1,149 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.core.Config;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Applies a {@link ValueMapping} to a test case's inputs. The result usually takes the same path through the server,
+ * but need not, because the expected answers are recomputed.
+ */
+final class CaseRewrite {
+    private static final List<String> BYTE_LIMITS =
+            List.of("maxPacketBytes", "maxBytesInFlight", "maxWaitingBytes", "maxKeptBytes", "tailBytes");
+
+    /** The size of a typical entry, as those limits count it. */
+    private static final int USUAL_ENTRY_BYTES = 18;
+
+    private static final int MAX_SEEDS = 2_000;
+
+    private final ValueMapping mapping;
+    private final Set<Long> timedTerms;
+    private long cluster = 0xffffffffL;
+    private long clockOrigin = 0;
+
+    private CaseRewrite(ValueMapping mapping, Set<Long> timedTerms) {
+        this.mapping = mapping;
+        this.timedTerms = timedTerms;
+    }
+
+    /** @param timedTerms the terms in which the test case depends on the length of the election timeout */
+    static List<String> of(List<String> inputs, Set<Long> timedTerms, ValueMapping mapping) {
+        CaseRewrite rewrite = new CaseRewrite(mapping, timedTerms);
+        List<String> rewritten = new ArrayList<>();
+        for (String text : inputs) {
+            Line input = Line.of(text);
+            rewrite.change(input);
+            rewritten.add(input.toString());
+            if (input.startsServer() && mapping.uptime > 0) {
+                rewritten.add("clock " + rewrite.clockAfter(mapping.uptime));
+            }
+        }
+        return rewritten;
+    }
+
+    private void change(Line input) {
+        if (input.startsServer()) {
+            changeSettings(input);
+        }
+        for (int k = 0; k < input.tokens().size(); k++) {
+            input.tokens().set(k, mapped(input.head(), k, input.argument(k)));
+        }
+        if (input.startsServer()) {
+            cluster = BytesRewrite.clusterId(
+                    input.fields().getOrDefault("clusterName", Tokens.EMPTY), Tokens.items(input.argument(1)));
+        }
+    }
+
+    private String mapped(String call, int position, String token) {
+        return switch (call) {
+            case "open", "start" ->
+                switch (position) {
+                    case 0, 1 -> names(token);
+                    case 2 -> encoded(token);
+                    default -> index(token);
+                };
+            case "create", "rejoin", "changeVoters", "setLearners", "transferLeadership" ->
+                position == 2 ? token : names(token);
+            case "packet", "record", "sum", "toTable", "receive", "receiveSnapshot", "reportSnapshot" ->
+                position == 0 ? encoded(token) : names(token);
+            case "compact", "offerSnapshot" -> position == 0 ? index(token) : names(token);
+            case "propose" -> mapping.command(token);
+            case "clock" -> clockAfter(mapping.time(Tokens.number(token) - clockOrigin));
+            default -> token;
+        };
+    }
+
+    private String names(String list) {
+        return Tokens.list(Tokens.items(list), mapping::name);
+    }
+
+    private String encoded(String list) {
+        return Tokens.list(Tokens.items(list), bytes -> BytesRewrite.of(bytes, mapping, cluster));
+    }
+
+    private String index(String token) {
+        return Long.toUnsignedString(mapping.indexes.of(Tokens.number(token)));
+    }
+
+    private String clockAfter(long nanos) {
+        return Long.toUnsignedString(clockOrigin + mapping.clockOffset + nanos);
+    }
+
+    private void changeSettings(Line start) {
+        Map<String, String> settings = start.fields();
+        clockOrigin = Tokens.number(settings.getOrDefault("clock", "0"));
+        settings.computeIfPresent(
+                "leases",
+                (key, times) -> Tokens.parts(times, 2).stream()
+                        .map(time -> "" + mapping.timeScale * Tokens.number(time))
+                        .collect(Collectors.joining(":")));
+        for (String limit : BYTE_LIMITS) {
+            settings.computeIfPresent(limit, (key, token) -> "" + withPadding(Tokens.number(token)));
+        }
+        if (!timedTerms.isEmpty()) {
+            settings.put("seed", Long.toUnsignedString(seedWithSameTimeouts(start)));
+        }
+        if (mapping.clockOffset != 0) {
+            settings.put("clock", clockAfter(0));
+        }
+        mapping.defaults.forEach(settings::putIfAbsent);
+    }
+
+    /** Scales a small byte limit, so that it admits as many padded commands as it did unpadded ones. */
+    private long withPadding(long limit) {
+        return limit < 1 << 16 ? limit + limit / USUAL_ENTRY_BYTES * mapping.padding : limit;
+    }
+
+    /** Election timeouts depend on the name and the term. This finds a seed that preserves as many of them as it can. */
+    private long seedWithSameTimeouts(Line start) {
+        List<String> range = Tokens.parts(start.fields().getOrDefault("electionTimeout", "10:20"), 2);
+        Config before = config(
+                Tokens.name(start.argument(0)),
+                range,
+                Tokens.number(start.fields().getOrDefault("seed", "0")));
+        String id = Tokens.name(mapping.name(start.argument(0)));
+        long best = 0;
+        long mostPreserved = 0;
+        for (long seed = mapping.firstSeed;
+                seed - mapping.firstSeed < MAX_SEEDS && mostPreserved < timedTerms.size();
+                seed++) {
+            Config after = config(id, range, seed);
+            long preserved = timedTerms.stream()
+                    .takeWhile(term -> before.electionTimeout(term) == after.electionTimeout(mapping.terms.of(term)))
+                    .count();
+            best = preserved > mostPreserved ? seed : best;
+            mostPreserved = Math.max(preserved, mostPreserved);
+        }
+        return best;
+    }
+
+    private static Config config(String id, List<String> range, long seed) {
+        return new Config(id, List.of(id), Integer.parseInt(range.get(0)), Integer.parseInt(range.get(1)), 1, 1, seed);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Loads the directed test cases: short input sequences that each exercise one condition or statement of the server.
+ * Random clusters seldom deliver a stale packet just when a guard must reject it. Most cases were recorded from the
+ * server's own tests and selected by mutation testing.
+ */
+public final class DirectedCases {
+    /** The generated cases: one input per line, with a blank line between cases. */
+    public static final String RESOURCE = "directed-cases.txt";
+
+    private record Directed(TestCase testCase, Set<Feature> needed) {
+        Directed(TestCase testCase) {
+            this(testCase, NeededFeatures.of(testCase));
+        }
+
+        static Directed of(List<String> inputs) {
+            return new Directed(TestCase.validPrefix(inputs, EnumSet.allOf(Feature.class)));
+        }
+
+        boolean needsSlips() {
+            return needed.contains(Feature.SLIPS);
+        }
+
+        Stream<Directed> withoutSlips() {
+            Directed repaired =
+                    needsSlips() && testCase.size() > 1 ? new Directed(CaseRepair.of(testCase.inputs())) : this;
+            return repaired.needsSlips() ? Stream.empty() : Stream.of(repaired);
+        }
+    }
+
+    private static final List<Directed> STORED =
+            read(RESOURCE).map(Directed::of).toList();
+
+    /** Cases that mutation testing does not generate. */
+    private static final List<Directed> HANDWRITTEN = Stream.concat(
+                    read("written-cases.txt"), InvalidCalls.all().stream())
+            .map(Directed::of)
+            .toList();
+
+    private static final List<Directed> REPAIRED = STORED.stream()
+            .filter(Directed::needsSlips)
+            .flatMap(Directed::withoutSlips)
+            .toList();
+
+    private DirectedCases() {}
+
+    /** The cases whose last required feature is this one, and that need only features the port has. */
+    public static List<TestCase> of(Feature feature, Set<Feature> features) {
+        return select(Stream.of(STORED, REPAIRED, HANDWRITTEN).flatMap(List::stream), feature, features);
+    }
+
+    /** Like {@link #of}, but only the cases in {@link #RESOURCE}, without the copies that {@link CaseRepair} makes. */
+    public static List<TestCase> stored(Feature feature, Set<Feature> features) {
+        return select(STORED.stream(), feature, features);
+    }
+
+    /** The version of a case for ports without {@link Feature#SLIPS}: the original, a repaired copy, or none. */
+    public static Stream<TestCase> withoutSlips(TestCase testCase) {
+        return new Directed(testCase).withoutSlips().map(Directed::testCase);
+    }
+
+    private static List<TestCase> select(Stream<Directed> cases, Feature feature, Set<Feature> features) {
+        return cases.filter(each -> features.containsAll(each.needed) && Collections.max(each.needed) == feature)
+                .map(Directed::testCase)
+                .toList();
+    }
+
+    /** Splits the text of the resource into the inputs of each test case. */
+    public static List<List<String>> parse(String text) {
+        List<List<String>> cases = new ArrayList<>();
+        for (String block : text.split("\r?\n\r?\n", -1)) {
+            cases.add(block.lines().filter(line -> !line.startsWith("#")).toList());
+        }
+        cases.removeIf(List::isEmpty);
+        return cases;
+    }
+
+    private static Stream<List<String>> read(String resource) {
+        try (InputStream in = DirectedCases.class.getResourceAsStream(resource)) {
+            if (in == null) {
+                throw new IOException("the jar lacks " + resource + ": build it again");
+            }
+            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)).stream();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
