@@ -196,7 +196,7 @@ record RandomRun(ConformOptions options, int number, boolean isForScenario) {
         return run -> {
             // Without trace validation, a bug shows only as a safety violation, which scenarios reach much sooner.
             if (hasShortScenarios(isPort)
-                    || (!run.checker.hasStates() && setup.nodes() > 2 && draw(Aspect.SCENARIO, 5) != 1)) {
+                    || (!run.context.hasStates() && setup.nodes() > 2 && draw(Aspect.SCENARIO, 5) != 1)) {
                 new Scenario(run, seed(), false).play();
                 if (draw(Aspect.KIND, 5) == 2) {
                     run.recover();

@@ -9,7 +9,6 @@ import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.port.AdapterNotes.Occasion;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
@@ -18,7 +17,7 @@ import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -32,7 +31,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
      * @param check the adapter smoke test; null if it was not run
      * @param passed supplies the report if no finding fails the test
      */
-    ConformReport of(List<FailedRun> found, @Nullable AdapterCheck check, Supplier<ConformReport> passed) {
+    ConformReport of(List<FailedRun> found, @Nullable AdapterCheck check, Function<RunSummary, ConformReport> passed) {
         List<FailedRun> findings = fails(found) ? found : withCappedGrades(found);
         FailedRun first = failing(findings);
         if (first != null) {
@@ -72,7 +71,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     }
 
     private ConformReport assemble(
-            List<FailedRun> findings, @Nullable AdapterWarning warning, Supplier<ConformReport> passed) {
+            List<FailedRun> findings, @Nullable AdapterWarning warning, Function<RunSummary, ConformReport> passed) {
         FailedRun first = failing(findings);
         Diagnosis diagnosis = first == null ? null : new Diagnosis(first);
         List<Finding> described = new ArrayList<>();
@@ -84,13 +83,9 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                         diagnosis != null && place == Place.FIRST ? diagnosis : new Diagnosis(failed), grade, place));
             }
         }
-        if (!described.isEmpty()) {
-            totals.hasFindings();
-        }
-        if (!notes.on(Occasion.ALWAYS).isEmpty()) {
-            totals.omitAdvice();
-        }
-        ConformReport report = diagnosis == null ? passed.get() : failed(diagnosis, warning);
+        RunSummary summary =
+                totals.summary(!described.isEmpty(), notes.on(Occasion.ALWAYS).isEmpty());
+        ConformReport report = diagnosis == null ? passed.apply(summary) : failed(diagnosis, warning, summary);
         List<String> details = new ArrayList<>(report.details());
         details.addAll(notes.on(Occasion.ALWAYS));
         return report.with(details, described, report.listing(), report.eventSteps());
@@ -109,7 +104,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 totals.totals());
     }
 
-    private ConformReport failed(Diagnosis diagnosis, @Nullable AdapterWarning warning) {
+    private ConformReport failed(Diagnosis diagnosis, @Nullable AdapterWarning warning, RunSummary summary) {
         FailedRun failed = diagnosis.failed;
         Failure failure = failed.failure();
         RunResult result = failed.result();
@@ -148,7 +143,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         if (failure.grade() != null && header(result) != null) {
             details.addAll(result.counts().checked.lines());
         }
-        details.addAll(totals.unchecked());
+        details.addAll(summary.unchecked());
         return withSteps(
                 new ConformReport(
                         verdict,
@@ -159,7 +154,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                         result.checker().events(),
                         schedule(result),
                         result.conversations(),
-                        result.checker().activeNode(),
+                        result.context().activeNode(),
                         totals.totals(),
                         header(result),
                         failure.kind()),
@@ -175,19 +170,19 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     }
 
     /** The report of a replay in which nothing fails the test. */
-    ConformReport replayed(Schedule schedule, RunResult result, List<String> remarks) {
+    ConformReport replayed(Schedule schedule, RunResult result, List<String> remarks, RunSummary summary) {
         ConformReport report = new ConformReport(
                 Verdict.CONFORMS,
                 0,
-                totals.conforms() + " in this schedule of " + result.steps().size() + " steps",
-                Stream.of(remarks, result.counts().checked.lines(), totals.uncheckedSteps(), totals.unchecked())
+                summary.conforms() + " in this schedule of " + result.steps().size() + " steps",
+                Stream.of(remarks, result.counts().checked.lines(), summary.uncheckedSteps(), summary.unchecked())
                         .flatMap(List::stream)
                         .toList(),
                 result.stepTexts(),
                 result.checker().events(),
                 schedule,
                 result.conversations(),
-                result.checker().activeNode(),
+                result.context().activeNode(),
                 totals.totals(),
                 header(result));
         return withSteps(report, result);
@@ -237,9 +232,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
 
     /** The header for a trace of a run; null for a port, where the setup determines it. */
     private static @Nullable TraceHeader header(RunResult result) {
-        return result.counts().protocol == PortCapabilities.PROTOCOL
-                ? result.checker().header()
-                : null;
+        return result.counts().isExisting() ? result.checker().header() : null;
     }
 
     /** Lists the nodes' names where they are not n1, n2 and so on. */

@@ -1,36 +1,20 @@
 package dev.checkedraft.conform;
 
-import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.core.Action;
-import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.port.TimeoutStatistics;
-import dev.checkedraft.port.Answer;
-import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.replay.Evidence;
-import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.safety.rules.Grade;
-import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceAction;
-import dev.checkedraft.trace.TraceEvent;
-import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects totals over all runs. Thread-safe. */
 final class RunTotals {
-    /** The report names branches that were never taken if there are at most this many. */
-    private static final int MAX_UNTAKEN_BRANCHES = 3;
-    /** The report lists at most this many differences from Raft.tla. */
-    private static final int MAX_CHOICES = 6;
 
     private final ConformOptions options;
     private final long start = System.nanoTime();
@@ -39,8 +23,6 @@ final class RunTotals {
     /** For each option of an existing implementation, the number of runs that enabled it. */
     private final Map<String, Integer> optionRuns = new TreeMap<>();
 
-    private boolean hasFindings = false;
-    private boolean advises = true;
     private long runs = 0;
     private long steps = 0;
     private long repeated = 0;
@@ -55,7 +37,7 @@ final class RunTotals {
         runs++;
         steps += result.steps().size();
         counts.add(result.counts());
-        repeated += wasRepeated && !isExisting() ? 1 : 0;
+        repeated += wasRepeated && !counts.isExisting() ? 1 : 0;
         elections += result.counts().timeouts.size();
         timeouts.add(result.counts().timeouts);
         evidence = evidence.plus(result.checker().evidence());
@@ -64,10 +46,6 @@ final class RunTotals {
             optionRuns.merge(PortCapabilities.MEMBERS, 1, Integer::sum);
         }
         return totals();
-    }
-
-    private boolean isExisting() {
-        return counts.protocol == PortCapabilities.PROTOCOL;
     }
 
     synchronized ConformReport.Totals totals() {
@@ -99,268 +77,11 @@ final class RunTotals {
         return (System.nanoTime() - start) / 1e9;
     }
 
-    /** Notes that the test has findings, which it may accept. */
-    synchronized void hasFindings() {
-        hasFindings = true;
-    }
-
-    /** The adapter has its own words for what it does not describe. */
-    synchronized void omitAdvice() {
-        advises = false;
-    }
-
-    /** The verdict of a test that has passed. */
-    synchronized String conforms() {
-        return hasFindings ? "conforms apart from accepted findings" : "conforms";
-    }
-
-    /** The report of a test that was stopped early. */
-    synchronized ConformReport stopped() {
-        return report(
-                ConformReport.Verdict.UNDECIDED,
-                format(
-                        "undecided: stopped after %,d of %,d runs, none of which failed; seed %d, %.1f s",
-                        runs, options.runs(), options.seed(), seconds()));
-    }
-
-    /** The report of a test in which no run failed. */
-    synchronized ConformReport passed() {
-        String level = isExisting() && options.level() == Level.ALL
-                ? ""
-                : " at level " + options.level().label();
-        String tried = format(
-                "%s of %,d steps%s, seed %d, in %.1f s",
-                Plurals.of(runs, "runs"), options.steps(), level, options.seed(), seconds());
-        String wrong = wrong();
-        String missing = String.join(", no ", neverOccurred());
-        if (wrong != null) {
-            return report(
-                    ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: deviates: " + wrong + "; in " + tried);
-        }
-        return missing.isEmpty()
-                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + tried)
-                : report(
-                        ConformReport.Verdict.UNDECIDED,
-                        "undecided: no failure in " + tried + ", but there was no " + missing);
-    }
-
-    /** The report of {@link Conformance#cover} if no path failed. */
-    synchronized ConformReport covered(PathCover.Paths cover, int missing) {
-        String paths = format(
-                "all %,d steps that a server can take in %,d states of a cluster, on %,d paths with %,d steps"
-                        + " in total, in %.1f s",
-                cover.edges(), cover.states(), runs, steps, seconds());
-        return missing == 0
-                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": covers " + paths)
-                : report(
-                        ConformReport.Verdict.UNDECIDED,
-                        "undecided: the port never sent " + missing + " messages that were needed to test " + paths);
-    }
-
-    private ConformReport report(ConformReport.Verdict verdict, String text) {
-        return new ConformReport(
-                verdict, 0, text, runs == 0 ? List.of() : evidence(), List.of(), List.of(), null, totals());
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // that annotation would be a dependency
-    private static String format(String pattern, Object... values) {
-        return String.format(Locale.ROOT, pattern, values);
-    }
-
-    /** The actions and feature uses that every test should exercise, but this one did not. */
-    private List<String> neverOccurred() {
-        if (counts.lacksStates) {
-            return counts.applied == 0 ? List.of("applied value") : List.of();
-        }
-        List<Action> expected = new ArrayList<>(List.of(Action.START_ELECTION));
-        // An existing implementation may use other actions of AnyRaft.tla for its messages.
-        boolean hasMessages = options.nodes() != 1 && !isExisting();
-        if (hasMessages) {
-            expected.addAll(List.of(Action.HANDLE_REQUEST_VOTE, Action.HANDLE_REQUEST_VOTE_RESPONSE));
-        }
-        if (options.level() != Level.ELECTION) {
-            expected.add(Action.PROPOSE);
-            if (hasMessages) {
-                expected.addAll(List.of(
-                        Action.SEND_APPEND_ENTRIES,
-                        Action.HANDLE_APPEND_ENTRIES,
-                        Action.HANDLE_APPEND_ENTRIES_RESPONSE));
-            }
-        }
-        expected.removeIf(action -> evidence.byAction().getOrDefault(TraceAction.of(action), 0L) > 0);
-        Stream<Extra> unused =
-                requestedOptions().filter(extra -> !isExisting() && !counts.optionUses.containsKey(extra));
-        return Stream.concat(expected.stream().map(Action::label), unused.map(RunTotals::useOf))
-                .toList();
-    }
-
-    private Stream<Extra> requestedOptions() {
-        return Stream.of(Extra.values()).filter(options.extras()::contains);
-    }
-
-    /** Describes one use of an option. */
-    private static String useOf(Extra extra) {
-        return switch (extra) {
-            case MEMBERS -> "membership change";
-            case PRE_VOTE -> "election after a PreVote";
-            case CHECK_QUORUM -> "leader that stepped down without a quorum";
-            case TRANSFER -> "leadership transfer";
-            case READS -> "completed read";
-            case SNAPSHOTS -> "installed snapshot";
-        };
-    }
-
-    /** The coverage lines: what the runs did and did not test. */
-    private List<String> evidence() {
-        if (counts.lacksStates) {
-            return Stream.of(List.of(faults()), counts.checked.lines(), unchecked(), untestedFeatures())
-                    .flatMap(List::stream)
-                    .toList();
-        }
-        String spec = isExisting() && !options.strict()
-                ? "AnyRaft.tla"
-                : optionRuns.containsKey(PortCapabilities.MEMBERS) ? "RaftMembership.tla" : "Raft.tla";
-        List<String> lines = new ArrayList<>();
-        lines.add(format(
-                "checked against spec/%s: %,d events of %,d steps (%,.0f events per second)",
-                spec, evidence.events(), steps, evidence.events() / seconds()));
-        add(
-                lines,
-                "by action: ",
-                ", ",
-                evidence.byAction().entrySet().stream()
-                        .filter(action -> action.getValue() > 0)
-                        .map(action -> format("%s %,d", action.getKey().label(), action.getValue())));
-        add(
-                lines,
-                "safe differences from Raft.tla: ",
-                "; ",
-                evidence.choices().entrySet().stream()
-                        .sorted((a, b) ->
-                                Long.compare(b.getValue().count(), a.getValue().count()))
-                        .limit(MAX_CHOICES)
-                        .map(choice -> choice.getKey() + " ("
-                                + Plurals.of(choice.getValue().count(), "times") + ")"));
-        lines.add(faults());
-        lines.addAll(counts.checked.lines());
-        lines.addAll(unchecked());
-        lines.addAll(uncheckedSteps());
-        if (isExisting()) {
-            add(
-                    lines,
-                    "options: ",
-                    ", ",
-                    optionRuns.entrySet().stream()
-                            .map(option -> option.getKey() + " in " + Plurals.of(option.getValue(), "runs")));
-            // Runs with membership changes never compare matchIndex.
-            boolean hasFixedVoters = optionRuns.getOrDefault(PortCapabilities.MEMBERS, 0) < runs;
-            add(
-                    lines,
-                    "not checked, since the port does not report it: ",
-                    ", ",
-                    (hasFixedVoters ? Stream.of("votedFor", "matchIndex") : Stream.of("votedFor"))
-                            .filter(field -> evidence.checked().getOrDefault(field, 0L) == 0));
-            if (!options.extras().isEmpty()) {
-                lines.add("not tested: your port's other options; omit --with and --members to test all"
-                        + " that it declares");
-            }
-            if (!optionRuns.containsKey(PortCapabilities.SLICES)) {
-                lines.add("not tested: valid messages that your leader never sends; this needs the port option \""
-                        + PortCapabilities.SLICES + "\" and runs without membership changes");
-            }
-        } else {
-            addPortEvidence(lines, spec);
-        }
-        lines.addAll(untestedFeatures());
-        return lines;
-    }
-
-    /** A line listing the features that no run enabled, if any. Slices are reported separately. */
-    private List<String> untestedFeatures() {
-        List<String> untested = new ArrayList<>(isExisting() ? PortCapabilities.NAMES : Extra.NAMES);
-        untested.removeAll(isExisting() ? optionRuns.keySet() : Extra.names(options.extras()));
-        untested.remove(PortCapabilities.NOT_ALONE);
-        if (!counts.lacksStates) {
-            untested.remove(PortCapabilities.SLICES);
-        }
-        return untested.isEmpty()
-                ? List.of()
-                : List.of("not tested, since no run enabled them: " + String.join(", ", untested));
-    }
-
-    private String faults() {
-        return format(
-                "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
-                counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times"));
-    }
-
-    /** A line counting the runs in which an accepted finding ended trace validation, if any. */
-    synchronized List<String> uncheckedSteps() {
-        return counts.partlyValidated == 0
-                ? List.of()
-                : List.of("not checked: individual steps after a finding, in " + format("%,d", counts.partlyValidated)
-                        + " of " + Plurals.of(runs, "runs"));
-    }
-
-    /** The checks that were skipped because the adapter reports too little, and how to enable them. */
-    synchronized List<String> unchecked() {
-        List<String> lines = new ArrayList<>();
-        // A recovery commits a client's value.
-        boolean shouldHaveApplied = counts.recoveries > 0 && options.level() != Level.ELECTION;
-        if (shouldHaveApplied && !counts.hasAppliedValue && counts.protocol == PortCapabilities.PROTOCOL) {
-            lines.add("not checked: state machines, because no server reported that it applied a committed value");
-        }
-        if (!counts.lacksStates || !advises) {
-            return lines;
-        }
-        if (counts.describedMessages == 0) {
-            lines.add("checked: only client-visible behavior. Describe messages and writes with \"is\" to"
-                    + " check the safety rules, which find rarer bugs");
-        } else if (counts.describedLogs == 0) {
-            lines.add("checked: client-visible behavior, and the vote and leader rules. Describe log writes"
-                    + " with \"is\" to check the other three rules");
-        }
-        lines.add("not checked: individual steps, which show where a bug begins. They need \"is\", and a"
-                + " \"state\" with currentTerm, role and commitIndex");
-        return lines;
-    }
-
-    private void addPortEvidence(List<String> lines, String spec) {
-        List<Branch> missing = evidence.neverTaken();
-        int all = evidence.branches().size();
-        lines.add("branches of " + spec + " taken: " + (all - missing.size()) + " of " + all
-                + (missing.isEmpty() || missing.size() > MAX_UNTAKEN_BRANCHES
-                        ? ""
-                        : missing.stream()
-                                .map(branch -> branch.operator() + " at " + branch.location())
-                                .collect(Collectors.joining(", ", "; not ", ""))));
-        lines.add(format(
-                "timer-driven runs: %,d elections and %,d heartbeats on time; %s repeated, with identical output",
-                elections, counts.heartbeats, Plurals.of(repeated, "runs")));
-        add(
-                lines,
-                "options: ",
-                ", ",
-                requestedOptions()
-                        .map(extra -> format("%s %,d", extra.label(), counts.optionUses.getOrDefault(extra, 0))));
-        List<String> unchecked = new ArrayList<>(TraceEvent.STATE_FIELDS);
-        unchecked.removeIf(field -> evidence.checked().getOrDefault(field, 0L) > 0);
-        if (counts.applied == 0 && options.level() != Level.ELECTION) {
-            unchecked.add("apply");
-        }
-        lines.add("not checked, since the port does not report it: "
-                + (unchecked.isEmpty() ? "nothing" : String.join(", ", unchecked)));
-        if (counts.protocol == 1) {
-            lines.add("terms above " + Answer.GREATEST_IN_1
-                    + " were not tested; if the port supports them, add \"protocol\":2 to its start response");
-        }
-    }
-
-    /** Adds a line with a list, unless that is empty. */
-    private static void add(List<String> lines, String title, String separator, Stream<String> items) {
-        String list = items.collect(Collectors.joining(separator));
-        if (!list.isEmpty()) {
-            lines.add(title + list);
-        }
+    /** A consistent snapshot for a report. The flags are those of {@link RunSummary}. */
+    synchronized RunSummary summary(boolean hasFindings, boolean advises) {
+        RunCounts copy = new RunCounts();
+        copy.add(counts);
+        return new RunSummary(
+                options, totals(), copy, evidence, new TreeMap<>(optionRuns), elections, wrong(), hasFindings, advises);
     }
 }

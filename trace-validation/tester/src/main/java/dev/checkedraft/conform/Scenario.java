@@ -241,7 +241,7 @@ final class Scenario {
         if (!leads()) {
             return;
         } else if (request == Request.VALUE) {
-            pendingValue = "w" + run.checker.step(); // equal values would hide a loss
+            pendingValue = "w" + run.context.step(); // equal values would hide a loss
             network.submit(new Propose(phase.leader(), pendingValue));
         } else if (request == Request.COMMIT) {
             prepareChange();
@@ -500,7 +500,7 @@ final class Scenario {
     private boolean hasPendingValue() {
         if (run.counts.applied > applied && !pendingValue.isEmpty()) {
             applied = run.counts.applied;
-            boolean isApplied = run.history.upTo(run.checker.step()).stream()
+            boolean isApplied = run.history.upTo(run.context.step()).stream()
                     .anyMatch(event -> event.applied.stream()
                             .anyMatch(value -> value.value().equals(pendingValue)));
             pendingValue = isApplied ? "" : pendingValue;

@@ -67,7 +67,7 @@ final class ScenarioElections {
         }
         contacted = run.leads(candidate) ? contacted : campaign(phase, hasLeases, afterTimeout);
         boolean hasFailed = !run.leads(candidate) && phase.election() != Election.RESPONSES_HELD;
-        if (hasFailed && !hasLeases && (run.checker.hasStates() ? canWin(candidate) : rng.chance(0.3))) {
+        if (hasFailed && !hasLeases && (run.context.hasStates() ? canWin(candidate) : rng.chance(0.3))) {
             contacted = campaign(phase, true, afterTimeout);
             hasLeases = run.leads(candidate);
         }

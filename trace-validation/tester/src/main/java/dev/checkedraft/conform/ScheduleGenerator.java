@@ -54,12 +54,13 @@ public final class ScheduleGenerator {
      */
     public Sample generate(long seed) {
         try (TestCluster cluster = clusters.get()) {
+            RunPlanner planner = new RunPlanner(cluster);
             RandomRun plan = RandomRun.any(options.withSeed(seed), new Rng(seed), false);
-            RunResult run = cluster.run(plan);
+            RunResult run = planner.run(plan);
             FailureLog log = new FailureLog(options);
             log.add(0, run);
             if (!log.hasEnded()) {
-                cluster.followUpRuns(plan, run).forEach(further -> log.add(0, further));
+                planner.followUpRuns(plan, run).forEach(further -> log.add(0, further));
             }
             for (FailedRun failed : log.findings()) {
                 if (options.acceptance().fails(failed.failure())) {

@@ -41,7 +41,7 @@ final class ScheduleReplay {
     }
 
     void repeat(TestCluster cluster) throws InterruptedException {
-        boolean isExisting = result.counts().protocol == PortCapabilities.PROTOCOL;
+        boolean isExisting = result.counts().isExisting();
         while (result.failure() == null
                 && !result.findings().isOver()
                 && (replays <= cluster.tries()
@@ -57,11 +57,11 @@ final class ScheduleReplay {
     }
 
     private static List<?> trace(RunResult run) {
-        return run.checker().hasStates() ? List.copyOf(run.checker().events()) : run.stepTexts();
+        return run.context().hasStates() ? List.copyOf(run.checker().events()) : run.stepTexts();
     }
 
     private boolean isNondeterministic() {
-        return result.counts().protocol == PortCapabilities.PROTOCOL && traces.size() > 1;
+        return result.counts().isExisting() && traces.size() > 1;
     }
 
     /** The replay that failed. If none did, the first in which all decisions had an effect, or else the first. */
@@ -128,7 +128,7 @@ final class ScheduleReplay {
                             && !(input instanceof Decision.Heartbeat));
             if (needed) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
-                if (run.counts().protocol == PortCapabilities.PROTOCOL
+                if (run.counts().isExisting()
                         && decision instanceof Decision.ChangeVoters change
                         && change.names().size() == 1
                         && !schedule.setup().options().contains(PortCapabilities.ONE_VOTER)) {

@@ -2,7 +2,6 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
@@ -118,7 +117,7 @@ final class Shrinker {
         best = failing;
         costLimit = cluster.cost() + budget;
         Minimizer.Trial trial = candidate -> attempt(runner, candidate);
-        if (best.counts().protocol == PortCapabilities.PROTOCOL) {
+        if (best.counts().isExisting()) {
             removeIdleTicks(trial);
         }
         Minimizer.minimize(

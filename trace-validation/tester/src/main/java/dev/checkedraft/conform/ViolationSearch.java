@@ -33,6 +33,7 @@ final class ViolationSearch {
     private static final int DIRECTED_INTERVAL = 8;
 
     private final TestCluster cluster;
+    private final RunPlanner planner;
     private final ConformOptions options;
     private final Rng rng;
     /** A separate generator, so that the other runs do not depend on which directed scenarios are supported. */
@@ -55,6 +56,7 @@ final class ViolationSearch {
 
     ViolationSearch(TestCluster cluster, ConformOptions options) {
         this.cluster = cluster;
+        this.planner = new RunPlanner(cluster);
         this.options = options;
         this.rng = new Rng(options.seed());
         this.directedRng = new Rng(~options.seed());
@@ -143,7 +145,7 @@ final class ViolationSearch {
     }
 
     private @Nullable RunResult directedRun() throws InterruptedException {
-        TestCluster.DirectedRun drawn = cluster.drawDirectedRun(directedRng);
+        RunPlanner.DirectedRun drawn = planner.drawDirectedRun(directedRng);
         if (drawn == null) {
             return null;
         }
@@ -165,14 +167,14 @@ final class ViolationSearch {
         } else if (runs > SIMPLE_RUNS && rng.chance(0.02)) {
             // An ordinary random run, in place of those that the test skipped by ending early.
             RandomRun plan = RandomRun.any(options, rng, false);
-            Setup setup = cluster.setup(plan);
+            Setup setup = planner.setup(plan);
             return collectPrefixes(cluster.executeWithoutSpecCheck(setup, plan.steps(setup, cluster.isPort())), 0);
         }
         return newScenario();
     }
 
     private RunResult newScenario() throws InterruptedException {
-        Setup drawn = cluster.scenarioSetup(rng);
+        Setup drawn = planner.scenarioSetup(rng);
         Setup setup = isTooLarge(drawn) ? drawn.with(3, drawn.maxEntries()) : drawn;
         Scheduler scenario = run -> scenario(run).play();
         // Only trace validation finds new deviations, but it makes a run several times slower.

@@ -50,6 +50,7 @@ public final class ClusterRun implements Cluster {
     public static final String STUCK_ALONE = "StuckAlone";
 
     public final Level level;
+    public final RunContext context;
     public final SpecChecker checker;
     public final RunFindings findings;
     public final RunMonitor monitor;
@@ -76,18 +77,26 @@ public final class ClusterRun implements Cluster {
     private int suspect = 0;
 
     /** @param killsProcess decides for each crash whether it kills the process, or only stops the node within it */
-    public ClusterRun(Setup setup, Level level, Adapter adapter, SpecChecker checker, BooleanSupplier killsProcess) {
+    public ClusterRun(
+            Setup setup,
+            Level level,
+            Adapter adapter,
+            SpecChecker.Spec spec,
+            RunFindings findings,
+            BooleanSupplier killsProcess) {
         this.setup = setup;
         this.level = level;
         this.adapter = adapter;
-        this.checker = checker;
-        this.history = checker.history();
+        this.context = new RunContext(findings);
+        this.checker = new SpecChecker(spec, context);
+        this.history = context.history;
         this.initialVoters = setup.firstVoters();
         this.killsProcess = killsProcess;
         this.options = adapter.options(setup);
         this.network = new RunNetwork(setup.nodes());
-        this.findings = checker.findings();
-        this.monitor = new RunMonitor(setup.nodes(), options.contains(Extra.SNAPSHOTS.label()), checker);
+        this.findings = findings;
+        this.monitor =
+                new RunMonitor(setup.nodes(), options.contains(Extra.SNAPSHOTS.label()), context, checker.isEnabled());
     }
 
     /**
@@ -112,15 +121,15 @@ public final class ClusterRun implements Cluster {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            findings.end(diagnose(checker.failed(e).failure(), processes));
+            findings.end(diagnose(context.failed(e).failure(), processes));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             // Without trace validation, nodes can reach impossible states that the schedulers cannot handle.
             if (checker.isValidating() && findings.all().isEmpty()) {
                 throw e;
             }
             String text =
-                    "internal tester error, perhaps caused by an invalid state of " + checker.activeNode() + ": " + e;
-            findings.end(checker.failed(Failure.Kind.UNDECIDED, text).failure().named(Failure.INCOMPLETE));
+                    "internal tester error, perhaps caused by an invalid state of " + context.activeNode() + ": " + e;
+            findings.end(context.failed(Failure.Kind.UNDECIDED, text).failure().named(Failure.INCOMPLETE));
         } finally {
             nodes.forEach(DrivenNode::stop);
         }
@@ -132,25 +141,25 @@ public final class ClusterRun implements Cluster {
                 .toList();
         LinkedSchedule schedule =
                 new LinkedSchedule(setup, records.stream().map(StepRecord::item).toList());
-        return new RunResult(schedule, records, findings.worst(), checker, conversations, answers, counts, history);
+        return new RunResult(schedule, records, findings.worst(), checker, conversations, answers, counts, context);
     }
 
     /** Finishes each node, and fails if one has written unsolicited output. */
     private void finish(List<DrivenProcess> processes) throws InterruptedException {
-        String last = checker.activeNode();
+        String last = context.activeNode();
         for (DrivenNode node : nodes) {
-            checker.setActiveNode(node.name);
+            context.setActiveNode(node.name);
             if (!processes.isEmpty()) {
                 processes.get(node.number - 1).checkQuiet();
             }
             node.finish();
         }
-        checker.setActiveNode(last);
+        context.setActiveNode(last);
     }
 
     /** Finds the real cause of a fatal failure. After a process failure, adds stderr and kills all processes. */
     private Failure diagnose(Failure found, List<DrivenProcess> processes) throws InterruptedException {
-        int active = NodeIds.number(checker.activeNode());
+        int active = NodeIds.number(context.activeNode());
         Failure failure = active > 0 ? node(active).confirm(found) : found;
         if (active > 0 && failure.kind().isOfTheProcess() && !processes.isEmpty()) {
             failure = failure.with(processes.get(active - 1).lastWords());
@@ -170,7 +179,7 @@ public final class ClusterRun implements Cluster {
 
     private void endIfOver() {
         if (suspect == 0 && !findings.all().isEmpty()) {
-            suspect = NodeIds.number(checker.activeNode());
+            suspect = NodeIds.number(context.activeNode());
         }
         if (findings.isOver()) {
             throw new RunEnded();
@@ -184,10 +193,10 @@ public final class ClusterRun implements Cluster {
         }
         Failure last = findings.all().get(findings.all().size() - 1);
         if (suspect > 0 && !last.kind().isOfTheProcess()) {
-            String active = checker.activeNode();
-            checker.setActiveNode(NodeIds.name(suspect));
+            String active = context.activeNode();
+            context.setActiveNode(NodeIds.name(suspect));
             last = diagnose(findings.all().get(0), processes);
-            checker.setActiveNode(last.kind() == Failure.Kind.UNASKED ? NodeIds.name(suspect) : active);
+            context.setActiveNode(last.kind() == Failure.Kind.UNASKED ? NodeIds.name(suspect) : active);
         }
         if (last.kind() == Failure.Kind.UNASKED) {
             findings.replaceAll(last);
@@ -217,14 +226,14 @@ public final class ClusterRun implements Cluster {
     /** Runs a node action and records it in the history, even if it throws. */
     private boolean recordEvent(
             DrivenNode node, @Nullable Decision decision, @Nullable NetworkMessage message, BooleanSupplier action) {
-        history.begin(checker.step(), node, decision, message);
+        history.begin(context.step(), node, decision, message);
         int sentBefore = network.sent.size();
         try {
             return action.getAsBoolean();
         } finally {
             history.end();
             for (NetworkMessage sent : network.sent.subList(sentBefore, network.sent.size())) {
-                sent.maxSnapshotIndex = monitor.machines.reach(sent.from());
+                sent.maxSnapshotIndex = monitor.machines.maxSnapshotIndex(sent.from());
             }
         }
     }
@@ -320,7 +329,7 @@ public final class ClusterRun implements Cluster {
         }
         Decision decision = message == null ? step.decision() : step.decision().about(message.ref());
         int before = records.size();
-        checker.beginStep(before + 1);
+        context.beginStep(before + 1);
         StepRecord stepRecord = new StepRecord(step.id(), decision, message);
         record = stepRecord;
         boolean applies = true;
@@ -380,7 +389,7 @@ public final class ClusterRun implements Cluster {
         Input input = input(decision);
         if (decision instanceof Restart) {
             network.drop(inFlight -> adapter.hasOrderedLinks() && inFlight.to() == node.number);
-            checker.setActiveNode(node.name);
+            context.setActiveNode(node.name);
             node.restart();
             return true;
         }
@@ -459,7 +468,9 @@ public final class ClusterRun implements Cluster {
         isRecovering = false;
         records.subList(before, records.size()).clear();
         record = stepRecord;
+        history.mergeSteps(before + 1);
         checker.mergeSteps(before + 1);
+        context.beginStep(before + 1);
         // A replay may recover in a different number of substeps, so later steps must not refer to them.
         network.mergeSteps(sentBefore, stepRecord.id);
         lastStepId = idsBefore;
@@ -467,8 +478,8 @@ public final class ClusterRun implements Cluster {
             return; // a port need not report its state, so only trace validation shows whether it has recovered
         } else if (stall != null) {
             Failure failure =
-                    checker.failed(Failure.Kind.STUCK, stall, check.diagnose()).failure();
-            boolean neverLeadsAlone = setup.nodes() == 1 && (check.leader() == 0 || !checker.hasStates());
+                    context.failed(Failure.Kind.STUCK, stall, check.diagnose()).failure();
+            boolean neverLeadsAlone = setup.nodes() == 1 && (check.leader() == 0 || !context.hasStates());
             throw new NonConformance(
                     neverLeadsAlone
                             ? failure.named(STUCK_ALONE)
@@ -528,7 +539,7 @@ public final class ClusterRun implements Cluster {
 
     /** A node that lacks the last applied value but could probably win an election; 0 if there is none. */
     public int candidateWithoutLastValue() {
-        for (DrivenNode node : counts.describedLogs == 0 && !checker.hasStates() ? List.<DrivenNode>of() : nodes) {
+        for (DrivenNode node : counts.describedLogs == 0 && !context.hasStates() ? List.<DrivenNode>of() : nodes) {
             if (!node.isWitness()
                     && !monitor.machines.hasLastValue(node.log())
                     && node.voters()

@@ -24,7 +24,7 @@ record Deviation(
         Explanation explanation,
         Advice advice,
         @Nullable NetworkMessage arriving) {
-    Failure toFailure(SpecChecker checker, int step) {
+    Failure toFailure(SpecChecker checker, RunHistory history, int step) {
         NetworkMessage handled = handled();
         boolean isSnapshot = handled != null && handled.isSnapshot();
         Function<SentMessage, String> location = sent -> "step "
@@ -35,9 +35,7 @@ record Deviation(
         if (reason == null) {
             // The spec merges equal messages and expands snapshots, so prefer the network's record.
             details.addAll(explanation.details(
-                    handled == null
-                            ? location
-                            : sent -> "step " + checker.history().stepOf(handled),
+                    handled == null ? location : sent -> "step " + history.stepOf(handled),
                     sent -> isSnapshot ? String.valueOf(handled) : sent.text()));
             details.addAll(explanation.alternatives(location));
         }

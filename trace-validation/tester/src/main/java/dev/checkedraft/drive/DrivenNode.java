@@ -36,8 +36,7 @@ public abstract class DrivenNode {
      * Handles an input. Returns false if the input is not applicable in the node's state.
      *
      * @param message the delivered message; null for other inputs
-     * @param decision the input, or a crash during it. In that case the run calls {@link #crash} if the node is still
-     *     up
+     * @param decision the input, or a crash during it. The run then calls {@link #crash} if the node is up
      */
     protected abstract boolean handle(Input input, @Nullable NetworkMessage message, Decision decision);
 

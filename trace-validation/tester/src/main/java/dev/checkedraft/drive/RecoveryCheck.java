@@ -81,7 +81,7 @@ final class RecoveryCheck {
         firstMessage = run.messages().size();
         String missing = isPort ? progress.settle(ticks, "after the last fault") : null;
         if (missing == null) {
-            missing = run.checker.hasStates() ? commitProposal(progress, ticks) : applyProposal(progress, ticks);
+            missing = run.context.hasStates() ? commitProposal(progress, ticks) : applyProposal(progress, ticks);
         }
         missing = missing == null && isPort ? progress.settle(ticks, "after a proposal") : missing;
         missing = missing == null ? progress.endlessMessages() : missing;
@@ -90,7 +90,7 @@ final class RecoveryCheck {
 
     /** Explains a stall: its likely cause, if clear, and an existing implementation's final server states. */
     List<String> diagnose() {
-        if (!run.checker.hasStates()) {
+        if (!run.context.hasStates()) {
             return repeatedMessages();
         }
         // StallDiagnosis cannot interpret an existing implementation's native messages for these features.

@@ -1,6 +1,7 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.rules.Checked;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -47,6 +48,11 @@ public final class RunCounts {
 
     /** An election timeout that fired, with the ticks since the timer's last reset. */
     public record ElapsedTimeout(int node, int ticks) {}
+
+    /** Whether the nodes are known to be an existing implementation. False until they have started. */
+    public boolean isExisting() {
+        return protocol == PortCapabilities.PROTOCOL;
+    }
 
     public void used(Extra option) {
         optionUses.merge(option, 1, Integer::sum);

@@ -29,7 +29,7 @@ public record RunResult(
         List<Conversation> conversations,
         List<Answer> answers,
         RunCounts counts,
-        RunHistory history) {
+        RunContext context) {
 
     public Setup setup() {
         return schedule.setup();
@@ -46,14 +46,18 @@ public record RunResult(
 
     public List<StepRecord.Line> lines() {
         Map<Integer, Integer> firstArrivals = new HashMap<>();
-        history.duplicateDeliveries().forEach((event, first) -> firstArrivals.put(event.step(), first));
+        history().duplicateDeliveries().forEach((event, first) -> firstArrivals.put(event.step(), first));
         return IntStream.range(0, records.size())
                 .mapToObj(k -> records.get(k).line(firstArrivals.getOrDefault(k + 1, 0)))
                 .toList();
     }
 
+    public RunHistory history() {
+        return context.history;
+    }
+
     public RunFindings findings() {
-        return checker.findings();
+        return context.findings;
     }
 
     /** This run truncated at one of its findings. */
@@ -67,11 +71,11 @@ public record RunResult(
                 conversations,
                 answers,
                 counts,
-                history);
+                context);
     }
 
     /** A copy with a different failure. */
     public RunResult with(@Nullable Failure other) {
-        return new RunResult(schedule, records, other, checker, conversations, answers, counts, history);
+        return new RunResult(schedule, records, other, checker, conversations, answers, counts, context);
     }
 }

@@ -40,14 +40,12 @@ public final class SpecChecker implements TraceSink {
     }
 
     private final Spec spec;
+    private final RunContext context;
     private final RunFindings findings;
     /** The divergences so far; null if validation ends at the first. */
     private @Nullable DivergenceLog divergences = null;
     /** False once validation has ended. */
     private boolean isValidating;
-
-    /** Whether the nodes report the states without which their steps cannot be traced. */
-    private boolean hasStates = true;
 
     /** Null until the run has a header. */
     private @Nullable TraceValidator validator = null;
@@ -60,8 +58,6 @@ public final class SpecChecker implements TraceSink {
     /** The reported divergences, kept so that their text can be regenerated when steps are renumbered. */
     private final List<Deviation> deviations = new ArrayList<>();
 
-    private final RunHistory history = new RunHistory();
-
     /** The coverage up to the last time that validation resumed. */
     private Evidence earlierEvidence = Evidence.NONE;
 
@@ -70,15 +66,10 @@ public final class SpecChecker implements TraceSink {
     /** For each event, the number of its step. */
     private final List<Integer> steps = new ArrayList<>();
 
-    /** The number of the current step in the run; 0 before the first. */
-    private int step = 0;
-
-    /** The name of the node that received the last input; empty if none did. */
-    private String activeNode = "";
-
-    public SpecChecker(Spec spec, RunFindings findings) {
+    public SpecChecker(Spec spec, RunContext context) {
         this.spec = spec;
-        this.findings = findings;
+        this.context = context;
+        this.findings = context.findings;
         this.isValidating = spec != Spec.NONE;
     }
 
@@ -96,7 +87,7 @@ public final class SpecChecker implements TraceSink {
 
     /** Whether events are recorded. Recording outlasts validation, so that the whole run can be rendered. */
     public boolean isTracing() {
-        return isEnabled() && hasStates;
+        return isEnabled() && context.hasStates();
     }
 
     /** False in runs that look only for safety violations. */
@@ -104,18 +95,8 @@ public final class SpecChecker implements TraceSink {
         return spec != Spec.NONE;
     }
 
-    /** Turns the trace off, before it starts, because the nodes report no states. Their roles and terms are then guesses. */
-    public void goWithoutStates() {
-        hasStates = false;
-        isValidating = false;
-    }
-
-    public boolean hasStates() {
-        return hasStates;
-    }
-
     public boolean isValidating() {
-        return isValidating;
+        return isValidating && context.hasStates();
     }
 
     /**
@@ -136,11 +117,11 @@ public final class SpecChecker implements TraceSink {
         try {
             return isTracing() ? check.get() : null;
         } catch (RunAborted e) {
-            endValidation(failed(e).failure());
+            endValidation(context.failed(e).failure());
         } catch (NonConformance e) {
             endValidation(e.failure());
         } catch (IllegalArgumentException e) {
-            endValidation(failed(RunAborted.misbehaved(
+            endValidation(context.failed(RunAborted.misbehaved(
                             "reports a value that is invalid in the trace format: " + e.getMessage()))
                     .failure());
         } catch (IllegalStateException | IndexOutOfBoundsException e) {
@@ -170,10 +151,6 @@ public final class SpecChecker implements TraceSink {
         advisor = function;
     }
 
-    RunHistory history() {
-        return history;
-    }
-
     /** Whether only steps of Raft.tla are accepted. */
     public boolean isStrict() {
         return spec == Spec.RAFT;
@@ -187,35 +164,11 @@ public final class SpecChecker implements TraceSink {
         return current;
     }
 
-    RunFindings findings() {
-        return findings;
-    }
-
-    /** Sets the step to which the following events belong. */
-    void beginStep(int number) {
-        step = number;
-    }
-
-    /** Merges all later steps into this one, which becomes the current step. */
+    /** Attributes the events and findings of all later steps to this one. */
     void mergeSteps(int number) {
         steps.replaceAll(later -> Math.min(later, number));
-        history.mergeSteps(number);
+
         findings.mergeSteps(number, this::renumbered);
-        beginStep(number);
-    }
-
-    /** The number of the current step. */
-    public int step() {
-        return step;
-    }
-
-    /** Sets the node that receives the next input. Later failures are attributed to it. */
-    public void setActiveNode(String node) {
-        activeNode = node;
-    }
-
-    public String activeNode() {
-        return activeNode;
     }
 
     /** All events of the run, including one that is not a step of the spec. */
@@ -245,12 +198,12 @@ public final class SpecChecker implements TraceSink {
         try {
             accepted = !isValidating || validator().feed(event, new TraceLocation("event", events.size()));
         } catch (IllegalArgumentException e) {
-            throw failed(
+            throw context.failed(
                     Failure.Kind.MISBEHAVED,
                     event.node() + " reported an event that is invalid in the trace format: " + e.getMessage());
         }
         events.add(event);
-        steps.add(step);
+        steps.add(context.step());
         DivergenceLog log = divergences;
         while (!accepted && isValidating) {
             if (log != null && validator().verdict() instanceof Verdict.Diverged diverged) {
@@ -291,14 +244,14 @@ public final class SpecChecker implements TraceSink {
                     ? Advice.instead(
                             "Raft.tla has no such step; to check against AnyRaft.tla instead, omit --strict", List.of())
                     : advisor.apply(divergence, explanation);
-            Deviation deviation = new Deviation(event, explanation, advice, history.arriving());
+            Deviation deviation = new Deviation(event, explanation, advice, context.history.arriving());
             deviations.add(deviation);
-            return deviation.toFailure(this, step);
+            return deviation.toFailure(this, context.history, context.step());
         } else if (verdict instanceof Verdict.Unsafe unsafe) {
             return new Failure(
                     Failure.Kind.DIVERGED,
                     Grade.DEVIATES,
-                    step,
+                    context.step(),
                     event.action(),
                     unsafe.property(),
                     unsafe.text(),
@@ -306,7 +259,7 @@ public final class SpecChecker implements TraceSink {
         }
         String text = event.node() + " " + event.action().label()
                 + ": too many spec states are consistent with the run so far, so this cannot be checked";
-        return new Failure(Failure.Kind.UNDECIDED, step, text, List.of());
+        return new Failure(Failure.Kind.UNDECIDED, context.step(), text, List.of());
     }
 
     /** Regenerates a finding's text with the current step numbers. */
@@ -315,30 +268,15 @@ public final class SpecChecker implements TraceSink {
                 .filter(deviation -> failure.kind() == Failure.Kind.DIVERGED
                         && deviation.explanation().name().equals(failure.name()))
                 .findFirst()
-                .map(deviation -> deviation.toFailure(this, failure.step()))
+                .map(deviation -> deviation.toFailure(this, context.history, failure.step()))
                 .orElse(failure);
     }
 
     /** The failure for a read that misses committed entries. */
     public NonConformance staleRead(TraceAction answer, String why) {
         String property = ReadSafety.property(answer);
-        String text = activeNode + " " + answer.label() + ": " + property + " does not hold: " + why;
+        String text = context.activeNode() + " " + answer.label() + ": " + property + " does not hold: " + why;
         return new NonConformance(
-                new Failure(Failure.Kind.DIVERGED, Grade.DEVIATES, step, answer, property, text, List.of()));
-    }
-
-    /** A failure at the current step. */
-    public NonConformance failed(Failure.Kind kind, String text) {
-        return failed(kind, text, List.of());
-    }
-
-    /** A failure of the node that received the last input. */
-    public NonConformance failed(RunAborted aborted, String... details) {
-        return failed(aborted.kind(), activeNode + " " + aborted.getMessage(), List.of(details));
-    }
-
-    /** A failure at the current step, with more lines of explanation. */
-    public NonConformance failed(Failure.Kind kind, String text, List<String> details) {
-        return new NonConformance(new Failure(kind, step, text, details));
+                new Failure(Failure.Kind.DIVERGED, Grade.DEVIATES, context.step(), answer, property, text, List.of()));
     }
 }

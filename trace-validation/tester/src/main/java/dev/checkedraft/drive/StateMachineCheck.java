@@ -10,9 +10,7 @@ import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.schedule.NodeIds;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,61 +65,21 @@ public final class StateMachineCheck {
     private record Read(int node, long needed) {}
 
     private final Map<String, Read> reads = new HashMap<>();
-    /** Whether nodes may load snapshots. */
-    private boolean hasSnapshots;
-
-    private boolean hidesSnapshots = false;
-    /** For each node, the last index of any snapshot that it may have loaded, as far as descriptions show that. */
-    private final long[] snapshotEnds;
-    /** For each node, the ends of the snapshots that have arrived, except those that it has rejected for their terms. */
-    private final Map<Integer, List<Long>> offers = new HashMap<>();
-    /** For each node, the last index that a message without a description may have brought. */
-    private final long[] hiddenEnds;
-    /** For each node, the last index that any message may have brought in a snapshot, even in a rejected one. */
-    private final long[] arrivedEnds;
 
     private final Checked checked = new Checked();
 
     final CommittedLog committedLog = new CommittedLog();
-
-    /** For each node, the snapshots that it has installed, and that its state machine may not have loaded yet. */
-    private final Map<Integer, List<Snapshot>> installed = new HashMap<>();
-
-    /** @param committed the node's commit index before; values up to there may still wait to be applied */
-    private record Snapshot(long index, long committed) {}
+    public final SnapshotBounds snapshots;
 
     public StateMachineCheck(int nodes, boolean hasSnapshots) {
-        this.hasSnapshots = hasSnapshots;
+        snapshots = new SnapshotBounds(hasSnapshots);
         highest = new long[nodes + 1];
         last = new long[nodes + 1];
         highestValue = new long[nodes + 1];
-        snapshotEnds = new long[nodes + 1];
-        hiddenEnds = new long[nodes + 1];
-        arrivedEnds = new long[nodes + 1];
-    }
-
-    /** A node has written a snapshot, although the run may not have asked for any. */
-    public void expectSnapshots() {
-        hasSnapshots = true;
-    }
-
-    /** Nodes may load snapshots without any sign of that, since they report no states. */
-    public void expectHiddenSnapshots() {
-        hasSnapshots = true;
-        hidesSnapshots = true;
-    }
-
-    public boolean hasSnapshots() {
-        return hasSnapshots;
     }
 
     Checked checked() {
         return checked;
-    }
-
-    /** A node's state machine may get the values up to an index without applying them, as from a snapshot. */
-    public void mayHave(int node, long index) {
-        snapshotEnds[node] = Math.max(snapshotEnds[node], index);
     }
 
     /** Records a value that a durable state machine may have applied just before a crash. */
@@ -129,39 +87,11 @@ public final class StateMachineCheck {
         highest[node] = Math.max(highest[node], index);
     }
 
-    /** A snapshot up to an index arrives at a node. */
-    void isOffered(int node, long index) {
-        offers.computeIfAbsent(node, first -> new ArrayList<>()).add(index);
-        arrivedEnds[node] = Math.max(arrivedEnds[node], index);
-    }
-
-    /** The node rejects that snapshot, because its sender's term is over. */
-    void refuses(int node, long index) {
-        offers.computeIfAbsent(node, first -> new ArrayList<>()).remove(Long.valueOf(index));
-    }
-
-    /** The end of the longest snapshot that has arrived at a node, and ends before an index. */
-    private long offeredBefore(int node, long index) {
-        return offers.getOrDefault(node, List.of()).stream()
-                .filter(end -> end < index)
-                .reduce(0L, Math::max);
-    }
-
-    /** The last index that a node's state machine may ever have had. No snapshot that it sends now has more. */
-    long reach(int node) {
-        long known = Math.max(highest[node], snapshotEnds[node]);
-        return Math.max(known, Math.max(offeredBefore(node, Long.MAX_VALUE), hiddenEnds[node]));
-    }
-
-    /** A node gets a message that may be a snapshot, up to the {@link #reach} of its sender. */
-    void mayGetSnapshot(int node, long reach) {
-        hiddenEnds[node] = Math.max(hiddenEnds[node], reach);
-        arrivedEnds[node] = Math.max(arrivedEnds[node], reach);
-    }
-
-    /** No snapshot that a node has got has a value beyond this index. */
-    public long arrivedEnd(int node) {
-        return arrivedEnds[node];
+    /** An upper bound on the last index of any snapshot that a node could send now. */
+    long maxSnapshotIndex(int node) {
+        SnapshotBounds.Node bounds = snapshots.of(node);
+        long known = Math.max(highest[node], bounds.persisted);
+        return Math.max(known, Math.max(bounds.offeredBefore(Long.MAX_VALUE), bounds.hidden));
     }
 
     /** The last index at which any node has applied a client's value; 0 if there is none. */
@@ -183,7 +113,7 @@ public final class StateMachineCheck {
     public void restarted(int node) {
         last[node] = 0;
         highestValue[node] = 0;
-        installed.remove(node);
+        snapshots.onRestart(node);
     }
 
     /** Records that a node's state machine starts with exactly the values up to this index. */
@@ -191,117 +121,145 @@ public final class StateMachineCheck {
         highest[node] = index;
     }
 
-    /**
-     * The node installed a snapshot, which includes everything up to this index. Its state machine may first apply values
-     * that were committed before. If it had applied more, it may keep its state, or go back to the snapshot and apply
-     * the later values again.
-     */
-    public void tookSnapshot(int node, long index, long committedBefore) {
+    /** Records an installed snapshot. The state machine may first apply the entries up to {@code committedBefore}. */
+    public void onSnapshotInstall(int node, long index, long committedBefore) {
         highest[node] = Math.max(highest[node], index);
-        installed.computeIfAbsent(node, first -> new ArrayList<>()).add(new Snapshot(index, committedBefore));
-    }
-
-    /** The index after which a node's state machine continues with this one. Forgets the snapshots that it has loaded. */
-    private long continuesAfter(int node, long index) {
-        long before = last[node];
-        Iterator<Snapshot> snapshots = installed.getOrDefault(node, List.of()).iterator();
-        while (snapshots.hasNext()) {
-            Snapshot snapshot = snapshots.next();
-            if (before < index && index <= Math.min(snapshot.index, snapshot.committed)) {
-                break;
-            }
-            before = index <= before ? snapshot.index : Math.max(before, snapshot.index);
-            snapshots.remove();
-        }
-        return before;
+        snapshots.onInstall(node, index, committedBefore);
     }
 
     /**
      * Checks an applied value. Returns null if nothing is wrong.
      *
-     * @param value null if the node says that it has gone past the index without applying anything
+     * @param value null if the node reports that it skipped the index
      */
     public @Nullable Problem onApply(int node, long index, @Nullable String value, long commitIndex) {
-        long before = continuesAfter(node, index);
-        // After a start, a state machine may be durable, or be restored from a snapshot of its own.
-        long had = before > 0 ? before : highest[node];
-        // The first value that it applies shows which of these it is.
-        long restorable = highestValue[node] == 0 ? highest[node] : highestValue[node];
-        last[node] = index;
-        highest[node] = Math.max(highest[node], index);
-        FirstApplied own = new FirstApplied(value, node);
-        FirstApplied first = applied.putIfAbsent(index, own);
-        if (!own.isNoOp()) {
-            highestValue[node] = Math.max(highestValue[node], index);
-            if (first == null || first.value == null) {
-                applied.put(index, own);
-                lastValue = Math.max(lastValue, index);
-            }
-        }
-        Problem problem = null;
-        // A node that applies a value of a snapshot shows that it has not loaded that one.
-        long offered = offeredBefore(node, index);
-        boolean isFar = index - MAX_SKIPPED > Math.max(had, Math.max(snapshotEnds[node], offered)) + 1;
-        String uncheckedReason = isFar ? UncheckedReasons.FAR_ADVANCE : Checked.FULLY;
-        if (first != null && !(first.isNoOp() ? own.isNoOp() : Objects.equals(value, first.value))) {
-            String other = first.value == null ? "nothing" : text(first.value);
-            String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
-            String when = first.node == node ? " earlier" : "";
-            problem = problem(index, value, "where " + NodeIds.name(first.node) + " applied " + other + when, loss);
-        } else if (index <= before) {
-            problem = problem(index, value, "but had already applied index " + before, null);
-        }
-        Problem againstLog = null;
-        for (long skipped = Math.max(had + 1, index - MAX_SKIPPED);
-                skipped < index && (problem == null || !problem.isLoss());
-                skipped++) {
-            boolean mayHaveIt = skipped <= Math.max(snapshotEnds[node], restorable);
-            boolean isHidden = !mayHaveIt && (skipped <= offered || (hasSnapshots && skipped <= hiddenEnds[node]));
-            FirstApplied left = mayHaveIt || isHidden
-                    ? applied.get(skipped)
-                    : applied.putIfAbsent(skipped, new FirstApplied(null, node));
-            if (left != null && !left.isNoOp()) {
-                String why = "but skipped " + text(left.value) + " at index " + skipped;
-                uncheckedReason = !isHidden
-                        ? uncheckedReason
-                        : skipped <= offered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
-                if (!mayHaveIt && !isHidden) {
-                    problem = problem(index, value, why, SKIPPED_VALUE);
-                } else if (problem == null && before > 0) {
-                    problem = problem(index, value, why, null);
-                }
-            } else if (!mayHaveIt && !isHidden && againstLog == null) {
-                Comparison gap = committedLog.compare(node, skipped, null);
-                if (gap instanceof Differs differs) {
-                    String why = "but skipped " + text(differs.committed()) + ", which the committed log has at index ";
-                    againstLog =
-                            problem(index, value, why + skipped + committedLog.describeOffset(skipped), SKIPPED_VALUE);
-                } else if (gap.equals(CommittedLog.IN_BATCH)) {
-                    uncheckedReason = CommittedLog.IN_BATCH.reason();
-                }
-            }
-        }
-        Comparison comparison = committedLog.compare(node, index, value);
-        if (comparison instanceof Differs differs && againstLog == null) {
-            String why =
-                    "where the committed log has " + text(differs.committed()) + committedLog.describeOffset(index);
-            againstLog = problem(index, value, why, value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
-        } else if (comparison instanceof Unknown unknown && uncheckedReason.equals(Checked.FULLY)) {
-            uncheckedReason = unknown.reason();
-        }
-        if (againstLog == null && value != null) {
-            againstLog = replacement(index, value);
-        }
-        if (againstLog != null && (problem == null || !problem.isLoss())) {
-            problem = againstLog;
-        }
+        ApplyCheck check = new ApplyCheck(node, index, value);
+        check.checkAgreement(recordApplied(node, index, value));
+        check.checkGap();
+        check.checkAgainstLog();
+        Problem problem = check.hasLoss() || check.logProblem == null ? check.replicaProblem : check.logProblem;
         if (value == null) {
             return problem != null && problem.isLoss() ? problem : null;
         }
-        checked.count(Subject.APPLIED, 1, uncheckedReason);
+        checked.count(Subject.APPLIED, 1, check.uncheckedReason);
         return problem == null && index > commitIndex
                 ? problem(index, value, "but its commitIndex is " + commitIndex, null)
                 : problem;
+    }
+
+    /** Returns what was previously recorded at this index; null if nothing was. */
+    private @Nullable FirstApplied recordApplied(int node, long index, @Nullable String value) {
+        last[node] = index;
+        highest[node] = Math.max(highest[node], index);
+        FirstApplied current = new FirstApplied(value, node);
+        FirstApplied first = applied.putIfAbsent(index, current);
+        if (!current.isNoOp()) {
+            highestValue[node] = Math.max(highestValue[node], index);
+            if (first == null || first.value == null) {
+                applied.put(index, current);
+                lastValue = Math.max(lastValue, index);
+            }
+        }
+        return first;
+    }
+
+    /** The three checks of one applied value. It must be created before the value is recorded. */
+    private final class ApplyCheck {
+        private final int node;
+        private final long index;
+        private final @Nullable String value;
+        /** The node's previous applied index in this incarnation; 0 if there is none. */
+        private final long previous;
+        /** The expected index. After a restart, a durable state machine continues where it stopped. */
+        private final long expected;
+        /** The node may have restored the values up to here from its own snapshot. */
+        private final long restorable;
+
+        private @Nullable Problem replicaProblem = null;
+        private @Nullable Problem logProblem = null;
+        private String uncheckedReason = Checked.FULLY;
+
+        ApplyCheck(int node, long index, @Nullable String value) {
+            this.node = node;
+            this.index = index;
+            this.value = value;
+            previous = snapshots.loadPending(node, last[node], index);
+            expected = (previous > 0 ? previous : highest[node]) + 1;
+            restorable = highestValue[node] == 0 ? highest[node] : highestValue[node];
+        }
+
+        boolean hasLoss() {
+            return replicaProblem != null && replicaProblem.isLoss();
+        }
+
+        /** All nodes must apply the same value at an index, and only once. */
+        void checkAgreement(@Nullable FirstApplied first) {
+            boolean isNoOp = value == null || value.isEmpty();
+            if (first != null && !(first.isNoOp() ? isNoOp : Objects.equals(value, first.value))) {
+                String other = first.value == null ? "nothing" : text(first.value);
+                String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
+                String when = first.node == node ? " earlier" : "";
+                replicaProblem =
+                        problem(index, value, "where " + NodeIds.name(first.node) + " applied " + other + when, loss);
+            } else if (index <= previous) {
+                replicaProblem = problem(index, value, "but had already applied index " + previous, null);
+            }
+        }
+
+        /** A skipped index must hold no client value, unless a snapshot may cover it. */
+        void checkGap() {
+            SnapshotBounds.Node bounds = snapshots.of(node);
+            // A snapshot that covers this index was evidently not loaded.
+            long offered = bounds.offeredBefore(index);
+            if (index - MAX_SKIPPED > Math.max(expected, Math.max(bounds.persisted, offered) + 1)) {
+                uncheckedReason = UncheckedReasons.FAR_ADVANCE;
+            }
+            long local = Math.max(bounds.persisted, restorable);
+            long covered = Math.max(local, Math.max(offered, snapshots.areEnabled() ? bounds.hidden : 0));
+            for (long skipped = Math.max(expected, index - MAX_SKIPPED); skipped < index && !hasLoss(); skipped++) {
+                boolean isCovered = skipped <= covered;
+                FirstApplied missed =
+                        isCovered ? applied.get(skipped) : applied.putIfAbsent(skipped, new FirstApplied(null, node));
+                if (missed != null && !missed.isNoOp()) {
+                    if (isCovered && skipped > local) {
+                        uncheckedReason = skipped <= offered
+                                ? UncheckedReasons.OFFERED_SNAPSHOT
+                                : UncheckedReasons.HIDDEN_SNAPSHOT;
+                    }
+                    if (!isCovered || (replicaProblem == null && previous > 0)) {
+                        String why = "but skipped " + text(missed.value) + " at index " + skipped;
+                        replicaProblem = problem(index, value, why, isCovered ? null : SKIPPED_VALUE);
+                    }
+                } else if (!isCovered && logProblem == null) {
+                    checkSkippedEntry(skipped);
+                }
+            }
+        }
+
+        private void checkSkippedEntry(long skipped) {
+            Comparison gap = committedLog.compare(node, skipped, null);
+            if (gap instanceof Differs differs) {
+                String why = "but skipped " + text(differs.committed()) + ", which the committed log has at index ";
+                logProblem = problem(index, value, why + skipped + committedLog.describeOffset(skipped), SKIPPED_VALUE);
+            } else if (gap.equals(CommittedLog.IN_BATCH)) {
+                uncheckedReason = CommittedLog.IN_BATCH.reason();
+            }
+        }
+
+        /** The value must match the committed log, even if all nodes agree on it. */
+        void checkAgainstLog() {
+            Comparison comparison = committedLog.compare(node, index, value);
+            if (comparison instanceof Differs differs && logProblem == null) {
+                String why =
+                        "where the committed log has " + text(differs.committed()) + committedLog.describeOffset(index);
+                logProblem = problem(index, value, why, value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
+            } else if (comparison instanceof Unknown unknown && uncheckedReason.equals(Checked.FULLY)) {
+                uncheckedReason = unknown.reason();
+            }
+            if (logProblem == null && value != null) {
+                logProblem = replacement(index, value);
+            }
+        }
     }
 
     /** Checks whether this value or an earlier one has turned out to be wrong, not merely encoded. */
@@ -350,15 +308,16 @@ public final class StateMachineCheck {
      */
     @Nullable
     String missedValue(String read, int node, long index) {
-        long has = Math.max(Math.max(index, snapshotEnds[node]), Math.max(last[node], highestValue[node]));
+        SnapshotBounds.Node bounds = snapshots.of(node);
+        long visible = Math.max(Math.max(index, bounds.persisted), Math.max(last[node], highestValue[node]));
         long needed = reads.getOrDefault(read, NO_READ).needed;
-        FirstApplied missed = has >= needed ? null : applied.get(needed);
+        FirstApplied missed = visible >= needed ? null : applied.get(needed);
         String uncheckedReason = reads.containsKey(read) ? Checked.FULLY : UncheckedReasons.UNREQUESTED_READ;
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
         boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
-        boolean isOffered = needed <= offeredBefore(node, Long.MAX_VALUE);
+        boolean isOffered = needed <= bounds.offeredBefore(Long.MAX_VALUE);
         boolean mayHaveIt =
-                missed != null && (mayHaveKept || isOffered || (hidesSnapshots && needed <= hiddenEnds[node]));
+                missed != null && (mayHaveKept || isOffered || (snapshots.areUnreported() && needed <= bounds.hidden));
         if (mayHaveIt) {
             uncheckedReason = mayHaveKept
                     ? UncheckedReasons.KEPT_VALUES
@@ -378,6 +337,6 @@ public final class StateMachineCheck {
             return first == null;
         }
         String own = log.get((int) lastValue - 1).value();
-        return own.equals(first.value) || (own.isEmpty() && hasSnapshots);
+        return own.equals(first.value) || (own.isEmpty() && snapshots.areEnabled());
     }
 }

@@ -89,13 +89,13 @@ public final class ExistingAdapter implements Adapter {
         Setup setup = run.setup();
         for (String option : run.enabledOptions()) {
             if (!capabilities.with().contains(option)) {
-                throw run.checker.failed(
+                throw run.context.failed(
                         Failure.Kind.UNDECIDED,
                         "the port does not support " + option + ": its start response does not list it in \"with\"");
             }
         }
         if (run.checker.isStrict() && setup.voters() > 0 && !capabilities.onAppend()) {
-            throw run.checker.failed(
+            throw run.context.failed(
                     Failure.Kind.UNDECIDED,
                     "this implementation applies membership changes only once they are committed, unlike"
                             + " Raft.tla: omit --strict or --members");
@@ -132,14 +132,14 @@ public final class ExistingAdapter implements Adapter {
         if (run.checker.isStrict()) {
             throw needsStates(run, "--strict");
         } else if (capabilities.with().contains(Extra.SNAPSHOTS.label())) {
-            run.monitor.machines.expectHiddenSnapshots();
+            run.monitor.machines.snapshots.enableUnreported();
         }
-        run.checker.goWithoutStates();
+        run.context.disableStates();
         run.counts.lacksStates = true;
     }
 
     private static NonConformance needsStates(ClusterRun run, String what) {
-        return run.checker.failed(
+        return run.context.failed(
                 Failure.Kind.UNDECIDED,
                 what + " needs a state with currentTerm, role and commitIndex in each answer: add it, or"
                         + " drop that option");

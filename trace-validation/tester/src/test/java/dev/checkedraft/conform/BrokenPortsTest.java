@@ -63,7 +63,8 @@ class BrokenPortsTest {
     /** Executes a single run of a test with default options, and returns its failure; null if there is none. */
     private static Failure failureOfRun(Pipe.Launcher nodes, Set<Extra> with, int run) throws InterruptedException {
         try (TestCluster cluster = PortingKit.cluster(nodes, with)) {
-            return cluster.run(new RandomRun(ConformOptions.DEFAULT.withExtras(with), run))
+            return new RunPlanner(cluster)
+                    .run(new RandomRun(ConformOptions.DEFAULT.withExtras(with), run))
                     .failure();
         }
     }

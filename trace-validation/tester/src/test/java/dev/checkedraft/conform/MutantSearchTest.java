@@ -130,9 +130,9 @@ class MutantSearchTest {
             int run = 0;
             while (run < budget * options.runs() && !failures.hasEnded()) {
                 RandomRun plan = new RandomRun(options, ++run);
-                failures.add(run, cluster.run(plan));
+                failures.add(run, new RunPlanner(cluster).run(plan));
                 if (!failures.hasEnded()) {
-                    cluster.scenarios(plan).forEach(scenario -> failures.add(plan.number(), scenario));
+                    new RunPlanner(cluster).scenarios(plan).forEach(scenario -> failures.add(plan.number(), scenario));
                 }
             }
             List<FailedRun> findings = failures.findings();

@@ -70,7 +70,7 @@ class PlantedGradesTest {
     private static Grade grade(TestCluster cluster, PortingKit.Bug bug) throws InterruptedException {
         ConformOptions options = ConformOptions.DEFAULT.withExtras(bug.with());
         for (int run = 1; run <= options.runs(); run++) {
-            RunResult result = cluster.run(new RandomRun(options, run));
+            RunResult result = new RunPlanner(cluster).run(new RandomRun(options, run));
             Failure failure = result.failure();
             if (failure != null && failure.grade() != null) {
                 ViolationSearch search = new ViolationSearch(cluster, options);

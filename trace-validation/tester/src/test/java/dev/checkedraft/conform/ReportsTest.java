@@ -283,7 +283,7 @@ class ReportsTest {
         try (TestCluster used = TestCluster.ofPort(port, options);
                 TestCluster unused = TestCluster.ofPort(port, options)) {
             FailureLog failures = new FailureLog(options);
-            failures.add(1, used.run(new RandomRun(options, 1)));
+            failures.add(1, new RunPlanner(used).run(new RandomRun(options, 1)));
             used.executeWithoutSpecCheck(Setup.of(3, 1), run -> {}); // leaves its processes running
             List<List<String>> notes = new ArrayList<>();
             List<Long> costs = new ArrayList<>();

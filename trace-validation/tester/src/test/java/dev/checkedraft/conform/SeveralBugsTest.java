@@ -77,7 +77,7 @@ class SeveralBugsTest {
         for (Supplier<RaftServer> raft : List.<Supplier<RaftServer>>of(JointRaft::new, PipelinedRaft::new)) {
             try (TestCluster cluster = TestCluster.of(ExistingAdapter.of(raft), null, OPTIONS)) {
                 for (int seed = 0; seed < 20; seed++) {
-                    TestCluster.DirectedRun drawn = cluster.drawDirectedRun(new Rng(seed));
+                    RunPlanner.DirectedRun drawn = new RunPlanner(cluster).drawDirectedRun(new Rng(seed));
                     if (drawn != null) {
                         played++;
                         assertNull(cluster.executeWithoutSpecCheck(drawn.setup(), drawn.scenario())

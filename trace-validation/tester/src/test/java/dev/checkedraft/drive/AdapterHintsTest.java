@@ -35,7 +35,8 @@ class AdapterHintsTest {
     /** The text of the first finding, and whether it blames the port. */
     private static void assertReport(String title, boolean blamesPort, String trace) throws IOException {
         RunFindings findings = new RunFindings(Set.of(), failure -> true);
-        SpecChecker checker = new SpecChecker(SpecChecker.Spec.ANY_RAFT, findings);
+        RunContext context = new RunContext(findings);
+        SpecChecker checker = new SpecChecker(SpecChecker.Spec.ANY_RAFT, context);
         byte[] bytes = trace.replace('\'', '"').getBytes(UTF_8);
         try (TraceReader reader = TraceReader.open(new ByteArrayInputStream(bytes), "t", TraceLimits.DEFAULT)) {
             checker.start(reader.header());

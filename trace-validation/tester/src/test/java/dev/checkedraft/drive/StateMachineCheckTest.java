@@ -19,7 +19,7 @@ class StateMachineCheckTest {
         for (int index = 1; index <= 4; index++) {
             assertNull(apply(index));
         }
-        check.tookSnapshot(1, 2, 4);
+        check.onSnapshotInstall(1, 2, 4);
     }
 
     private @Nullable String apply(int index) {
@@ -47,15 +47,15 @@ class StateMachineCheckTest {
     /** A thread applies values from a queue, in which the snapshots come after what was committed before. */
     @Test
     void mayApplyCommittedValuesBeforeItLoadsSnapshots() {
-        check.tookSnapshot(1, 7, 5);
-        check.tookSnapshot(1, 8, 7);
+        check.onSnapshotInstall(1, 7, 5);
+        check.onSnapshotInstall(1, 8, 7);
         assertNull(apply(5));
         assertNull(apply(9));
     }
 
     @Test
     void mustNotApplyValuesThatOnlySnapshotCommitted() {
-        check.tookSnapshot(1, 7, 5);
+        check.onSnapshotInstall(1, 7, 5);
         assertNull(apply(5));
         assertEquals("applied v6 at index 6, but had already applied index 7", apply(6));
     }
@@ -114,14 +114,14 @@ class StateMachineCheckTest {
     @Test
     void snapshotExcusesNoGapBeforeOneOfItsOwnValues() {
         StateMachineCheck three = withTwoValues();
-        three.isOffered(2, 2);
+        three.snapshots.onOffer(2, 2);
         assertEquals("SkippedValue", three.onApply(2, 2, "y", 9).loss());
     }
 
     @Test
     void gapThatOnlyAnArrivedSnapshotExplainsIsNotCountedAsChecked() {
         StateMachineCheck three = withTwoValues();
-        three.isOffered(2, 2);
+        three.snapshots.onOffer(2, 2);
         assertNull(three.onApply(2, 3, "z", 9));
         String lines = String.join("\n", three.checked().lines());
         assertTrue(lines.contains("1 of 3 applied values, because a server may have installed a snapshot"), lines);
@@ -130,12 +130,12 @@ class StateMachineCheckTest {
     @Test
     void onlyASenderThatMayHaveTheValueExcusesARead() {
         StateMachineCheck three = withTwoValues();
-        three.expectHiddenSnapshots();
+        three.snapshots.enableUnreported();
         three.onReadStart("r1", 2);
-        three.mayGetSnapshot(2, three.reach(3));
+        three.snapshots.onUndescribedMessage(2, three.maxSnapshotIndex(3));
         assertEquals("y at index 2, which n1 had applied before the read arrived", three.missedValue("r1", 2, 0));
-        three.mayGetSnapshot(3, three.reach(1));
-        three.mayGetSnapshot(2, three.reach(3));
+        three.snapshots.onUndescribedMessage(3, three.maxSnapshotIndex(1));
+        three.snapshots.onUndescribedMessage(2, three.maxSnapshotIndex(3));
         assertNull(three.missedValue("r1", 2, 0));
         assertEquals(1, three.checked().checked(Subject.READS));
     }

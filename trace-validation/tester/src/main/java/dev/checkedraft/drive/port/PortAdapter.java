@@ -72,7 +72,7 @@ public final class PortAdapter implements Adapter {
             state.nodes.add(node);
             run.add(node);
             // Launch all processes before waiting for any, so that they start in parallel.
-            run.checker.setActiveNode(node.name);
+            run.context.setActiveNode(node.name);
             connections.get(number - 1).ensureProcess(fresh);
         }
         run.startRules(Quorums.majorities(run.setup().nodes()));

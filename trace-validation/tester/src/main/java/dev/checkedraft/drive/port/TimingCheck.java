@@ -86,7 +86,7 @@ final class TimingCheck {
         boolean isWrong =
                 startsElection ? maxElapsed < setup.minElectionTimeout() : minElapsed >= setup.maxElectionTimeout();
         if (isWrong && isEnforced) {
-            throw run.checker.failed(
+            throw run.context.failed(
                     Failure.Kind.CLOCK,
                     NodeIds.name(node)
                             + (startsElection ? " starts an election " : " does not start an election ")

@@ -1,0 +1,302 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.conform.explore.PathCover;
+import dev.checkedraft.core.Action;
+import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.RunCounts;
+import dev.checkedraft.port.Answer;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.text.Plurals;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Formats a snapshot of the {@link RunTotals} as coverage lines, and decides the verdict if no run has failed.
+ *
+ * @param optionRuns the number of runs that enabled each of an adapter's features
+ * @param elections the number of election timeouts whose length was checked
+ * @param hasFindings whether the test has findings, which it may accept
+ * @param advises whether to suggest what else the adapter could report
+ */
+record RunSummary(
+        ConformOptions options,
+        ConformReport.Totals totals,
+        RunCounts counts,
+        Evidence evidence,
+        Map<String, Integer> optionRuns,
+        long elections,
+        @Nullable String timeoutProblem,
+        boolean hasFindings,
+        boolean advises) {
+    /** The report names branches that were never taken if there are at most this many. */
+    private static final int MAX_UNTAKEN_BRANCHES = 3;
+
+    /** The report lists at most this many differences from Raft.tla. */
+    private static final int MAX_CHOICES = 6;
+
+    /** The verdict of a test that has passed. */
+    String conforms() {
+        return hasFindings ? "conforms apart from accepted findings" : "conforms";
+    }
+
+    /** The report of a test that was stopped early. */
+    ConformReport stopped() {
+        return report(
+                ConformReport.Verdict.UNDECIDED,
+                format(
+                        "undecided: stopped after %,d of %,d runs, none of which failed; seed %d, %.1f s",
+                        totals.runs(), options.runs(), options.seed(), totals.seconds()));
+    }
+
+    /** The report of a test in which no run failed. */
+    ConformReport passed() {
+        String level = counts.isExisting() && options.level() == Level.ALL
+                ? ""
+                : " at level " + options.level().label();
+        String tried = format(
+                "%s of %,d steps%s, seed %d, in %.1f s",
+                Plurals.of(totals.runs(), "runs"), options.steps(), level, options.seed(), totals.seconds());
+
+        String missing = String.join(", no ", neverOccurred());
+        if (timeoutProblem != null) {
+            return report(
+                    ConformReport.Verdict.DOES_NOT_CONFORM,
+                    "does not conform: deviates: " + timeoutProblem + "; in " + tried);
+        }
+        return missing.isEmpty()
+                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + tried)
+                : report(
+                        ConformReport.Verdict.UNDECIDED,
+                        "undecided: no failure in " + tried + ", but there was no " + missing);
+    }
+
+    /** The report of {@link Conformance#cover} if no path failed. */
+    ConformReport covered(PathCover.Paths cover, int missing) {
+        String paths = format(
+                "all %,d steps that a server can take in %,d states of a cluster, on %,d paths with %,d steps"
+                        + " in total, in %.1f s",
+                cover.edges(), cover.states(), totals.runs(), totals.steps(), totals.seconds());
+        return missing == 0
+                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": covers " + paths)
+                : report(
+                        ConformReport.Verdict.UNDECIDED,
+                        "undecided: the port never sent " + missing + " messages that were needed to test " + paths);
+    }
+
+    private ConformReport report(ConformReport.Verdict verdict, String text) {
+        return new ConformReport(
+                verdict, 0, text, totals.runs() == 0 ? List.of() : coverage(), List.of(), List.of(), null, totals);
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // that annotation would be a dependency
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
+    }
+
+    /** The actions and feature uses that every test should exercise, but this one did not. */
+    private List<String> neverOccurred() {
+        if (counts.lacksStates) {
+            return counts.applied == 0 ? List.of("applied value") : List.of();
+        }
+        List<Action> expected = new ArrayList<>(List.of(Action.START_ELECTION));
+        // An existing implementation may use other actions of AnyRaft.tla for its messages.
+        boolean hasMessages = options.nodes() != 1 && !counts.isExisting();
+        if (hasMessages) {
+            expected.addAll(List.of(Action.HANDLE_REQUEST_VOTE, Action.HANDLE_REQUEST_VOTE_RESPONSE));
+        }
+        if (options.level() != Level.ELECTION) {
+            expected.add(Action.PROPOSE);
+            if (hasMessages) {
+                expected.addAll(List.of(
+                        Action.SEND_APPEND_ENTRIES,
+                        Action.HANDLE_APPEND_ENTRIES,
+                        Action.HANDLE_APPEND_ENTRIES_RESPONSE));
+            }
+        }
+        expected.removeIf(action -> evidence.byAction().getOrDefault(TraceAction.of(action), 0L) > 0);
+        Stream<Extra> unused =
+                requestedOptions().filter(extra -> !counts.isExisting() && !counts.optionUses.containsKey(extra));
+        return Stream.concat(expected.stream().map(Action::label), unused.map(RunSummary::useOf))
+                .toList();
+    }
+
+    private Stream<Extra> requestedOptions() {
+        return Stream.of(Extra.values()).filter(options.extras()::contains);
+    }
+
+    /** Describes one use of an option. */
+    private static String useOf(Extra extra) {
+        return switch (extra) {
+            case MEMBERS -> "membership change";
+            case PRE_VOTE -> "election after a PreVote";
+            case CHECK_QUORUM -> "leader that stepped down without a quorum";
+            case TRANSFER -> "leadership transfer";
+            case READS -> "completed read";
+            case SNAPSHOTS -> "installed snapshot";
+        };
+    }
+
+    /** The coverage lines: what the runs did and did not test. */
+    private List<String> coverage() {
+        if (counts.lacksStates) {
+            return Stream.of(List.of(faults()), counts.checked.lines(), unchecked(), untestedFeatures())
+                    .flatMap(List::stream)
+                    .toList();
+        }
+        String spec = counts.isExisting() && !options.strict()
+                ? "AnyRaft.tla"
+                : optionRuns.containsKey(PortCapabilities.MEMBERS) ? "RaftMembership.tla" : "Raft.tla";
+        List<String> lines = new ArrayList<>();
+        lines.add(format(
+                "checked against spec/%s: %,d events of %,d steps (%,.0f events per second)",
+                spec, evidence.events(), totals.steps(), evidence.events() / totals.seconds()));
+        add(
+                lines,
+                "by action: ",
+                ", ",
+                evidence.byAction().entrySet().stream()
+                        .filter(action -> action.getValue() > 0)
+                        .map(action -> format("%s %,d", action.getKey().label(), action.getValue())));
+        add(
+                lines,
+                "safe differences from Raft.tla: ",
+                "; ",
+                evidence.choices().entrySet().stream()
+                        .sorted((a, b) ->
+                                Long.compare(b.getValue().count(), a.getValue().count()))
+                        .limit(MAX_CHOICES)
+                        .map(choice -> choice.getKey() + " ("
+                                + Plurals.of(choice.getValue().count(), "times") + ")"));
+        lines.add(faults());
+        lines.addAll(counts.checked.lines());
+        lines.addAll(unchecked());
+        lines.addAll(uncheckedSteps());
+        if (counts.isExisting()) {
+            add(
+                    lines,
+                    "options: ",
+                    ", ",
+                    optionRuns.entrySet().stream()
+                            .map(option -> option.getKey() + " in " + Plurals.of(option.getValue(), "runs")));
+            // Runs with membership changes never compare matchIndex.
+            boolean hasFixedVoters = optionRuns.getOrDefault(PortCapabilities.MEMBERS, 0) < totals.runs();
+            add(
+                    lines,
+                    "not checked, since the port does not report it: ",
+                    ", ",
+                    (hasFixedVoters ? Stream.of("votedFor", "matchIndex") : Stream.of("votedFor"))
+                            .filter(field -> evidence.checked().getOrDefault(field, 0L) == 0));
+            if (!options.extras().isEmpty()) {
+                lines.add("not tested: your port's other options; omit --with and --members to test all"
+                        + " that it declares");
+            }
+            if (!optionRuns.containsKey(PortCapabilities.SLICES)) {
+                lines.add("not tested: valid messages that your leader never sends; this needs the port option \""
+                        + PortCapabilities.SLICES + "\" and runs without membership changes");
+            }
+        } else {
+            addPortEvidence(lines, spec);
+        }
+        lines.addAll(untestedFeatures());
+        return lines;
+    }
+
+    /** A line listing the features that no run enabled, if any. Slices are reported separately. */
+    private List<String> untestedFeatures() {
+        List<String> untested = new ArrayList<>(counts.isExisting() ? PortCapabilities.NAMES : Extra.NAMES);
+        untested.removeAll(counts.isExisting() ? optionRuns.keySet() : Extra.names(options.extras()));
+        untested.remove(PortCapabilities.NOT_ALONE);
+        if (!counts.lacksStates) {
+            untested.remove(PortCapabilities.SLICES);
+        }
+        return untested.isEmpty()
+                ? List.of()
+                : List.of("not tested, since no run enabled them: " + String.join(", ", untested));
+    }
+
+    private String faults() {
+        return format(
+                "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
+                counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times"));
+    }
+
+    /** A line counting the runs in which an accepted finding ended trace validation, if any. */
+    List<String> uncheckedSteps() {
+        return counts.partlyValidated == 0
+                ? List.of()
+                : List.of("not checked: individual steps after a finding, in " + format("%,d", counts.partlyValidated)
+                        + " of " + Plurals.of(totals.runs(), "runs"));
+    }
+
+    /** The checks that were skipped because the adapter reports too little, and how to enable them. */
+    List<String> unchecked() {
+        List<String> lines = new ArrayList<>();
+        // A recovery commits a client's value.
+        boolean shouldHaveApplied = counts.recoveries > 0 && options.level() != Level.ELECTION;
+        if (shouldHaveApplied && !counts.hasAppliedValue && counts.isExisting()) {
+            lines.add("not checked: state machines, because no server reported that it applied a committed value");
+        }
+        if (!counts.lacksStates || !advises) {
+            return lines;
+        }
+        if (counts.describedMessages == 0) {
+            lines.add("checked: only client-visible behavior. Describe messages and writes with \"is\" to"
+                    + " check the safety rules, which find rarer bugs");
+        } else if (counts.describedLogs == 0) {
+            lines.add("checked: client-visible behavior, and the vote and leader rules. Describe log writes"
+                    + " with \"is\" to check the other three rules");
+        }
+        lines.add("not checked: individual steps, which show where a bug begins. They need \"is\", and a"
+                + " \"state\" with currentTerm, role and commitIndex");
+        return lines;
+    }
+
+    private void addPortEvidence(List<String> lines, String spec) {
+        List<Branch> missing = evidence.neverTaken();
+        int all = evidence.branches().size();
+        lines.add("branches of " + spec + " taken: " + (all - missing.size()) + " of " + all
+                + (missing.isEmpty() || missing.size() > MAX_UNTAKEN_BRANCHES
+                        ? ""
+                        : missing.stream()
+                                .map(branch -> branch.operator() + " at " + branch.location())
+                                .collect(Collectors.joining(", ", "; not ", ""))));
+        lines.add(format(
+                "timer-driven runs: %,d elections and %,d heartbeats on time; %s repeated, with identical output",
+                elections, counts.heartbeats, Plurals.of(totals.repeated(), "runs")));
+        add(
+                lines,
+                "options: ",
+                ", ",
+                requestedOptions()
+                        .map(extra -> format("%s %,d", extra.label(), counts.optionUses.getOrDefault(extra, 0))));
+        List<String> unchecked = new ArrayList<>(TraceEvent.STATE_FIELDS);
+        unchecked.removeIf(field -> evidence.checked().getOrDefault(field, 0L) > 0);
+        if (counts.applied == 0 && options.level() != Level.ELECTION) {
+            unchecked.add("apply");
+        }
+        lines.add("not checked, since the port does not report it: "
+                + (unchecked.isEmpty() ? "nothing" : String.join(", ", unchecked)));
+        if (counts.protocol == 1) {
+            lines.add("terms above " + Answer.GREATEST_IN_1
+                    + " were not tested; if the port supports them, add \"protocol\":2 to its start response");
+        }
+    }
+
+    /** Adds a line with a list, unless that is empty. */
+    private static void add(List<String> lines, String title, String separator, Stream<String> items) {
+        String list = items.collect(Collectors.joining(separator));
+        if (!list.isEmpty()) {
+            lines.add(title + list);
+        }
+    }
+}

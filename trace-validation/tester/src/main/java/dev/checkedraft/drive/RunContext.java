@@ -1,0 +1,60 @@
+package dev.checkedraft.drive;
+
+import dev.checkedraft.port.Failure;
+import java.util.List;
+
+/** The state of a run that its nodes and checkers share: the current step and node, the findings and the history. */
+public final class RunContext {
+    public final RunFindings findings;
+    public final RunHistory history = new RunHistory();
+
+    private int step = 0;
+    private String activeNode = "";
+    private boolean hasStates = true;
+
+    public RunContext(RunFindings findings) {
+        this.findings = findings;
+    }
+
+    public void beginStep(int number) {
+        step = number;
+    }
+
+    /** Whether the nodes report their states. If not, roles and terms are estimates, and there is no trace. */
+    public boolean hasStates() {
+        return hasStates;
+    }
+
+    public void disableStates() {
+        hasStates = false;
+    }
+
+    /** The number of the current step; 0 before the first. */
+    public int step() {
+        return step;
+    }
+
+    /** Sets the node that receives the next input. Later failures are attributed to it. */
+    public void setActiveNode(String node) {
+        activeNode = node;
+    }
+
+    public String activeNode() {
+        return activeNode;
+    }
+
+    /** A failure at the current step. */
+    public NonConformance failed(Failure.Kind kind, String text) {
+        return failed(kind, text, List.of());
+    }
+
+    /** A failure of the node that received the last input. */
+    public NonConformance failed(RunAborted aborted, String... details) {
+        return failed(aborted.kind(), activeNode + " " + aborted.getMessage(), List.of(details));
+    }
+
+    /** A failure at the current step, with more lines of explanation. */
+    public NonConformance failed(Failure.Kind kind, String text, List<String> details) {
+        return new NonConformance(new Failure(kind, step, text, details));
+    }
+}
