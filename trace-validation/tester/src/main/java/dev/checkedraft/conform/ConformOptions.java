@@ -1,5 +1,6 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.generate.GeneratorOptions;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
@@ -243,5 +244,9 @@ public record ConformOptions(
 
     Acceptance acceptance() {
         return new Acceptance(known == null ? Set.of() : known, failOn);
+    }
+
+    GeneratorOptions forGenerators() {
+        return new GeneratorOptions(nodes, seed, level, steps, extras, strict);
     }
 }

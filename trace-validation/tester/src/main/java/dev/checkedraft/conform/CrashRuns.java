@@ -1,5 +1,7 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.generate.CatchUpSteps;
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.CrashPoint;
 import dev.checkedraft.drive.Level;

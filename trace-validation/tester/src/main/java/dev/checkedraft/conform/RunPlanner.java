@@ -1,5 +1,8 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.generate.DirectedScenario;
+import dev.checkedraft.conform.generate.RandomRun;
+import dev.checkedraft.conform.generate.Scenario;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.port.Answer;
@@ -108,7 +111,7 @@ final class RunPlanner {
 
     /** Draws the setup for a scenario. */
     Setup scenarioSetup(Rng rng) throws InterruptedException {
-        RandomRun plan = RandomRun.any(cluster.options, rng, true);
+        RandomRun plan = RandomRun.any(cluster.options.forGenerators(), rng, true);
         return plan.forScenario(setup(plan));
     }
 

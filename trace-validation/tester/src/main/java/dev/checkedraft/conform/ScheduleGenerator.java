@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.existing.RaftServer;
@@ -55,7 +56,7 @@ public final class ScheduleGenerator {
     public Sample generate(long seed) {
         try (TestCluster cluster = clusters.get()) {
             RunPlanner planner = new RunPlanner(cluster);
-            RandomRun plan = RandomRun.any(options.withSeed(seed), new Rng(seed), false);
+            RandomRun plan = RandomRun.any(options.withSeed(seed).forGenerators(), new Rng(seed), false);
             RunResult run = planner.run(plan);
             FailureLog log = new FailureLog(options);
             log.add(0, run);

@@ -1,5 +1,8 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.generate.DirectedScenario;
+import dev.checkedraft.conform.generate.RandomRun;
+import dev.checkedraft.conform.generate.Scenario;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
@@ -76,7 +79,7 @@ final class ViolationSearch {
         List<LinkedSchedule> prefixes =
                 (isUnsafe ? unsafe : deviating).computeIfAbsent(finding.name(), name -> new ArrayList<>());
         if (prefixes.size() == MAX_PREFIXES) {
-            List<LinkedSchedule> pair = List.of(Phase.pick(rng, prefixes), Phase.pick(rng, prefixes));
+            List<LinkedSchedule> pair = List.of(pick(prefixes), pick(prefixes));
             prefixes.remove(
                     pair.get(pair.get(0).items().size() > pair.get(1).items().size() ? 0 : 1));
         }
@@ -141,7 +144,7 @@ final class ViolationSearch {
         runs++;
         List<List<LinkedSchedule>> corpus = new ArrayList<>(deviating.values());
         corpus.addAll(unsafe.values());
-        return part == 1 || corpus.isEmpty() ? newScenario() : extend(Phase.pick(rng, Phase.pick(rng, corpus)));
+        return part == 1 || corpus.isEmpty() ? newScenario() : extend(pick(pick(corpus)));
     }
 
     private @Nullable RunResult directedRun() throws InterruptedException {
@@ -160,13 +163,13 @@ final class ViolationSearch {
         boolean extendsUnsafe = !unsafe.isEmpty() && rng.chance(0.5);
         if (extendsUnsafe || (!deviating.isEmpty() && rng.chance(0.4))) {
             Map<String, List<LinkedSchedule>> corpus = extendsUnsafe ? unsafe : deviating;
-            LinkedSchedule prefix = Phase.pick(rng, Phase.pick(rng, List.copyOf(corpus.values())));
+            LinkedSchedule prefix = pick(pick(List.copyOf(corpus.values())));
             if (!isTooLarge(prefix.setup())) {
                 return extend(prefix);
             }
         } else if (runs > SIMPLE_RUNS && rng.chance(0.02)) {
             // An ordinary random run, in place of those that the test skipped by ending early.
-            RandomRun plan = RandomRun.any(options, rng, false);
+            RandomRun plan = RandomRun.any(options.forGenerators(), rng, false);
             Setup setup = planner.setup(plan);
             return collectPrefixes(cluster.executeWithoutSpecCheck(setup, plan.steps(setup, cluster.isPort())), 0);
         }
@@ -208,5 +211,9 @@ final class ViolationSearch {
                 .filter(finding -> finding.step() > step)
                 .forEach(finding -> addPrefix(result, finding));
         return result;
+    }
+
+    private <T> T pick(List<T> choices) {
+        return choices.get(rng.below(choices.size()));
     }
 }

@@ -2,12 +2,11 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
-import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.check.NodeView;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Input;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -15,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * A node under test. It passes inputs to the implementation, trace events to the {@link SpecChecker} and messages to
  * the network. Any method may end the run by throwing {@link RunAborted} or {@link NonConformance}.
  */
-public abstract class DrivenNode {
+public abstract class DrivenNode implements NodeView {
     protected final ClusterRun run;
     public final int number;
     public final String name;
@@ -71,13 +70,16 @@ public abstract class DrivenNode {
     /** Releases the node's resources at the end of every run. */
     protected void stop() {}
 
+    @Override
+    public String name() {
+        return name;
+    }
+
     protected abstract boolean isUp();
 
     protected abstract boolean leads();
 
     protected abstract long currentTerm();
-
-    protected abstract long commitIndex();
 
     /** The last index of the log; while the node is down, of the log on its disk. */
     protected abstract int lastIndex();
@@ -85,42 +87,12 @@ public abstract class DrivenNode {
     /** The {@code count} entries after an index. */
     protected abstract List<Entry> entries(int after, int count);
 
-    /** The log according to the node's reported writes. Callers must not modify it. */
-    protected abstract List<Entry> log();
-
-    protected abstract Voters voters();
-
     /** The state according to the node's answers, as opposed to the spec. */
     protected abstract RunHistory.State reportedState();
-
-    /** The reported term; {@link ReportedMessage#UNKNOWN} if the node reports none. */
-    protected long reportedTerm() {
-        return currentTerm();
-    }
-
-    /** Whether the node reports that it is leader. An estimated role does not count. */
-    protected boolean reportsLeadership() {
-        return leads();
-    }
-
-    /** The last index whose entry is known only from a snapshot. */
-    protected int snapshotEnd() {
-        return 0;
-    }
-
-    /** Whether an undescribed message to this candidate could carry the node's vote. */
-    protected boolean mayHaveVotedFor(String candidate) {
-        return false;
-    }
 
     /** Whether a crash would lose none of its writes. */
     protected boolean isSynced() {
         return true;
-    }
-
-    /** Whether the node stores only the terms of entries, and applies nothing. */
-    protected boolean isWitness() {
-        return false;
     }
 
     /** Whether a read accepted in the current step is still unanswered. */

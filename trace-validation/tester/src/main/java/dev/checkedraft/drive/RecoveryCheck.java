@@ -1,6 +1,7 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.drive.check.StateMachineCheck;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.ProgressCheck;

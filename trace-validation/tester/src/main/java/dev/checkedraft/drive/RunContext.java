@@ -16,7 +16,7 @@ public final class RunContext {
         this.findings = findings;
     }
 
-    public void beginStep(int number) {
+    void beginStep(int number) {
         step = number;
     }
 

@@ -3,7 +3,7 @@ package dev.checkedraft.existing;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.RunAborted;
-import dev.checkedraft.drive.SnapshotBounds;
+import dev.checkedraft.drive.check.SnapshotBounds;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;

@@ -1,7 +1,6 @@
 package dev.checkedraft.existing;
 
 import dev.checkedraft.drive.Adapter;
-import dev.checkedraft.drive.AdapterHints;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.NonConformance;

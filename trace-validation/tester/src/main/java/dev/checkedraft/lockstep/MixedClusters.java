@@ -1,11 +1,11 @@
 package dev.checkedraft.lockstep;
 
+import dev.checkedraft.lockstep.cluster.SeededRandom;
+import dev.checkedraft.lockstep.cluster.SimulatedCluster;
+import dev.checkedraft.lockstep.cluster.Violation;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.JavaServer;
-import dev.checkedraft.lockstep.scenario.SeededRandom;
-import dev.checkedraft.lockstep.scenario.SimulatedCluster;
-import dev.checkedraft.lockstep.scenario.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

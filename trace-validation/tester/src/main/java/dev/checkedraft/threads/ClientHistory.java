@@ -1,6 +1,6 @@
 package dev.checkedraft.threads;
 
-import dev.checkedraft.drive.StateMachineCheck;
+import dev.checkedraft.drive.check.StateMachineCheck;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

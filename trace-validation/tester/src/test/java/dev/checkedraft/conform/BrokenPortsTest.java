@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.plantedbugs.GeneratedSections;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
@@ -64,7 +65,7 @@ class BrokenPortsTest {
     private static Failure failureOfRun(Pipe.Launcher nodes, Set<Extra> with, int run) throws InterruptedException {
         try (TestCluster cluster = PortingKit.cluster(nodes, with)) {
             return new RunPlanner(cluster)
-                    .run(new RandomRun(ConformOptions.DEFAULT.withExtras(with), run))
+                    .run(new RandomRun(ConformOptions.DEFAULT.withExtras(with).forGenerators(), run))
                     .failure();
         }
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.conform.mutants.Mutants;
 import dev.checkedraft.conform.mutants.Mutants.Mutant;
 import dev.checkedraft.existing.ExistingAdapter;
@@ -129,7 +130,7 @@ class MutantSearchTest {
             FailureLog failures = new FailureLog(options);
             int run = 0;
             while (run < budget * options.runs() && !failures.hasEnded()) {
-                RandomRun plan = new RandomRun(options, ++run);
+                RandomRun plan = new RandomRun(options.forGenerators(), ++run);
                 failures.add(run, new RunPlanner(cluster).run(plan));
                 if (!failures.hasEnded()) {
                     new RunPlanner(cluster).scenarios(plan).forEach(scenario -> failures.add(plan.number(), scenario));

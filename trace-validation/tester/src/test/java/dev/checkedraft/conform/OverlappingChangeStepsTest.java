@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.conform.generate.OverlappingChangeSteps;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;

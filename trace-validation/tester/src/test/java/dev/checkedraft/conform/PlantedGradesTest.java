@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
@@ -70,7 +71,7 @@ class PlantedGradesTest {
     private static Grade grade(TestCluster cluster, PortingKit.Bug bug) throws InterruptedException {
         ConformOptions options = ConformOptions.DEFAULT.withExtras(bug.with());
         for (int run = 1; run <= options.runs(); run++) {
-            RunResult result = new RunPlanner(cluster).run(new RandomRun(options, run));
+            RunResult result = new RunPlanner(cluster).run(new RandomRun(options.forGenerators(), run));
             Failure failure = result.failure();
             if (failure != null && failure.grade() != null) {
                 ViolationSearch search = new ViolationSearch(cluster, options);

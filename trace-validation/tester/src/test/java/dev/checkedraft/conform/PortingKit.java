@@ -1,5 +1,7 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.generate.PortSteps;
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
@@ -212,7 +214,7 @@ public final class PortingKit {
 
     /** Executes 200 random steps, with the number of the run as their seed. */
     static RunResult randomRun(TestCluster cluster, int run, boolean probes) throws InterruptedException {
-        Setup setup = new RandomRun(ConformOptions.DEFAULT.withSeed(0), run).setup(Answer.PROTOCOL);
+        Setup setup = new RandomRun(ConformOptions.DEFAULT.withSeed(0).forGenerators(), run).setup(Answer.PROTOCOL);
         Scheduler steps = its -> {
             if (probes) {
                 its.checkInvalidInputs();

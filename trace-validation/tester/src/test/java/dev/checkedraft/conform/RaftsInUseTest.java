@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.conform.generate.OverlappingChangeSteps;
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.existing.ExistingAdapter;
@@ -80,7 +82,7 @@ class RaftsInUseTest {
         List<String> with = List.of("prevote", "checkquorum", "transfer", "reads", "snapshots");
         PortCapabilities capabilities = new PortCapabilities(PortCapabilities.NAMES, true, false, false, false);
         Adapter adapter = ExistingAdapter.of(() -> PortProcess.start(command), PortingKit.PATIENCE, capabilities);
-        long seed = new RandomRun(OPTIONS, 21).seed();
+        long seed = new RandomRun(OPTIONS.forGenerators(), 21).seed();
         Setup setup = Setup.of(4, seed).with(4, 1).voting(3).doing(with);
         try (TestCluster cluster = TestCluster.of(adapter, null, OPTIONS)) {
             Failure failure = cluster.execute(setup, new OverlappingChangeSteps(seed), () -> false, false)

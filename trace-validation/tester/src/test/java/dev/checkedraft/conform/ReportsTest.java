@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
@@ -283,7 +284,7 @@ class ReportsTest {
         try (TestCluster used = TestCluster.ofPort(port, options);
                 TestCluster unused = TestCluster.ofPort(port, options)) {
             FailureLog failures = new FailureLog(options);
-            failures.add(1, new RunPlanner(used).run(new RandomRun(options, 1)));
+            failures.add(1, new RunPlanner(used).run(new RandomRun(options.forGenerators(), 1)));
             used.executeWithoutSpecCheck(Setup.of(3, 1), run -> {}); // leaves its processes running
             List<List<String>> notes = new ArrayList<>();
             List<Long> costs = new ArrayList<>();

@@ -1,11 +1,11 @@
 package dev.checkedraft.lockstep;
 
 import dev.checkedraft.embedded.ServerBug;
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.scenario.DirectedCases;
 import dev.checkedraft.lockstep.scenario.RandomCases;
-import dev.checkedraft.lockstep.scenario.SeededRandom;
 import dev.checkedraft.lockstep.scenario.TestCase;
 import dev.checkedraft.lockstep.scenario.Variations;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.cluster.ClusterSetup;
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.ArrayList;

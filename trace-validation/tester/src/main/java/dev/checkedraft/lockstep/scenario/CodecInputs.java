@@ -1,5 +1,7 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.cluster.Disk;
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;

@@ -1,5 +1,6 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.lockstep.scenario.ScriptedPeers.Response;

@@ -1,5 +1,7 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.cluster.SeededRandom;
+import dev.checkedraft.lockstep.cluster.SimulatedCluster;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.JavaServer;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.checkedraft.lockstep.scenario;
 import static dev.checkedraft.lockstep.scenario.ScriptedPeers.Response.ACCEPT;
 import static dev.checkedraft.lockstep.scenario.ScriptedPeers.Response.REJECT;
 
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.server.Status;

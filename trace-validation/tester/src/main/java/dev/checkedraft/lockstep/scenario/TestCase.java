@@ -1,5 +1,6 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.cluster.Violation;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Formats;

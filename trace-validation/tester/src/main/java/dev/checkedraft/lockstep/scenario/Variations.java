@@ -1,5 +1,7 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.cluster.ClusterSetup;
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.JavaServer;

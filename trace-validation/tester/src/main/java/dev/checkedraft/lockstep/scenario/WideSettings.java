@@ -1,5 +1,6 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Feature;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.scenario.Corruption;
-import dev.checkedraft.lockstep.scenario.SeededRandom;
 import dev.checkedraft.server.LogEntry;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;

@@ -3,6 +3,7 @@ package dev.checkedraft.lockstep.scenario;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Feature;
 import java.util.EnumSet;
 import java.util.Set;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.lockstep.cluster.Violation;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.JavaServer;

@@ -1,0 +1,167 @@
+package dev.checkedraft.conform.generate;
+
+import static dev.checkedraft.conform.generate.Phase.Request.ADD_NEAREST;
+import static dev.checkedraft.conform.generate.Phase.Request.COMMIT;
+import static dev.checkedraft.conform.generate.Phase.Request.REMOVE_FARTHEST;
+import static dev.checkedraft.conform.generate.Phase.Request.REMOVE_LEADER;
+import static dev.checkedraft.conform.generate.Phase.Request.VALUE;
+
+import dev.checkedraft.conform.generate.Phase.CatchUp;
+import dev.checkedraft.conform.generate.Phase.Election;
+import dev.checkedraft.conform.generate.Phase.Fault;
+import dev.checkedraft.conform.generate.Phase.Fault.Kind;
+import dev.checkedraft.conform.generate.Phase.Fault.Target;
+import dev.checkedraft.conform.generate.Phase.Fault.Trigger;
+import dev.checkedraft.conform.generate.Phase.Replication;
+import dev.checkedraft.conform.generate.Phase.Request;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Scripted scenarios that need a particular cluster. Unlike the {@link ScenarioPrefixes}, one of these is chosen first,
+ * and a setup is then generated to fit it. Seeds depend on the order and number of the constants.
+ */
+public enum DirectedScenario {
+    /** A voter crashes while voting. Its previous candidate then campaigns in the same term with an older log. */
+    INTERRUPTED_VOTE,
+
+    /** A server receives a snapshot or entries older than its configuration, and misses the next change. */
+    STALE_CONFIGURATION,
+
+    /** A deposed leader gets a read, and can reach only learners, or only a minority after removing itself. */
+    DEPOSED_LEADER_READS,
+
+    /** Membership changes during a server's campaign, and a delayed leadership transfer reaches it. */
+    CHANGES_DURING_ELECTION;
+
+    /** Whether the scenario can run in this setup, given the features that the adapter offers. */
+    public boolean fits(Setup setup, List<String> offered) {
+        return switch (this) {
+            // A server with an older log does not get past its PreVote.
+            case INTERRUPTED_VOTE -> setup.nodes() >= 3 && setup.voters() == 0 && !has(setup, Extra.PRE_VOTE);
+            case STALE_CONFIGURATION -> setup.nodes() >= 4 && setup.voters() >= 3 && has(setup, Extra.SNAPSHOTS);
+            case DEPOSED_LEADER_READS -> has(setup, Extra.READS) && (mayRemoveLeader(setup) || mayHaveLearner(setup));
+            // Only during PreVote can a server campaign while still following its leader.
+            case CHANGES_DURING_ELECTION ->
+                setup.voters() >= 3
+                        && setup.nodes() > setup.voters()
+                        && has(setup, Extra.TRANSFER)
+                        && has(setup, Extra.PRE_VOTE) == offered.contains(Extra.PRE_VOTE.label());
+        };
+    }
+
+    private static boolean has(Setup setup, Extra feature) {
+        return setup.options().contains(feature.label());
+    }
+
+    /** If an odd number of voters remains, a minority of them would be a quorum with the removed leader. */
+    private static boolean mayRemoveLeader(Setup setup) {
+        int minVoters = setup.options().contains(PortCapabilities.ONE_VOTER) ? 2 : 4;
+        return setup.voters() >= minVoters && setup.voters() % 2 == 0;
+    }
+
+    /** With three voters, the leader and a learner look like a quorum, while the other two voters really are one. */
+    private static boolean mayHaveLearner(Setup setup) {
+        return setup.options().contains(PortCapabilities.LEARNERS) && setup.voters() >= 3 && setup.nodes() > 3;
+    }
+
+    List<Phase> phases(Setup setup, Rng rng) {
+        List<Integer> servers = Phase.shuffled(
+                rng, IntStream.rangeClosed(1, setup.nodes()).boxed().toList());
+        servers.sort(Comparator.comparing(node -> setup.voters() > 0 && node > setup.voters())); // the voters first
+        return switch (this) {
+            case INTERRUPTED_VOTE -> interruptedVote(servers);
+            case STALE_CONFIGURATION -> staleConfiguration(nonVotersFirst(servers, setup), setup, rng);
+            case DEPOSED_LEADER_READS -> deposedLeaderReads(servers, setup, rng);
+            case CHANGES_DURING_ELECTION -> changesDuringElection(nonVotersFirst(servers, setup));
+        };
+    }
+
+    /** Moves the non-voters next to the leader, so that the farthest server is a voter. */
+    private static List<Integer> nonVotersFirst(List<Integer> votersFirst, Setup setup) {
+        List<Integer> servers = new ArrayList<>(votersFirst);
+        Collections.rotate(servers.subList(1, servers.size()), setup.nodes() - setup.voters());
+        return servers;
+    }
+
+    private static List<Integer> reverseFollowers(List<Integer> servers) {
+        List<Integer> reversed = new ArrayList<>(servers);
+        Collections.reverse(reversed.subList(1, servers.size()));
+        return reversed;
+    }
+
+    private static Phase electionOnly(List<Integer> servers, Election election) {
+        return new Phase(servers, election, List.of(), Replication.NOTHING, CatchUp.NOTHING);
+    }
+
+    /** The middle servers vote for the last one. They miss the leader's election, but receive its entries. */
+    private static List<Phase> interruptedVote(List<Integer> servers) {
+        int rival = servers.get(servers.size() - 1);
+        return List.of(
+                electionOnly(Phase.withFirst(rival, servers), Election.RESPONSES_HELD),
+                electionOnly(reverseFollowers(servers), Election.NEW),
+                Phase.commitOneValue(servers, Election.RESUMED),
+                electionOnly(servers, Election.INTERRUPTED),
+                Phase.commitOneValue(Phase.withFirst(rival, servers), Election.RESUMED));
+    }
+
+    private static List<Phase> staleConfiguration(List<Integer> servers, Setup setup, Rng rng) {
+        int nonVoters = setup.nodes() - setup.voters();
+        List<Request> first = List.of(COMMIT, nonVoters > 0 ? ADD_NEAREST : REMOVE_FARTHEST);
+        List<Request> second = List.of(COMMIT, nonVoters > 1 ? ADD_NEAREST : REMOVE_FARTHEST);
+        // The farthest server must stay a voter, so it swaps places with its neighbor during removals.
+        List<Integer> swapped = new ArrayList<>(servers);
+        Collections.swap(swapped, servers.size() - 1, servers.size() - 2);
+        List<Request> values = Collections.nCopies(3 + rng.below(2), VALUE);
+        Phase late = electionOnly(servers, Election.RESUMED)
+                .with(new Fault(Kind.STALE_REQUESTS, Trigger.CATCH_UP, Target.FARTHEST));
+        return List.of(
+                new Phase(servers, Election.NEW, values, Replication.FULL_COMMIT, CatchUp.SNAPSHOT),
+                new Phase(swapped, Election.RESUMED, first, Replication.FULL_COMMIT, CatchUp.EVERYTHING),
+                rng.chance(0.3) ? late.with(new Fault(Kind.RESTART, Trigger.REPLICATION, Target.FARTHEST)) : late,
+                new Phase(swapped, Election.RESUMED, second, Replication.FULL_COMMIT, CatchUp.NOTHING));
+    }
+
+    /** The leader removes itself, or demotes all but three voters. The others then commit without it. */
+    private static List<Phase> deposedLeaderReads(List<Integer> servers, Setup setup, Rng rng) {
+        Phase change;
+        if (mayRemoveLeader(setup) && (!mayHaveLearner(setup) || rng.chance(0.7))) {
+            // Some leaders step down on committing their removal; others switch configuration only then.
+            Replication uncommitted = setup.voters() > 2 ? Replication.MINORITY : Replication.NOTHING;
+            Replication replication = rng.chance(0.3) ? Replication.ANNOUNCED_COMMIT : uncommitted;
+            CatchUp catchUp = replication == Replication.NOTHING ? CatchUp.RESPONSES_HELD : CatchUp.NOTHING;
+            change = new Phase(servers, Election.RESUMED, List.of(REMOVE_LEADER), replication, catchUp);
+        } else {
+            List<Request> demotions = Collections.nCopies(setup.voters() - 3, REMOVE_FARTHEST);
+            change = new Phase(servers, Election.RESUMED, demotions, Replication.FULL_COMMIT, CatchUp.EVERYTHING);
+        }
+        List<Integer> leaderLast = new ArrayList<>(servers);
+        Collections.rotate(leaderLast, -1);
+        return List.of(
+                new Phase(servers, Election.NEW, List.of(VALUE), Replication.FULL_COMMIT, CatchUp.EVERYTHING),
+                change,
+                Phase.commitOneValue(leaderLast, Election.NEW)
+                        .with(new Fault(Kind.ISOLATED_READ, Trigger.CATCH_UP, Target.FARTHEST)));
+    }
+
+    /** A candidate learns of a new voter but not of its removal, and then asks that voter first. */
+    private static List<Phase> changesDuringElection(List<Integer> servers) {
+        int candidate = servers.get(servers.size() - 1);
+        List<Integer> newVoterLast = new ArrayList<>(servers);
+        Collections.rotate(newVoterLast.subList(1, servers.size()), -1);
+        List<Request> removal = List.of(COMMIT, REMOVE_FARTHEST, VALUE);
+        return List.of(
+                new Phase(servers, Election.NEW, List.of(), Replication.FULL_COMMIT, CatchUp.EVERYTHING)
+                        .with(new Fault(Kind.LATE_TRANSFER, Trigger.CATCH_UP, Target.FARTHEST)),
+                new Phase(servers, Election.RESUMED, List.of(ADD_NEAREST), Replication.FULL_COMMIT, CatchUp.EVERYTHING),
+                new Phase(newVoterLast, Election.RESUMED, removal, Replication.FULL_COMMIT, CatchUp.NOTHING),
+                Phase.commitOneValue(reverseFollowers(Phase.withFirst(candidate, newVoterLast)), Election.RESUMED));
+    }
+}

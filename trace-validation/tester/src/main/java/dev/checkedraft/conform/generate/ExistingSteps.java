@@ -1,0 +1,116 @@
+package dev.checkedraft.conform.generate;
+
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.CrashDuring;
+import dev.checkedraft.schedule.Decision.CrashWithin;
+import dev.checkedraft.schedule.Decision.Deliver;
+import dev.checkedraft.schedule.Decision.HealAll;
+import dev.checkedraft.schedule.Decision.Heartbeat;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.schedule.Decision.Send;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.Rng;
+
+/**
+ * Generates random steps for an existing implementation. It extends the simulator's {@linkplain Plan plans} with
+ * crashes between any two effects, proposals to followers, and inputs for optional features.
+ */
+final class ExistingSteps implements Scheduler {
+    /** Few inputs have more effects than this. */
+    private static final int MAX_EFFECTS = 7;
+
+    private final Plan plan;
+    private final Rng rng;
+    private final boolean crashes;
+
+    /** @param crashes whether servers crash and restart from their disks */
+    ExistingSteps(long seed, Setup setup, int length, boolean crashes) {
+        this.crashes = crashes;
+        this.plan = Plan.ofPort(setup, seed, length);
+        this.rng = new Rng(~seed);
+    }
+
+    @Override
+    public void decide(ClusterRun run) {
+        plan.run(run, decision -> adapt(decision, run));
+        run.recover();
+    }
+
+    private Decision adapt(Decision decision, ClusterRun run) {
+        if (!crashes && (decision instanceof CrashDuring || decision instanceof Crash)) {
+            return decision instanceof CrashDuring crash ? adapt(crash.input(), run) : new Tick(decision.node());
+        }
+        if (run.hasOption(Extra.READS) && rng.chance(0.2)) {
+            readFromStaleNodes(run);
+        }
+        if (decision instanceof CrashDuring crash) {
+            Decision input = adapt(crash.input(), run);
+            return input instanceof Decision.Input interrupted && !(interrupted instanceof Send)
+                    ? new CrashWithin(interrupted, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2))
+                    : new Crash(crash.node());
+        } else if (crashes && decision instanceof Deliver deliver && isSnapshot(deliver, run) && rng.chance(0.3)) {
+            // Installing a snapshot takes several writes, and snapshots are too rare for other crashes to hit them.
+            return new CrashWithin(deliver, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2));
+        } else if (run.hasOption(Extra.SNAPSHOTS) && endsOutage(decision)) {
+            // Servers that were partitioned or down now need entries that the leaders no longer have.
+            run.leaders().forEach(leader -> run.step(new Compact(leader)));
+        } else if (decision instanceof Propose propose && rng.chance(0.1)) {
+            return new Propose(anyNode(run), propose.value());
+        } else if (decision instanceof Tick
+                || (decision instanceof Send && !run.setup().options().contains(PortCapabilities.SLICES))) {
+            if (run.hasOption(Extra.SNAPSHOTS) && rng.chance(0.05)) {
+                return new Compact(anyNode(run));
+            } else if (run.hasOption(Extra.TRANSFER) && rng.chance(0.02)) {
+                return new Transfer(decision.node(), anyNode(run));
+            } else if (run.hasOption(Extra.READS) && mayRead(decision.node(), run) && rng.chance(0.3)) {
+                return new Read(decision.node());
+            }
+            return new Tick(decision.node());
+        }
+        return decision;
+    }
+
+    private static boolean isSnapshot(Deliver deliver, ClusterRun run) {
+        NetworkMessage message = run.links().find(deliver.message());
+        return message != null && message.isSnapshot();
+    }
+
+    private static boolean mayRead(int node, ClusterRun run) {
+        return run.leads(node) || (run.isUp(node) && run.setup().options().contains(PortCapabilities.FOLLOWER_READS));
+    }
+
+    /** Sends reads to deposed leaders and lagging followers, which must not serve them from stale state. */
+    private void readFromStaleNodes(ClusterRun run) {
+        long committed = 0;
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            committed = Math.max(committed, run.commitIndex(node));
+        }
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            if (mayRead(node, run) && run.commitIndex(node) < committed) {
+                run.step(new Read(node));
+            }
+        }
+    }
+
+    private boolean endsOutage(Decision decision) {
+        return decision instanceof HealAll
+                || decision instanceof Restart
+                || (decision instanceof Heartbeat && rng.chance(0.3));
+    }
+
+    private int anyNode(ClusterRun run) {
+        return 1 + rng.below(run.setup().nodes());
+    }
+}

@@ -1,0 +1,44 @@
+package dev.checkedraft.conform.generate;
+
+import dev.checkedraft.conform.explore.PathCover;
+import dev.checkedraft.conform.explore.PathCover.Move;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Deliver;
+import dev.checkedraft.schedule.LinkedSchedule.Item;
+import java.util.List;
+
+/** Executes one path of a {@link PathCover}, for {@code raft conform --cover}. */
+public final class PathSteps implements Scheduler {
+    private final List<Move> moves;
+    /** The number of messages on the path that were never sent; 0 for a correct port. */
+    private int missing = 0;
+
+    public PathSteps(List<Move> moves) {
+        this.moves = moves;
+    }
+
+    public int missing() {
+        return missing;
+    }
+
+    @Override
+    public void decide(ClusterRun run) {
+        int id = 0;
+        for (Move move : moves) {
+            Message message = move.arriving();
+            Decision decision = move.decision();
+            NetworkMessage sent = message == null ? null : run.firstMessage(message);
+            if (sent != null) {
+                run.execute(new Item(++id, new Deliver(sent.ref())));
+            } else if (decision != null) {
+                run.execute(new Item(++id, decision));
+            } else {
+                missing++;
+            }
+        }
+    }
+}

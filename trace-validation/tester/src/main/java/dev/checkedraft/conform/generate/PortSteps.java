@@ -1,0 +1,79 @@
+package dev.checkedraft.conform.generate;
+
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.drive.port.TestValues;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.CrashDuring;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.Rng;
+
+/**
+ * Generates random steps for a port. It extends the simulator's {@linkplain Plan plans} with inputs for optional
+ * features, and with edge-case values that ports often mishandle.
+ */
+public final class PortSteps implements Scheduler {
+    /** One small run in this many has a value of 100 kB. */
+    private static final int LONG_VALUE_EVERY = 20;
+
+    private final Plan plan;
+    private final Rng rng;
+
+    /** Whether values are often unusual. */
+    private final boolean hasUnusualValues;
+
+    /** Whether the value of 100 kB is still to be proposed. */
+    private boolean needsLongValue;
+
+    public PortSteps(long seed, Setup setup, int length) {
+        this.plan = Plan.ofPort(setup, seed, length);
+        this.rng = new Rng(~seed);
+        this.hasUnusualValues = rng.chance(0.5);
+        this.needsLongValue = setup.nodes() <= 3 && rng.below(LONG_VALUE_EVERY) == 0;
+    }
+
+    @Override
+    public void decide(ClusterRun run) {
+        plan.run(run, decision -> withUnusualValue(withOption(decision, run)));
+        run.recover();
+    }
+
+    /** Replaces some ticks with inputs for optional features, including invalid transfers to the leader itself. */
+    private Decision withOption(Decision decision, ClusterRun run) {
+        int node = decision.node();
+        if (!(decision instanceof Tick)) {
+            return decision;
+        } else if (run.hasOption(Extra.TRANSFER) && run.leads(node) && rng.chance(0.05)) {
+            return new Transfer(node, 1 + rng.below(run.setup().nodes()));
+        } else if (run.hasOption(Extra.READS) && rng.chance(run.leads(node) ? 0.2 : 0.01)) {
+            return new Read(node);
+        }
+        return run.hasOption(Extra.SNAPSHOTS) && rng.chance(0.4) ? new Compact(node) : decision;
+    }
+
+    /** Replaces some proposed values by unusual ones. */
+    private Decision withUnusualValue(Decision decision) {
+        if (decision instanceof CrashDuring crash && crash.input() instanceof Propose propose) {
+            return new CrashDuring(withUnusualValue(propose), crash.sent());
+        }
+        return decision instanceof Propose propose ? withUnusualValue(propose) : decision;
+    }
+
+    private Propose withUnusualValue(Propose propose) {
+        if (needsLongValue) {
+            needsLongValue = false;
+            return new Propose(propose.node(), propose.value() + "+long");
+        }
+        String suffix = hasUnusualValues && rng.chance(0.5)
+                ? "+" + TestValues.FREQUENT_KINDS.get(rng.below(TestValues.FREQUENT_KINDS.size()))
+                : "";
+        return new Propose(propose.node(), propose.value() + suffix);
+    }
+}

@@ -1,0 +1,259 @@
+package dev.checkedraft.conform.generate;
+
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.CrashDuring;
+import dev.checkedraft.schedule.Decision.CrashWithin;
+import dev.checkedraft.schedule.Decision.Deliver;
+import dev.checkedraft.schedule.Decision.Input;
+import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.sim.search.Rng;
+import dev.checkedraft.trace.ReportedMessage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Controls message delivery and crashes for a {@link Scenario}. Messages from earlier phases are held back. */
+final class ScenarioNetwork {
+    /** An exchange ends after this many messages, since a faulty implementation may never stop sending. */
+    private static final int MAX_DELIVERIES = 60;
+
+    private static final int MAX_LATE_MESSAGES = 24;
+
+    /** Three writes and their fsyncs: the term, the vote's term and the candidate may be stored separately. */
+    private static final int MAX_EFFECTS = 6;
+
+    private final ClusterRun run;
+    private final Rng rng;
+    /** Whether each response is delivered twice, to expose double counting in quorums. */
+    private final boolean duplicatesResponses;
+    /** The servers with a scheduled crash, and its probability per input. */
+    private final Map<Integer, Double> crashChances = new HashMap<>();
+    /** The servers that have unsynced writes for a message, and have sent nothing since. */
+    private final Set<Integer> waitingForDisk = new TreeSet<>();
+
+    /** Whether any server has deferred a response until a later fsync. */
+    private boolean hasSlowDisks = false;
+
+    /** For each message, its sender's term at the end of that step. */
+    private final List<Long> terms = new ArrayList<>();
+    /** Messages before this position are held back. */
+    private int firstDeliverable = 0;
+
+    ScenarioNetwork(ClusterRun run, Rng rng, boolean duplicatesResponses) {
+        this.duplicatesResponses = duplicatesResponses;
+        this.run = run;
+        this.rng = rng;
+        run.messages().forEach(message -> terms.add(0L));
+    }
+
+    /** Submits an input and returns whether it applied. A server that crashes or stops is restarted. */
+    boolean submit(Input input) {
+        int effectCount = rng.oneOf(1, 1, 1, 1, 1, 2, 2, 3, 4);
+        boolean crashes =
+                rng.chance(crashChances.getOrDefault(input.node(), 0.0)) && crashChances.remove(input.node()) != null;
+        return submit(input, crashes, effectCount);
+    }
+
+    /** Submits an input, and crashes the server after one of its first writes or fsyncs. */
+    void submitWithCrash(Input input) {
+        submit(input, true, 1 + rng.below(MAX_EFFECTS));
+    }
+
+    private boolean submit(Input input, boolean crashes, int effectCount) {
+        int node = input.node();
+        int sentBefore = run.messages().size();
+        // Adapters support only CrashWithin, and ports only CrashDuring.
+        boolean applies = (crashes && run.level == Level.ALL)
+                ? run.step(new CrashWithin(input, effectCount, rng.chance(0.85) ? effectCount : 0))
+                        || run.step(new CrashDuring(input, effectCount - 1))
+                : run.step(input);
+        if (!run.isUp(node)) {
+            run.step(new Restart(node));
+        }
+        if (run.messages().size() > sentBefore || !run.hasUnsyncedWrites(node)) {
+            hasSlowDisks |= !run.hasUnsyncedWrites(node)
+                    && waitingForDisk.contains(node)
+                    && input instanceof Tick
+                    && run.messages().size() > sentBefore;
+            waitingForDisk.remove(node);
+        } else if (input instanceof Deliver) {
+            waitingForDisk.add(node);
+        }
+        for (NetworkMessage sent :
+                run.messages().subList(terms.size(), run.messages().size())) {
+            terms.add(run.currentTerm(sent.from()));
+        }
+        return applies;
+    }
+
+    /** Ticks those of the servers that may be waiting for an fsync. Returns whether there were any. */
+    boolean tickUnsynced(List<Integer> servers) {
+        List<Integer> waiting =
+                servers.stream().filter(waitingForDisk::contains).toList();
+        waiting.forEach(node -> submit(new Tick(node)));
+        waiting.forEach(waitingForDisk::remove);
+        return !waiting.isEmpty();
+    }
+
+    boolean hasSlowDisks() {
+        return hasSlowDisks;
+    }
+
+    void restart(int node) {
+        waitingForDisk.remove(node);
+        run.step(new Crash(node));
+        run.step(new Restart(node));
+    }
+
+    void crashSoon(int node, double chance) {
+        crashChances.put(node, chance);
+    }
+
+    boolean crashesSoon(int node) {
+        return crashChances.containsKey(node);
+    }
+
+    /** Begins a phase: holds back all messages in flight. */
+    void holdBack() {
+        firstDeliverable = run.messages().size();
+        crashChances.clear();
+    }
+
+    /**
+     * Delivers this phase's messages within a group. Returns whether there were any.
+     *
+     * @param onlyNewest whether to deliver only the newest on each link, which leaves stale messages for later
+     */
+    boolean exchange(boolean onlyNewest, List<Integer> group, BooleanSupplier until) {
+        return exchange(firstDeliverable, onlyNewest, group, until);
+    }
+
+    /** @param first the position in {@link ClusterRun#messages} of the first message that may arrive */
+    boolean exchange(int first, boolean onlyNewest, List<Integer> group, BooleanSupplier until) {
+        int deliveries = 0;
+        for (; deliveries < MAX_DELIVERIES && !until.getAsBoolean(); deliveries++) {
+            NetworkMessage next = next(first, onlyNewest, group);
+            next = next == null && tickUnsynced(group) ? next(first, onlyNewest, group) : next;
+            if (next == null || !submit(new Deliver(next.ref()))) {
+                break;
+            } else if (duplicatesResponses && next.to() == group.get(0) && !until.getAsBoolean()) {
+                submit(new Deliver(next.ref()));
+            }
+        }
+        return deliveries > 0;
+    }
+
+    /** The oldest deliverable message. Those to the group's first server take priority. */
+    private @Nullable NetworkMessage next(int first, boolean onlyNewest, List<Integer> group) {
+        boolean[][] hasNewer = new boolean[run.setup().nodes() + 1][run.setup().nodes() + 1];
+        NetworkMessage next = null;
+        for (int age = run.messages().size() - 1; age >= first; age--) {
+            NetworkMessage message = run.messages().get(age);
+            boolean mayArrive = message.isInFlight()
+                    && group.contains(message.from())
+                    && group.contains(message.to())
+                    && !hasNewer[message.from()][message.to()];
+            if (mayArrive && (next == null || next.to() != group.get(0) || message.to() == group.get(0))) {
+                next = message;
+            }
+            hasNewer[message.from()][message.to()] = onlyNewest;
+        }
+        return next;
+    }
+
+    /** Delivers messages but not their responses. Stops once a value is at risk, since more might repair that. */
+    void deliver(List<NetworkMessage> messages) {
+        boolean wasSafe = run.candidateWithoutLastValue() == 0;
+        messages.stream()
+                .limit(MAX_DELIVERIES)
+                .takeWhile(message -> !wasSafe || run.candidateWithoutLastValue() == 0)
+                .forEach(message -> submit(new Deliver(message.ref())));
+    }
+
+    /** The matching messages sent so far, oldest first. */
+    List<NetworkMessage> sent(Predicate<NetworkMessage> filter) {
+        return run.messages().stream().filter(filter).toList();
+    }
+
+    List<NetworkMessage> inFlight(Predicate<NetworkMessage> filter) {
+        return sent(message -> message.isInFlight() && filter.test(message));
+    }
+
+    /** Delivers what a server has sent to some others in this phase. */
+    void deliverRequests(int from, List<Integer> to) {
+        deliver(inFlight(
+                message -> message.age() >= firstDeliverable && message.from() == from && to.contains(message.to())));
+    }
+
+    /** Delivers the newest held-back messages to these servers, and sometimes those from them. */
+    void deliverLate(List<Integer> servers, int leader) {
+        boolean isTwoWay = rng.chance(0.5);
+        List<NetworkMessage> late =
+                inFlight(message -> (servers.contains(message.to()) || (isTwoWay && servers.contains(message.from())))
+                        && !(message.to() == leader && hasNewerTerm(message)));
+        deliver(late.subList(Math.max(0, late.size() - MAX_LATE_MESSAGES), late.size()));
+    }
+
+    /** Delivers a random sample of earlier messages. Newest-first order keeps newer ones from masking a bug. */
+    void redeliver(List<Integer> receivers, int limit, boolean newestFirst) {
+        deliver(
+                Phase.shuffled(rng, sent(message -> receivers.contains(message.to()) && !hasNewerTerm(message)))
+                        .stream()
+                        .limit(limit)
+                        .sorted(Comparator.comparingLong(message -> newestFirst ? -message.age() : message.age()))
+                        .toList());
+    }
+
+    /**
+     * Delivers the sender's last message of each type from earlier phases to each recipient, and then the responses.
+     * Those look fresh, since they carry the recipient's current term.
+     */
+    void deliverStale(int sender, List<Integer> receivers) {
+        Map<List<Object>, NetworkMessage> last = new LinkedHashMap<>();
+        for (NetworkMessage old : sent(message ->
+                message.age() < firstDeliverable && message.from() == sender && receivers.contains(message.to()))) {
+            last.put(List.of(old.to(), kindOf(old)), old);
+        }
+        for (NetworkMessage old : Phase.shuffled(rng, last.values()).stream()
+                .limit(MAX_LATE_MESSAGES)
+                .toList()) {
+            int first = run.messages().size();
+            submit(new Deliver(old.ref()));
+            tickUnsynced(List.of(old.to()));
+            deliver(inFlight(
+                    response -> response.age() >= first && response.from() == old.to() && response.to() == sender));
+        }
+    }
+
+    /** A key for the message's type. For an undescribed message, the set of words in its payload approximates it. */
+    private static Object kindOf(NetworkMessage message) {
+        ReportedMessage description = message.description;
+        return description == null
+                ? Stream.of(String.valueOf(message.payload).split("\\P{Alpha}+"))
+                        .collect(Collectors.toSet())
+                : List.of(description.kind(), description.isSnapshot(), description.hasEntries());
+    }
+
+    static boolean isBetween(NetworkMessage message, int one, int other) {
+        return (message.from() == one && message.to() == other) || (message.from() == other && message.to() == one);
+    }
+
+    /** Whether a message is likely to depose its recipient. */
+    private boolean hasNewerTerm(NetworkMessage message) {
+        return message.age() < terms.size() && terms.get((int) message.age()) > run.currentTerm(message.to());
+    }
+}

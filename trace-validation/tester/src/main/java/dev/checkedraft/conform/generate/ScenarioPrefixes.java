@@ -1,0 +1,171 @@
+package dev.checkedraft.conform.generate;
+
+import static dev.checkedraft.conform.generate.Phase.Request.COMMIT;
+import static dev.checkedraft.conform.generate.Phase.Request.VALUE;
+
+import dev.checkedraft.conform.generate.Phase.CatchUp;
+import dev.checkedraft.conform.generate.Phase.Election;
+import dev.checkedraft.conform.generate.Phase.Fault;
+import dev.checkedraft.conform.generate.Phase.Fault.Kind;
+import dev.checkedraft.conform.generate.Phase.Fault.Target;
+import dev.checkedraft.conform.generate.Phase.Fault.Trigger;
+import dev.checkedraft.conform.generate.Phase.Replication;
+import dev.checkedraft.conform.generate.Phase.Request;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Generates scenario prefixes for known hard cases, which independent random phases would rarely produce. */
+final class ScenarioPrefixes {
+    private final Rng rng;
+    /** The first leader, followed by the other servers in the order in which it contacts them. */
+    private final List<Integer> servers;
+
+    ScenarioPrefixes(Rng rng, List<Integer> servers) {
+        this.rng = rng;
+        this.servers = servers;
+    }
+
+    /** Chooses a prefix for a cluster of at least three servers. */
+    List<Phase> choose(Setup setup, boolean hasSnapshots) {
+        List<Phase> phases = new ArrayList<>(hardCase(setup, hasSnapshots));
+        if (rng.chance(phases.get(0).election() == Election.CONTESTED ? 0.8 : servers.size() == 3 ? 0.4 : 0.1)) {
+            // All servers first commit some entries, which they can compact, and to which old messages can refer.
+            phases.add(0, new Phase(servers, Election.NEW, values(1), Replication.FULL_COMMIT, CatchUp.EVERYTHING));
+        }
+        return phases;
+    }
+
+    private List<Phase> hardCase(Setup setup, boolean hasSnapshots) {
+        if (setup.voters() > 0 && rng.chance(0.85)) {
+            return setup.voters() % 2 == 0 && rng.chance(0.5) ? competingChanges() : missedChanges(setup, hasSnapshots);
+        } else if (hasSnapshots && rng.chance(setup.nodes() == 5 ? 0.3 : 0.75)) {
+            return overlappingSnapshot();
+        }
+        return rng.chance(setup.nodes() == 5 ? 0.85 : 0.4) ? figure8(setup.maxEntries()) : contestedElection();
+    }
+
+    /**
+     * Figure 8 of the paper: a leader replicates to a minority, a second leader may overwrite those entries, and the
+     * first is re-elected. Messages from its earlier term then arrive.
+     */
+    private List<Phase> figure8(int maxEntries) {
+        List<Integer> rivalOrder = Phase.withFirst(servers.get(servers.size() - 1), servers);
+        Replication rivalReplication = rng.oneOf(Replication.NOTHING, Replication.MINORITY, Replication.MINORITY);
+        Replication finalReplication =
+                maxEntries <= 2 && rng.chance(0.5) ? Replication.PARTIAL_COMMIT : Replication.FULL_COMMIT;
+        List<Integer> withOthers = new ArrayList<>(servers);
+        Collections.swap(withOthers, 1, servers.size() - 2);
+        CatchUp far = finalReplication == Replication.FULL_COMMIT && servers.size() == 3 && rng.chance(0.6)
+                ? CatchUp.RESPONSES_HELD
+                : CatchUp.NOTHING;
+        return List.of(
+                new Phase(servers, Election.NEW, values(2 + rng.below(2)), Replication.MINORITY, CatchUp.NOTHING),
+                new Phase(rivalOrder, Election.NEW, values(rng.below(2)), rivalReplication, CatchUp.NOTHING),
+                new Phase(withOthers, Election.NEW, values(1), finalReplication, far)
+                        .with(new Fault(Kind.DUPLICATE_MESSAGES, Trigger.REQUEST, Target.LEADER))
+                        .with(new Fault(Kind.DUPLICATE_EXCHANGE, Trigger.CATCH_UP, Target.FARTHEST)));
+    }
+
+    /**
+     * A leader sends requests of every type, and then restarts or is deposed. Those stale requests arrive around its
+     * re-election. The others then commit without it, so it must not serve reads.
+     */
+    List<Phase> staleRequests(boolean hasSnapshots) {
+        CatchUp far =
+                hasSnapshots && rng.chance(0.7) ? CatchUp.SNAPSHOT : rng.oneOf(CatchUp.NOTHING, CatchUp.RESPONSES_HELD);
+        Phase first = new Phase(servers, Election.NEW, values(2 + rng.below(3)), Replication.ANNOUNCED_COMMIT, far);
+        Phase end = rng.chance(0.7)
+                ? new Phase(servers, Election.RESUMED, List.of(), Replication.NOTHING, CatchUp.NOTHING)
+                        .with(new Fault(Kind.RESTART, Trigger.CATCH_UP, Target.LEADER))
+                : Phase.commitOneValue(Phase.withFirst(servers.get(1), servers), Election.NEW);
+        List<Integer> withoutLeader = new ArrayList<>(servers);
+        Collections.rotate(withoutLeader, -1);
+        Trigger arrival = rng.oneOf(
+                Trigger.TIMEOUT, Trigger.ELECTION, Trigger.REPLICATION, Trigger.REPLICATION, Trigger.CATCH_UP);
+        return List.of(
+                first,
+                end,
+                new Phase(
+                                servers,
+                                Election.NEW,
+                                values(1),
+                                Replication.FULL_COMMIT,
+                                rng.oneOf(CatchUp.NOTHING, CatchUp.RESPONSES_HELD))
+                        .with(new Fault(Kind.STALE_REQUESTS, arrival, Target.FOLLOWERS)),
+                Phase.commitOneValue(withoutLeader, Election.NEW));
+    }
+
+    /** Two servers campaign in one term. The voters compact and restart between the two requests. */
+    private List<Phase> contestedElection() {
+        return List.of(Phase.commitOneValue(Phase.shuffled(rng, servers), Election.CONTESTED)
+                .with(new Fault(Kind.COMPACT, Trigger.ELECTION, Target.QUORUM))
+                .with(new Fault(Kind.RESTART, Trigger.ELECTION, Target.QUORUM)));
+    }
+
+    /** Two successive leaders each start a membership change as soon as elected. Only the second commits. */
+    private List<Phase> competingChanges() {
+        Request first = rng.oneOf(Request.ADD_NEAREST, Request.REMOVE_FARTHEST, Request.REMOVE_FARTHEST);
+        List<Integer> reversed = new ArrayList<>(servers);
+        Collections.reverse(reversed);
+        return List.of(
+                new Phase(servers, Election.NEW, List.of(first), Replication.NOTHING, CatchUp.NOTHING),
+                new Phase(
+                        reversed,
+                        Election.NEW,
+                        List.of(Request.REMOVE_FARTHEST, VALUE),
+                        Replication.FULL_COMMIT,
+                        CatchUp.NOTHING));
+    }
+
+    /** A server learns of two membership changes late, amid crashes or by snapshot. It then misses a commit. */
+    private List<Phase> missedChanges(Setup setup, boolean hasSnapshots) {
+        Request change = setup.nodes() - setup.voters() >= 2 && rng.chance(0.7)
+                ? Request.ADD_NEAREST
+                : rng.oneOf(Request.REMOVE_FARTHEST, Request.REPLACE_VOTERS);
+        CatchUp far = hasSnapshots && rng.chance(0.4) ? CatchUp.SNAPSHOT : CatchUp.INTERRUPTED;
+        return List.of(
+                new Phase(servers, Election.NEW, List.of(COMMIT, change, COMMIT, change), Replication.FULL_COMMIT, far),
+                Phase.commitOneValue(servers, Election.RESUMED));
+    }
+
+    /** A snapshot overlaps the lagging followers' logs. The leader then needs those followers for a quorum. */
+    private List<Phase> overlappingSnapshot() {
+        List<Integer> farFirst = new ArrayList<>(servers);
+        Collections.reverse(farFirst.subList(1, servers.size()));
+        Phase needed = Phase.commitOneValue(farFirst, Election.RESUMED);
+        return switch (rng.below(3)) {
+            // The delayed responses commit the rest, and the leader's snapshot is then behind the follower's log.
+            case 0 ->
+                List.of(new Phase(
+                                servers,
+                                Election.NEW,
+                                values(2 + rng.below(3)),
+                                Replication.PARTIAL_COMMIT,
+                                CatchUp.DELAYED)
+                        .with(new Fault(Kind.COMPACT, Trigger.CATCH_UP, Target.LEADER)));
+            // The leader's next request begins within the follower's snapshot.
+            case 1 ->
+                List.of(
+                        new Phase(
+                                        servers,
+                                        Election.NEW,
+                                        values(1 + rng.below(2)),
+                                        Replication.FULL_COMMIT,
+                                        CatchUp.RESPONSES_HELD)
+                                .with(new Fault(Kind.COMPACT, Trigger.CATCH_UP, Target.FOLLOWERS)),
+                        needed);
+            // The snapshot arrives again, after the follower has acknowledged later entries.
+            default ->
+                List.of(
+                        new Phase(servers, Election.NEW, values(1), Replication.FULL_COMMIT, CatchUp.SNAPSHOT),
+                        needed.with(new Fault(Kind.DUPLICATE_MESSAGES, Trigger.CATCH_UP, Target.QUORUM)));
+        };
+    }
+
+    private static List<Request> values(int count) {
+        return Collections.nCopies(count, VALUE);
+    }
+}

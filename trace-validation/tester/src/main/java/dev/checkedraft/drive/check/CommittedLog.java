@@ -1,0 +1,225 @@
+package dev.checkedraft.drive.check;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.drive.check.ValueEncoding.Mismatch;
+import dev.checkedraft.safety.rules.UncheckedReasons;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Compares applied values with the committed log, as reconstructed from the reported writes. This finds bugs that all
+ * replicas share.
+ *
+ * <p>A value that matches the server's own log passes; the commit rule checks that the entry is committed. A mismatch
+ * there proves nothing, because a server may apply an entry before persisting it. The value is then compared with the
+ * cluster's most up-to-date log, which has every committed entry (section 5.4.1).
+ */
+public final class CommittedLog {
+    /** The result of a comparison. */
+    sealed interface Comparison {}
+
+    record Matches() implements Comparison {}
+
+    /** @param reason why the value could not be checked */
+    record Unknown(String reason) implements Comparison {}
+
+    /** @param committed the value of the committed entry */
+    record Differs(String committed) implements Comparison {}
+
+    private static final Unknown NOT_DESCRIBED = new Unknown(UncheckedReasons.NO_LOG_WRITES);
+    private static final Unknown NOT_PROPOSED = new Unknown(UncheckedReasons.NOT_PROPOSED);
+
+    static final Unknown IN_BATCH = new Unknown(UncheckedReasons.SKIPPED_ENTRY);
+
+    private static final Unknown ENCODED = new Unknown(UncheckedReasons.ENCODED_VALUES);
+
+    private static final Comparator<NodeView> UP_TO_DATE = Comparator.comparingLong(CommittedLog::lastTerm)
+            .thenComparingInt(node -> node.log().size());
+
+    private List<NodeView> nodes = List.of();
+
+    /** The clients' values, which must be applied. Other entries are internal, such as one that adds a learner. */
+    private final Set<String> proposed = new HashSet<>();
+
+    /** The values that have matched, by applied index. Their entries may since have been replaced by snapshots. */
+    private final Map<Long, String> matched = new HashMap<>();
+
+    /**
+     * The log index minus the applied index, keyed by the applied index from which it holds. It is nonzero if the
+     * adapter numbers the applied values itself, because its state machine sees no indexes or internal entries.
+     */
+    private final NavigableMap<Long, Long> offsets = new TreeMap<>();
+
+    private final ValueEncoding encoding = new ValueEncoding();
+
+    /** Whether the adapter has omitted a value from a reported entry. An apparent no-op may then have one too. */
+    private boolean hidesValues = false;
+
+    public void start(List<? extends NodeView> started) {
+        nodes = List.copyOf(started);
+    }
+
+    /** Disables the check, because the reported writes do not form a log with one value per entry. */
+    public void forgetLogs() {
+        nodes = List.of();
+    }
+
+    public void proposed(String value) {
+        proposed.add(value);
+    }
+
+    /** @param applied null if the node skipped the index */
+    Comparison compare(int node, long index, @Nullable String applied) {
+        String value = applied == null ? Entry.NO_OP : applied;
+        if (value.equals(matched.get(index))) {
+            return new Matches();
+        }
+        Comparison result = nodes.isEmpty() ? NOT_DESCRIBED : compareWithLogs(nodes.get(node - 1), index, value);
+        if (value.isEmpty()) {
+            if (hidesValues && result instanceof Matches) {
+                return NOT_PROPOSED;
+            }
+            // An adapter that counts its values leaves no gaps, so a gap is always at an index of the log.
+            return result instanceof Differs && applied != null && !encoding.isAligned() ? ENCODED : result;
+        }
+        if (proposed.contains(value)) {
+            if (result instanceof Matches) {
+                matched.put(index, value);
+                encoding.appliedVerbatim(value);
+            }
+            hidesValues |= result.equals(NOT_PROPOSED);
+            return result;
+        }
+        if (result instanceof Differs differs) {
+            encoding.add(new Mismatch(node, index, value, differs.committed()));
+            return differs.committed().isEmpty() ? NOT_PROPOSED : ENCODED;
+        }
+        encoding.addUnmatched(index, value);
+        return result instanceof Matches ? NOT_PROPOSED : result;
+    }
+
+    /** Removes and returns an earlier mismatch that no encoding can explain any more; null if there is none. */
+    @Nullable
+    Mismatch takeReplacement() {
+        return encoding.takeReplacement();
+    }
+
+    /** Explains why an applied index is compared with a later log index; empty if it is not. */
+    String describeOffset(long index) {
+        Map.Entry<Long, Long> offset = offsets.floorEntry(index);
+        return offset == null || offset.getValue() == 0
+                ? ""
+                : " (log index " + logIndex(index) + ", because the value applied at index " + offset.getKey()
+                        + " has log index " + logIndex(offset.getKey()) + ")";
+    }
+
+    private long logIndex(long index) {
+        Map.Entry<Long, Long> offset = offsets.floorEntry(index);
+        return index + (offset == null ? 0 : offset.getValue());
+    }
+
+    private Comparison compareWithLogs(NodeView node, long index, String value) {
+        long logIndex = logIndex(index);
+        NodeView newest = nodes.stream().max(UP_TO_DATE).orElse(node);
+        NodeView holder = valueHolder(newest, logIndex);
+        Entry committed = entry(holder, logIndex);
+        if (value.isEmpty() && committed != null && isInternal(committed) && hasProposedPart(committed.value())) {
+            return IN_BATCH;
+        }
+        if (matches(entry(node, logIndex), value) || matches(committed, value)) {
+            return new Matches();
+        }
+        if (proposed.contains(value) && internalValues(holder, logIndex).anyMatch(text -> mayEncode(text, value))) {
+            forgetLogs();
+            return NOT_DESCRIBED;
+        }
+        for (NodeView source : List.of(holder, node)) {
+            long next = afterInternalEntries(source, logIndex);
+            if (matches(entry(source, next), value)) {
+                offsets.put(index, next - index);
+                return new Matches();
+            }
+        }
+        // A leader of a later term may have replaced the entry, in writes that are not described yet.
+        if (committed == null || lastTerm(newest) < node.reportedTerm()) {
+            return NOT_DESCRIBED;
+        }
+        if (!isInternal(committed)) {
+            return new Differs(committed.value());
+        }
+        // An adapter may describe only the terms of entries, or encode their values. All of them then look internal.
+        // It may also label an internal entry, except for a no-op.
+        boolean isComparable = committed.isNoOp()
+                && !hidesValues
+                && (proposed.contains(value) ? encoding.isVerbatim() : committed.voters() == null);
+        return isComparable ? new Differs(committed.value()) : NOT_PROPOSED;
+    }
+
+    private boolean hasProposedPart(String text) {
+        return !text.isEmpty() && proposed.stream().anyMatch(text::contains);
+    }
+
+    /** An entry may be a batch of values, or be described in a shortened form. */
+    private static boolean mayEncode(String text, String value) {
+        return !text.isEmpty() && (text.contains(value) || value.contains(text));
+    }
+
+    /** The values of the apparently internal entries from this index up to the next client entry. */
+    private Stream<String> internalValues(NodeView node, long from) {
+        return LongStream.range(from, afterInternalEntries(node, from))
+                .mapToObj(index -> node.log().get((int) index - 1).value());
+    }
+
+    private boolean matches(@Nullable Entry entry, String value) {
+        return entry != null && (entry.value().equals(value) || (value.isEmpty() && isInternal(entry)));
+    }
+
+    private boolean isInternal(@Nullable Entry entry) {
+        return entry != null && !proposed.contains(entry.value());
+    }
+
+    private long afterInternalEntries(NodeView node, long from) {
+        long index = from;
+        while (isInternal(entry(node, index))) {
+            index++;
+        }
+        return index;
+    }
+
+    /** The node itself; for a witness, which stores only terms, another node with the same entry if there is one. */
+    private NodeView valueHolder(NodeView node, long index) {
+        if (node.isWitness() && hasEntry(node, index)) {
+            long term = node.log().get((int) index - 1).term();
+            for (NodeView other : nodes) {
+                Entry entry = entry(other, index);
+                if (entry != null && entry.term() == term) {
+                    return other;
+                }
+            }
+        }
+        return node;
+    }
+
+    /** Null if the node's log does not show the value at this index. */
+    private static @Nullable Entry entry(NodeView node, long index) {
+        return hasEntry(node, index) && !node.isWitness() ? node.log().get((int) index - 1) : null;
+    }
+
+    private static boolean hasEntry(NodeView node, long index) {
+        return index > node.snapshotEnd() && index <= node.log().size();
+    }
+
+    private static long lastTerm(NodeView node) {
+        List<Entry> log = node.log();
+        return log.isEmpty() ? 0 : log.get(log.size() - 1).term();
+    }
+}

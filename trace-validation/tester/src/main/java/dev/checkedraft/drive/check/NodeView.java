@@ -1,0 +1,39 @@
+package dev.checkedraft.drive.check;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.trace.ReportedMessage;
+import java.util.List;
+
+/** The read-only view of a node that the safety checks need. */
+public interface NodeView {
+    String name();
+
+    /** The log according to the node's reported writes. Callers must not modify it. */
+    List<Entry> log();
+
+    Voters voters();
+
+    long commitIndex();
+
+    /** The reported term; {@link ReportedMessage#UNKNOWN} if the node reports none. */
+    long reportedTerm();
+
+    /** Whether the node reports that it is leader. An estimated role does not count. */
+    boolean reportsLeadership();
+
+    /** The last index whose entry is known only from a snapshot. */
+    default int snapshotEnd() {
+        return 0;
+    }
+
+    /** Whether an undescribed message to this candidate could carry the node's vote. */
+    default boolean mayHaveVotedFor(String candidate) {
+        return false;
+    }
+
+    /** Whether the node stores only the terms of entries, and applies nothing. */
+    default boolean isWitness() {
+        return false;
+    }
+}

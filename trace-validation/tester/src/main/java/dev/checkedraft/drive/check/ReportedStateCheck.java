@@ -1,0 +1,159 @@
+package dev.checkedraft.drive.check;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.safety.rules.RuleViolation;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Checks the nodes' self-reported roles and commit indexes for conflicts: two leaders in one term, or different entries
+ * committed at one index. It checks no quorums, because no other node relies on these reports.
+ */
+public final class ReportedStateCheck {
+    private final Consumer<RuleViolation> violations;
+    private final Map<String, Server> servers = new HashMap<>();
+    private final Map<Long, String> leaders = new HashMap<>();
+
+    /** For each index, the entry that was first reported as committed there. */
+    private final Map<Integer, Commit> commits = new HashMap<>();
+
+    private record Commit(String node, Position position) {}
+
+    private static final class Server {
+        /** From its last reported state. */
+        boolean leads = false;
+
+        boolean reportsRole = false;
+
+        long commitIndex = 0;
+
+        /** Its committed entries were compared up to here. */
+        int compared = 0;
+
+        boolean hasLog = true;
+
+        /** The term of its last campaign, until it hears from a leader of that term. */
+        long candidacy = ReportedMessage.UNKNOWN;
+
+        /** Received requests whose entries may be in memory but not yet in a reported write. */
+        final Set<ReportedMessage> pending = new HashSet<>();
+
+        // Whether it has sent a request or a response since its last reported state.
+        boolean hasRequested = false;
+        boolean hasAnswered = false;
+    }
+
+    public ReportedStateCheck(Consumer<RuleViolation> violations) {
+        this.violations = violations;
+    }
+
+    public Set<Long> termsWithLeaders() {
+        return Set.copyOf(leaders.keySet());
+    }
+
+    private Server server(NodeView node) {
+        return servers.computeIfAbsent(node.name(), first -> new Server());
+    }
+
+    public void onReceive(NodeView node, ReportedMessage message) {
+        Server server = server(node);
+        if (message.isFromLeader()) {
+            if (message.hasEntries() && message.term() >= node.reportedTerm()) {
+                server.pending.add(message);
+            }
+            server.candidacy = message.term() == server.candidacy ? ReportedMessage.UNKNOWN : server.candidacy;
+        }
+    }
+
+    public void onSend(NodeView node, @Nullable ReportedMessage message, @Nullable ReportedMessage handled) {
+        Server server = server(node);
+        server.hasRequested |= message == null || (!message.isResponse() && message.term() >= node.reportedTerm());
+        if (message == null) {
+            return;
+        } else if (message.isOfElection() && !message.isResponse()) {
+            server.candidacy = message.term();
+        } else if (message.isFromLeader()) {
+            // If roles are not reported, an empty heartbeat may be the only evidence of leadership.
+            if (message.term() == server.candidacy && !server.reportsRole) {
+                checkLeader(node, message.term());
+            }
+        } else if (handled != null && handled.isFromLeader() && message.isResponseTo(handled)) {
+            // A snapshot may be acknowledged before it is loaded.
+            if (message.refuses() || (message.matchIndex() >= handled.lastIndex() && !handled.isSnapshot())) {
+                server.pending.remove(handled);
+                server.hasAnswered = true;
+            }
+        }
+    }
+
+    public void onState(NodeView node, ReportedState state) {
+        Server server = server(node);
+        server.reportsRole = !state.role().isEmpty() && state.currentTerm() != ReportedMessage.UNKNOWN;
+        // A leader that has entered a newer term may respond, and step down before it does anything else.
+        if (server.reportsRole && state.leads() && (!server.leads || server.hasRequested)) {
+            checkLeader(node, state.currentTerm());
+        }
+        List<Entry> log = node.log();
+        int last = (int) Math.max(0, Math.min(state.commitIndex(), log.size()));
+        server.compared = Math.min(server.compared, Math.max(0, last - 1));
+        server.pending.removeIf(request -> request.lastIndex() <= node.snapshotEnd()
+                || RunRules.holds(log, new Position(request.lastTerm(), request.lastIndex())));
+        // The in-memory log may be ahead of the reported writes, unless one of these conditions holds.
+        boolean isLogCurrent =
+                (server.hasAnswered && server.pending.isEmpty() && state.commitIndex() > server.commitIndex)
+                        || (Position.in(log, last).term() == state.currentTerm()
+                                && server.pending.stream().noneMatch(ReportedMessage::isSnapshot));
+        if (server.hasLog && isLogCurrent) {
+            for (int index = Math.max(server.compared, node.snapshotEnd()) + 1; index <= last; index++) {
+                checkCommit(node, index);
+            }
+            server.compared = last;
+        }
+        server.leads = state.leads();
+        server.commitIndex = state.commitIndex();
+        server.hasRequested = false;
+        server.hasAnswered = false;
+    }
+
+    /** Stops using a node's log, because its reported writes are inconsistent. */
+    public void forgetLog(NodeView node) {
+        server(node).hasLog = false;
+    }
+
+    public void onCrash(NodeView node) {
+        boolean hasLog = server(node).hasLog;
+        servers.remove(node.name());
+        server(node).hasLog = hasLog;
+    }
+
+    private void checkLeader(NodeView node, long term) {
+        String first = leaders.computeIfAbsent(term, none -> node.name());
+        if (!first.equals(node.name())) {
+            violated(Rule.LEADER, node.name() + " acts as leader of term " + term + ", as " + first + " did");
+        }
+    }
+
+    private void checkCommit(NodeView node, int index) {
+        Position own = Position.in(node.log(), index);
+        Commit first = commits.computeIfAbsent(index, none -> new Commit(node.name(), own));
+        if (!first.position.equals(own)) {
+            violated(
+                    Rule.COMMIT,
+                    node.name() + " treats " + own + " as committed, but " + first.node + " has committed "
+                            + first.position);
+        }
+    }
+
+    private void violated(Rule rule, String text) {
+        violations.accept(new RuleViolation(rule, text, List.of()));
+    }
+}

@@ -1,0 +1,436 @@
+package dev.checkedraft.drive.check;
+
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Promises;
+import dev.checkedraft.safety.rules.RuleMonitor;
+import dev.checkedraft.safety.rules.RuleTranslator;
+import dev.checkedraft.safety.rules.RuleViolation;
+import dev.checkedraft.safety.rules.ServerFacts;
+import dev.checkedraft.safety.rules.UncheckedReasons;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.ReportedMessage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Checks the five safety rules of RaftMessages.tla online, by passing each vote, acknowledgement and commit to a
+ * {@link RuleMonitor} as it happens.
+ */
+public final class RunRules implements Promises {
+    private final List<Server> servers;
+    private final boolean hasStates;
+    private final boolean changesVoters;
+    private final RuleMonitor monitor;
+
+    @SuppressWarnings({"nullness:assignment", "nullness:argument"}) // its constructor does not use the promises
+    private final RuleTranslator translator = new RuleTranslator(this, false);
+
+    private final Consumer<String> contradictions;
+
+    private final Map<Position, String> values = new HashMap<>();
+    /** The terms that have entries but whose leader has sent no described message. */
+    private final Set<Long> unseenLeaders = new HashSet<>();
+
+    private boolean hasDescribedWrites = false;
+    /** The end of the initial log prefix that all voters share. */
+    private Position commonPrefixEnd = Position.EMPTY;
+
+    /** A node and a summary of the messages it has received. */
+    private final class Server implements ServerFacts {
+        final NodeView node;
+        final int initialLength;
+        /** The highest index received in an AppendEntries, by term. */
+        final Map<Long, Long> received = new HashMap<>();
+        /** The terms seen from each sender. Used only if nodes report no states. */
+        final Map<String, Set<Long>> termsHeard = new HashMap<>();
+        /** The senders of undescribed messages. Used only if nodes report no states. */
+        final Set<String> undescribedSenders = new TreeSet<>();
+        /** The configuration with which it campaigned, by term. */
+        final Map<Long, Voters> voters = new HashMap<>();
+
+        long highestTerm = UNKNOWN;
+        /** False once a reported write has left a gap in the log. */
+        boolean hasLog = true;
+
+        Server(NodeView node) {
+            this.node = node;
+            initialLength = node.log().size();
+        }
+
+        List<Entry> log() {
+            return hasLog ? node.log() : List.of();
+        }
+
+        @Override
+        public String name() {
+            return node.name();
+        }
+
+        @Override
+        public long term() {
+            return node.reportedTerm();
+        }
+
+        @Override
+        public long highestTerm() {
+            return Math.max(highestTerm, term());
+        }
+
+        @Override
+        public boolean leads() {
+            return node.reportsLeadership();
+        }
+
+        @Override
+        public @Nullable Position last() {
+            return hasLog ? Position.in(log(), log().size()) : null;
+        }
+
+        @Override
+        public boolean isLastCertain() {
+            return hasLog && hasDescribedWrites;
+        }
+
+        @Override
+        public boolean mayLoadLater() {
+            return true;
+        }
+
+        @Override
+        public long lastIndexOf(long term) {
+            List<Entry> log = log();
+            int index = log.size();
+            while (index > 0 && log.get(index - 1).term() > term) {
+                index--;
+            }
+            return index > 0 && log.get(index - 1).term() == term ? index : 0;
+        }
+
+        @Override
+        public boolean hasOtherEntry(Position position) {
+            return position.index() > node.snapshotEnd() && position.index() <= log().size() && !holds(log(), position);
+        }
+    }
+
+    /** @param quorums null if membership can change */
+    public RunRules(
+            List<? extends NodeView> nodes,
+            @Nullable Quorums quorums,
+            boolean hasStates,
+            Consumer<RuleViolation> violations,
+            Consumer<String> contradictions) {
+        this.hasStates = hasStates;
+        this.contradictions = contradictions;
+        changesVoters = quorums == null;
+        monitor = new RuleMonitor(
+                quorums,
+                changesVoters ? UncheckedReasons.MEMBERSHIP_MAY_CHANGE : UncheckedReasons.NO_VOTES,
+                violations);
+        @SuppressWarnings("nullness:methodref.receiver.bound") // a new server reads only its node
+        List<Server> all = nodes.stream().map(Server::new).toList();
+        servers = all;
+    }
+
+    /** Registers the initial logs. An entry is committed if all voters have it or a server reports so. */
+    public void start() {
+        List<Server> voters = servers.stream()
+                .filter(server -> server.node.voters().include(server.name()))
+                .toList();
+        for (Server server : servers) {
+            learnTermStarts(server);
+            List<Entry> log = server.log();
+            for (int index = 1; index <= log.size(); index++) {
+                Position position = Position.in(log, index);
+                monitor.mayAcknowledge(server.name(), position.term(), index);
+                if (index <= server.node.commitIndex()
+                        || voters.stream().allMatch(voter -> holds(voter.log(), position))) {
+                    monitor.startWith(position);
+                    commonPrefixEnd = index > commonPrefixEnd.index() ? position : commonPrefixEnd;
+                }
+            }
+        }
+        unseenLeaders.clear();
+    }
+
+    /** @param claimed the terms that a node has claimed to lead */
+    public Checked checked(Set<Long> claimed) {
+        Set<Long> unseen = new HashSet<>(unseenLeaders);
+        claimed.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
+        Checked all = new Checked();
+        all.add(monitor.checked());
+        all.count(Checked.Subject.ELECTIONS, unseen.size(), UncheckedReasons.NO_LEADER_MESSAGE);
+        return all;
+    }
+
+    private Server server(String name) {
+        return servers.get(NodeIds.number(name) - 1);
+    }
+
+    static boolean holds(List<Entry> log, Position position) {
+        return position.index() <= log.size()
+                && Position.in(log, (int) position.index()).equals(position);
+    }
+
+    // Node events -----------------------------------------------------------------------------------------------------
+
+    public void onReceive(NodeView node, ReportedMessage message) {
+        Server server = server(node.name());
+        if (!hasStates) {
+            server.termsHeard
+                    .computeIfAbsent(message.from(), first -> new HashSet<>())
+                    .add(message.term());
+        }
+        if (message.isFromLeader()) {
+            server.highestTerm = Math.max(server.highestTerm, message.term());
+            server.received.merge(message.term(), message.lastIndex(), Math::max);
+        }
+    }
+
+    public void onSend(NodeView node, String to, @Nullable ReportedMessage message, @Nullable ReportedMessage handled) {
+        Server server = server(node.name());
+        hasDescribedWrites |= node.log().size() != server.initialLength;
+        if (message != null) {
+            translator.sends(server, message, handled != null && message.isResponseTo(handled) ? handled : null);
+            return;
+        }
+        translator.sendsOther(server, to, node.mayHaveVotedFor(to));
+        if (!hasStates) {
+            // Without states, this could be the response to any earlier request.
+            server(to).undescribedSenders.add(node.name());
+            for (long heard : server.termsHeard.getOrDefault(to, Set.of())) {
+                mayVote(node.name(), heard, to);
+                mayAcknowledge(node.name(), heard, Long.MAX_VALUE);
+            }
+        }
+    }
+
+    public void onApply(NodeView node, long index, String value) {
+        Server server = server(node.name());
+        List<Entry> log = server.log();
+        // A node may apply an entry before persisting it, so its log gives the term only if the value matches. No-ops
+        // all have the same value.
+        Entry own = index <= log.size() ? log.get((int) index - 1) : null;
+        if (own != null
+                && own.value().equals(value)
+                && (!own.isNoOp() || (server.leads() && server.term() == own.term()))) {
+            commit(node.name(), own.term(), index, true);
+        } else if (!value.isEmpty() && !hasDescribedWrites && log.size() == server.initialLength) {
+            monitor.forgetLogs();
+            monitor.commit(node.name(), Position.unknownAt(index), true);
+        }
+    }
+
+    public void onLogGap(NodeView node) {
+        contradictions.accept(node.name() + " writes entries after a gap: its log has only "
+                + node.log().size() + " entries");
+        server(node.name()).hasLog = false;
+    }
+
+    /** @param before its log before the crash */
+    public void onCrash(NodeView node, List<Entry> before) {
+        if (server(node.name()).hasLog) {
+            monitor.crash(
+                    node.name(),
+                    position -> position.index() > node.snapshotEnd()
+                            && holds(before, position)
+                            && !holds(node.log(), position));
+        }
+    }
+
+    // Callbacks from the RuleTranslator -------------------------------------------------------------------------------
+
+    /** Infers from a server's log where terms start. A leader may send no message, as a sole voter does. */
+    private void learnTermStarts(Server server) {
+        learnTermStarts(server, server.log().size());
+    }
+
+    private void learnTermStarts(Server server, int upTo) {
+        List<Entry> log = server.log();
+        Position lastBase =
+                upTo == 0 ? Position.EMPTY : monitor.base(log.get(upTo - 1).term());
+        for (int index = 1; index <= upTo && (lastBase == null || !lastBase.isKnown()); index++) {
+            Position before = Position.in(log, index - 1);
+            long term = log.get(index - 1).term();
+            if (term != before.term()) {
+                if (monitor.base(term) == null) {
+                    unseenLeaders.add(term);
+                }
+                // Entries that are only known from a snapshot do not show where a term begins.
+                boolean isExactStart = index > server.node.snapshotEnd();
+                monitor.learn(term, isExactStart ? before : Position.unknownAt(server.node.snapshotEnd() - 1));
+            }
+        }
+    }
+
+    @Override
+    public void contradict(String text) {
+        if (hasDescribedWrites
+                || servers.stream().anyMatch(server -> server.node.log().size() != server.initialLength)) {
+            contradictions.accept(text);
+        } else {
+            monitor.forgetLogs();
+        }
+    }
+
+    @Override
+    public void unclear(String server, long term) {
+        // All fields of a described message are known.
+    }
+
+    @Override
+    public void ask(String candidate, long term, Position last) {
+        Server server = server(candidate);
+        server.highestTerm = Math.max(server.highestTerm, term);
+        if (changesVoters) {
+            server.voters.computeIfAbsent(term, first -> server.node.voters());
+        }
+        learnTermStarts(server);
+        // Some implementations bootstrap with committed entries in the term of their first election.
+        if (last.term() != term || last.index() > commonPrefixEnd.index()) {
+            monitor.ask(candidate, term, last);
+        }
+    }
+
+    @Override
+    public void mayVote(String voter, long term, String candidate) {
+        monitor.mayVote(voter, term, candidate);
+    }
+
+    @Override
+    public void vote(String voter, long term, String candidate) {
+        monitor.vote(voter, term, candidate);
+    }
+
+    @Override
+    public void lead(String leader, long term, @Nullable ReportedMessage request) {
+        Server server = server(leader);
+        Position known = monitor.base(term);
+        if (monitor.leads(leader, term) && known != null && known.isKnown()) {
+            return;
+        }
+        Position base = monitor.advertised(leader, term);
+        boolean hasCampaigned = base != null;
+        base = base != null ? base : inferTermStart(server, term, request);
+        Voters voters = server.voters.get(term);
+        if (voters != null
+                && !monitor.hasLeader(term)
+                && voters.include(leader)
+                && !voters.isQuorum(monitor.votersOf(leader, term))) {
+            monitor.vote(leader, term, leader);
+        }
+        monitor.lead(leader, term, base, hasCampaigned ? List.of() : List.copyOf(server.undescribedSenders));
+        if (monitor.leads(leader, term)) {
+            monitor.learn(term, base);
+            unseenLeaders.remove(term);
+        }
+    }
+
+    /** The position after which a term's entries begin, according to its leader's request or log. */
+    private Position inferTermStart(Server server, long term, @Nullable ReportedMessage request) {
+        List<Entry> log = server.log();
+        int first = (int) server.lastIndexOf(term);
+        while (first > 1 && log.get(first - 2).term() == term) {
+            first--;
+        }
+        if (first > 1) {
+            learnTermStarts(server, first - 1);
+        }
+        if (request != null) {
+            Position before = Position.of(request.logTerm(), request.logIndex());
+            for (Entry entry : request.entries()) {
+                if (entry.term() == term && before.isKnown() && before.term() < term) {
+                    return before;
+                }
+                before = new Position(entry.term(), before.index() + 1);
+            }
+        }
+        return first > server.node.snapshotEnd() ? Position.in(log, first - 1) : Position.unknownAt(Integer.MAX_VALUE);
+    }
+
+    @Override
+    public boolean mayLead(String server, long term) {
+        Server own = server(server);
+        boolean isSecondLeader = monitor.hasLeader(term) && own.leads() && own.term() == term;
+        if (isSecondLeader || monitor.isElected(server, term)) {
+            lead(server, term, null);
+        }
+        return monitor.leads(server, term);
+    }
+
+    @Override
+    public void send(long term, ReportedMessage request, long upTo) {
+        if (request.entries().isEmpty()) {
+            monitor.send(term, new Position(request.lastTerm(), request.lastIndex()));
+        }
+        long index = request.logIndex();
+        for (Entry entry : request.entries().subList(0, (int)
+                Math.max(0, Math.min(request.entries().size(), upTo - index)))) {
+            Position position = new Position(entry.term(), ++index);
+            monitor.send(term, position);
+            // A witness gets entries without their values.
+            if (!entry.isNoOp() && !entry.value().equals(values.computeIfAbsent(position, first -> entry.value()))) {
+                monitor.sendOtherValue(term, position);
+            }
+        }
+    }
+
+    /** Caps the acknowledgement at what the server has received or has in its log. */
+    @Override
+    public void mayAcknowledge(String name, long term, long index) {
+        Server server = server(name);
+        long limit = Math.max(server.received.getOrDefault(term, 0L), server.lastIndexOf(term));
+        monitor.mayAcknowledge(name, term, Math.min(index, limit));
+    }
+
+    @Override
+    public void acknowledge(String server, long term, long index) {
+        monitor.acknowledge(server, term, index);
+    }
+
+    @Override
+    public long lastOlderEntry(long term) {
+        Position base = monitor.base(term);
+        return base == null ? Long.MAX_VALUE : base.index();
+    }
+
+    @Override
+    public void announce(String leader, long term, long index) {
+        if (!hasDescribedWrites && index > server(leader).initialLength) {
+            monitor.forgetLogs();
+        }
+        Position position = monitor.positionAt(term, index);
+        monitor.commit(leader, position, !isOldAndFullyReplicated(position, term));
+        monitor.announce(term, position);
+    }
+
+    @Override
+    public void commit(String name, long logTerm, long index, boolean isCertain) {
+        Server server = server(name);
+        if (servers.size() == 1) {
+            lead(name, logTerm, null); // it sends no message that would show this
+        }
+        learnTermStarts(server);
+        Position position = new Position(logTerm, index);
+        monitor.commit(
+                name,
+                position,
+                !isOldAndFullyReplicated(position, server.term() == UNKNOWN ? Long.MAX_VALUE : server.term()));
+    }
+
+    private boolean isOldAndFullyReplicated(Position position, long currentTerm) {
+        return position.term() < currentTerm
+                && servers.stream().allMatch(server -> !server.hasLog || holds(server.log(), position));
+    }
+}

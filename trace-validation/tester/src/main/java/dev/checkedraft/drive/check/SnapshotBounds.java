@@ -1,0 +1,117 @@
+package dev.checkedraft.drive.check;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tracks how much of the log each node may have obtained from snapshots. Within these bounds, a state machine can skip
+ * entries without losing them.
+ */
+public final class SnapshotBounds {
+    /** @param committed the commit index before the installation; entries up to there may still be applied first */
+    private record Installed(long index, long committed) {}
+
+    /** The last indexes of one node's snapshots, by the kind of evidence for them. */
+    static final class Node {
+        /** From the node's initial log and reported writes. */
+        long persisted = 0;
+        /** From undescribed messages, any of which could be a snapshot. */
+        long hidden = 0;
+        /** From all messages, including rejected ones. */
+        private long received = 0;
+        /** From described snapshots, except those rejected for a stale term. */
+        private final List<Long> offered = new ArrayList<>();
+        /** Installed snapshots that the state machine may not have loaded yet. */
+        private final Deque<Installed> pending = new ArrayDeque<>();
+
+        /** The highest last index below this one among the offered snapshots; 0 if there is none. */
+        long offeredBefore(long index) {
+            return offered.stream().filter(end -> end < index).reduce(0L, Math::max);
+        }
+    }
+
+    private final Map<Integer, Node> nodes = new HashMap<>();
+    private boolean areEnabled;
+    private boolean areUnreported = false;
+
+    SnapshotBounds(boolean areEnabled) {
+        this.areEnabled = areEnabled;
+    }
+
+    Node of(int node) {
+        return nodes.computeIfAbsent(node, first -> new Node());
+    }
+
+    /** Called when a node writes a snapshot, which it may do even if the run has not requested any. */
+    public void enable() {
+        areEnabled = true;
+    }
+
+    /** Allows nodes to load snapshots without reporting it, because they report no states. */
+    public void enableUnreported() {
+        areEnabled = true;
+        areUnreported = true;
+    }
+
+    public boolean areEnabled() {
+        return areEnabled;
+    }
+
+    boolean areUnreported() {
+        return areUnreported;
+    }
+
+    public void onPersist(int node, long index) {
+        of(node).persisted = Math.max(of(node).persisted, index);
+    }
+
+    public void onOffer(int node, long index) {
+        of(node).offered.add(index);
+        of(node).received = Math.max(of(node).received, index);
+    }
+
+    public void onReject(int node, long index) {
+        of(node).offered.remove(Long.valueOf(index));
+    }
+
+    /** @param maxIndex the sender's {@link StateMachineCheck#maxSnapshotIndex} */
+    public void onUndescribedMessage(int node, long maxIndex) {
+        of(node).hidden = Math.max(of(node).hidden, maxIndex);
+        of(node).received = Math.max(of(node).received, maxIndex);
+    }
+
+    /** An upper bound on the last index of any snapshot that a node has received. */
+    public long maxReceived(int node) {
+        return of(node).received;
+    }
+
+    void onInstall(int node, long index, long committedBefore) {
+        of(node).pending.add(new Installed(index, committedBefore));
+    }
+
+    void onRestart(int node) {
+        of(node).pending.clear();
+    }
+
+    /**
+     * Consumes the snapshots that a state machine must have loaded before applying {@code next}, and returns its applied
+     * index after them. If it was ahead of a snapshot, it may either keep its state or roll back and reapply.
+     */
+    long loadPending(int node, long lastApplied, long next) {
+        long applied = lastApplied;
+        Deque<Installed> pending = of(node).pending;
+        while (!pending.isEmpty()) {
+            Installed snapshot = pending.element();
+            if (applied < next && next <= Math.min(snapshot.index, snapshot.committed)) {
+                break;
+            }
+            applied = next <= applied ? snapshot.index : Math.max(applied, snapshot.index);
+            pending.remove();
+        }
+        return applied;
+    }
+}

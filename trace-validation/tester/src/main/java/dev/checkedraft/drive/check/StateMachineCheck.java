@@ -1,0 +1,341 @@
+package dev.checkedraft.drive.check;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.drive.check.CommittedLog.Comparison;
+import dev.checkedraft.drive.check.CommittedLog.Differs;
+import dev.checkedraft.drive.check.CommittedLog.Unknown;
+import dev.checkedraft.drive.check.ValueEncoding.Mismatch;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Checked.Subject;
+import dev.checkedraft.safety.rules.UncheckedReasons;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Checks that all state machines apply the values of the committed log, in its order, and that reads see them. */
+public final class StateMachineCheck {
+    /** The finding for an applied value that differs from another node's, or from the log's. */
+    public static final String DIFFERENT_VALUES = "DifferentValues";
+
+    /** The finding for a node that skips a committed value. */
+    public static final String SKIPPED_VALUE = "SkippedValue";
+
+    private static final Read NO_READ = new Read(0, 0);
+
+    /** A longer gap is not checked, since the node evidently numbers its entries differently. */
+    private static final int MAX_SKIPPED = 10_000;
+
+    /**
+     * A problem with an applied value.
+     *
+     * @param text a description, to follow the server's name
+     * @param loss the name of the finding if a committed value is lost; otherwise null
+     */
+    public record Problem(String text, @Nullable String loss) {
+        public boolean isLoss() {
+            return loss != null;
+        }
+    }
+
+    /** @param value null if the node skipped the index */
+    private record FirstApplied(@Nullable String value, int node) {
+        boolean isNoOp() {
+            return value == null || value.isEmpty();
+        }
+    }
+
+    /** For each index, the value that was first applied there. */
+    private final Map<Long, FirstApplied> applied = new HashMap<>();
+
+    /** For each node, the last index that it has applied since it started; 0 if none. */
+    private final long[] last;
+    /** For each node, the highest index applied or installed in any incarnation. */
+    private final long[] highest;
+    /** For each node, the highest index at which it has applied a client's value since it started; 0 if none. */
+    private final long[] highestValue;
+
+    /** The last index at which any node has applied a client's value. */
+    private long lastValue = 0;
+
+    /** The node that received a read, and {@link #lastValue} at that time. */
+    private record Read(int node, long needed) {}
+
+    private final Map<String, Read> reads = new HashMap<>();
+
+    private final Checked checked = new Checked();
+
+    public final CommittedLog committedLog = new CommittedLog();
+    public final SnapshotBounds snapshots;
+
+    public StateMachineCheck(int nodes, boolean hasSnapshots) {
+        snapshots = new SnapshotBounds(hasSnapshots);
+        highest = new long[nodes + 1];
+        last = new long[nodes + 1];
+        highestValue = new long[nodes + 1];
+    }
+
+    public Checked checked() {
+        return checked;
+    }
+
+    /** Records a value that a durable state machine may have applied just before a crash. */
+    public void mayHaveApplied(int node, long index) {
+        highest[node] = Math.max(highest[node], index);
+    }
+
+    /** An upper bound on the last index of any snapshot that a node could send now. */
+    public long maxSnapshotIndex(int node) {
+        SnapshotBounds.Node bounds = snapshots.of(node);
+        long known = Math.max(highest[node], bounds.persisted);
+        return Math.max(known, Math.max(bounds.offeredBefore(Long.MAX_VALUE), bounds.hidden));
+    }
+
+    /** The last index at which any node has applied a client's value; 0 if there is none. */
+    public long lastValueIndex() {
+        return lastValue;
+    }
+
+    /** Whether this is the last value that any node has applied. */
+    public boolean isLastValue(String value) {
+        FirstApplied first = applied.get(lastValue);
+        return first != null && value.equals(first.value);
+    }
+
+    /** The last index that a node has applied since it started; 0 if none. */
+    public long lastApplied(int node) {
+        return last[node];
+    }
+
+    public void restarted(int node) {
+        last[node] = 0;
+        highestValue[node] = 0;
+        snapshots.onRestart(node);
+    }
+
+    /** Records that a node's state machine starts with exactly the values up to this index. */
+    public void startsWith(int node, long index) {
+        highest[node] = index;
+    }
+
+    /** Records an installed snapshot. The state machine may first apply the entries up to {@code committedBefore}. */
+    public void onSnapshotInstall(int node, long index, long committedBefore) {
+        highest[node] = Math.max(highest[node], index);
+        snapshots.onInstall(node, index, committedBefore);
+    }
+
+    /**
+     * Checks an applied value. Returns null if nothing is wrong.
+     *
+     * @param value null if the node reports that it skipped the index
+     */
+    public @Nullable Problem onApply(int node, long index, @Nullable String value, long commitIndex) {
+        ApplyCheck check = new ApplyCheck(node, index, value);
+        check.checkAgreement(recordApplied(node, index, value));
+        check.checkGap();
+        check.checkAgainstLog();
+        Problem problem = check.hasLoss() || check.logProblem == null ? check.replicaProblem : check.logProblem;
+        if (value == null) {
+            return problem != null && problem.isLoss() ? problem : null;
+        }
+        checked.count(Subject.APPLIED, 1, check.uncheckedReason);
+        return problem == null && index > commitIndex
+                ? problem(index, value, "but its commitIndex is " + commitIndex, null)
+                : problem;
+    }
+
+    /** Returns what was previously recorded at this index; null if nothing was. */
+    private @Nullable FirstApplied recordApplied(int node, long index, @Nullable String value) {
+        last[node] = index;
+        highest[node] = Math.max(highest[node], index);
+        FirstApplied current = new FirstApplied(value, node);
+        FirstApplied first = applied.putIfAbsent(index, current);
+        if (!current.isNoOp()) {
+            highestValue[node] = Math.max(highestValue[node], index);
+            if (first == null || first.value == null) {
+                applied.put(index, current);
+                lastValue = Math.max(lastValue, index);
+            }
+        }
+        return first;
+    }
+
+    /** The three checks of one applied value. It must be created before the value is recorded. */
+    private final class ApplyCheck {
+        private final int node;
+        private final long index;
+        private final @Nullable String value;
+        /** The node's previous applied index in this incarnation; 0 if there is none. */
+        private final long previous;
+        /** The expected index. After a restart, a durable state machine continues where it stopped. */
+        private final long expected;
+        /** The node may have restored the values up to here from its own snapshot. */
+        private final long restorable;
+
+        private @Nullable Problem replicaProblem = null;
+        private @Nullable Problem logProblem = null;
+        private String uncheckedReason = Checked.FULLY;
+
+        ApplyCheck(int node, long index, @Nullable String value) {
+            this.node = node;
+            this.index = index;
+            this.value = value;
+            previous = snapshots.loadPending(node, last[node], index);
+            expected = (previous > 0 ? previous : highest[node]) + 1;
+            restorable = highestValue[node] == 0 ? highest[node] : highestValue[node];
+        }
+
+        boolean hasLoss() {
+            return replicaProblem != null && replicaProblem.isLoss();
+        }
+
+        /** All nodes must apply the same value at an index, and only once. */
+        void checkAgreement(@Nullable FirstApplied first) {
+            boolean isNoOp = value == null || value.isEmpty();
+            if (first != null && !(first.isNoOp() ? isNoOp : Objects.equals(value, first.value))) {
+                String other = first.value == null ? "nothing" : text(first.value);
+                String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
+                String when = first.node == node ? " earlier" : "";
+                replicaProblem =
+                        problem(index, value, "where " + NodeIds.name(first.node) + " applied " + other + when, loss);
+            } else if (index <= previous) {
+                replicaProblem = problem(index, value, "but had already applied index " + previous, null);
+            }
+        }
+
+        /** A skipped index must hold no client value, unless a snapshot may cover it. */
+        void checkGap() {
+            SnapshotBounds.Node bounds = snapshots.of(node);
+            // A snapshot that covers this index was evidently not loaded.
+            long offered = bounds.offeredBefore(index);
+            if (index - MAX_SKIPPED > Math.max(expected, Math.max(bounds.persisted, offered) + 1)) {
+                uncheckedReason = UncheckedReasons.FAR_ADVANCE;
+            }
+            long local = Math.max(bounds.persisted, restorable);
+            long covered = Math.max(local, Math.max(offered, snapshots.areEnabled() ? bounds.hidden : 0));
+            for (long skipped = Math.max(expected, index - MAX_SKIPPED); skipped < index && !hasLoss(); skipped++) {
+                boolean isCovered = skipped <= covered;
+                FirstApplied missed =
+                        isCovered ? applied.get(skipped) : applied.putIfAbsent(skipped, new FirstApplied(null, node));
+                if (missed != null && !missed.isNoOp()) {
+                    if (isCovered && skipped > local) {
+                        uncheckedReason = skipped <= offered
+                                ? UncheckedReasons.OFFERED_SNAPSHOT
+                                : UncheckedReasons.HIDDEN_SNAPSHOT;
+                    }
+                    if (!isCovered || (replicaProblem == null && previous > 0)) {
+                        String why = "but skipped " + text(missed.value) + " at index " + skipped;
+                        replicaProblem = problem(index, value, why, isCovered ? null : SKIPPED_VALUE);
+                    }
+                } else if (!isCovered && logProblem == null) {
+                    checkSkippedEntry(skipped);
+                }
+            }
+        }
+
+        private void checkSkippedEntry(long skipped) {
+            Comparison gap = committedLog.compare(node, skipped, null);
+            if (gap instanceof Differs differs) {
+                String why = "but skipped " + text(differs.committed()) + ", which the committed log has at index ";
+                logProblem = problem(index, value, why + skipped + committedLog.describeOffset(skipped), SKIPPED_VALUE);
+            } else if (gap.equals(CommittedLog.IN_BATCH)) {
+                uncheckedReason = CommittedLog.IN_BATCH.reason();
+            }
+        }
+
+        /** The value must match the committed log, even if all nodes agree on it. */
+        void checkAgainstLog() {
+            Comparison comparison = committedLog.compare(node, index, value);
+            if (comparison instanceof Differs differs && logProblem == null) {
+                String why =
+                        "where the committed log has " + text(differs.committed()) + committedLog.describeOffset(index);
+                logProblem = problem(index, value, why, value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
+            } else if (comparison instanceof Unknown unknown && uncheckedReason.equals(Checked.FULLY)) {
+                uncheckedReason = unknown.reason();
+            }
+            if (logProblem == null && value != null) {
+                logProblem = replacement(index, value);
+            }
+        }
+    }
+
+    /** Checks whether this value or an earlier one has turned out to be wrong, not merely encoded. */
+    private @Nullable Problem replacement(long index, String value) {
+        Mismatch wrong = committedLog.takeReplacement();
+        if (wrong == null) {
+            return null;
+        }
+        String earlier = wrong.index() == index
+                ? ""
+                : "but " + NodeIds.name(wrong.node()) + " had applied " + text(wrong.applied()) + " at index "
+                        + wrong.index() + ", ";
+        String rule = wrong.committed().isEmpty() ? "a no-op as \"\", or omit it" : "values exactly as proposed";
+        String why = earlier + "where the committed log has " + text(wrong.committed())
+                + committedLog.describeOffset(wrong.index()) + "; an adapter must report " + rule;
+        return problem(index, value, why, DIFFERENT_VALUES);
+    }
+
+    private static Problem problem(long index, @Nullable String value, String why, @Nullable String loss) {
+        String action = value == null ? "skipped" : "applied " + text(value) + " at";
+        return new Problem(action + " index " + index + ", " + why, loss);
+    }
+
+    private static String text(@Nullable String value) {
+        return value == null || value.isEmpty() ? "a no-op" : JsonFields.shorten(value);
+    }
+
+    public void onReadStart(String read, int node) {
+        reads.put(read, new Read(node, lastValue));
+    }
+
+    /** Whether the client sent the read to this node, as opposed to a node that forwarded it. */
+    public boolean wasSubmittedTo(String read, int node) {
+        return reads.getOrDefault(read, NO_READ).node == node;
+    }
+
+    /** Whether the entries up to an index include all values applied before the read began. */
+    public boolean covers(String read, long index) {
+        return index >= reads.getOrDefault(read, NO_READ).needed;
+    }
+
+    /**
+     * Describes an applied value that a read misses; null if the read is not stale.
+     *
+     * @param index the read may reflect the entries up to here, even if they were not reported as applied
+     */
+    public @Nullable String missedValue(String read, int node, long index) {
+        SnapshotBounds.Node bounds = snapshots.of(node);
+        long visible = Math.max(Math.max(index, bounds.persisted), Math.max(last[node], highestValue[node]));
+        long needed = reads.getOrDefault(read, NO_READ).needed;
+        FirstApplied missed = visible >= needed ? null : applied.get(needed);
+        String uncheckedReason = reads.containsKey(read) ? Checked.FULLY : UncheckedReasons.UNREQUESTED_READ;
+        // A state machine may be durable, or be restored from a snapshot, without reporting that.
+        boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
+        boolean isOffered = needed <= bounds.offeredBefore(Long.MAX_VALUE);
+        boolean mayHaveIt =
+                missed != null && (mayHaveKept || isOffered || (snapshots.areUnreported() && needed <= bounds.hidden));
+        if (mayHaveIt) {
+            uncheckedReason = mayHaveKept
+                    ? UncheckedReasons.KEPT_VALUES
+                    : isOffered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
+        }
+        checked.count(Subject.READS, 1, uncheckedReason);
+        return missed == null || mayHaveIt
+                ? null
+                : text(missed.value) + " at index " + needed + ", which " + NodeIds.name(missed.node)
+                        + " had applied before the read arrived";
+    }
+
+    /** Whether a log has the last applied value, or a snapshot placeholder at its index. */
+    public boolean hasLastValue(List<Entry> log) {
+        FirstApplied first = applied.get(lastValue);
+        if (first == null || log.size() < lastValue) {
+            return first == null;
+        }
+        String own = log.get((int) lastValue - 1).value();
+        return own.equals(first.value) || (own.isEmpty() && snapshots.areEnabled());
+    }
+}

@@ -1,0 +1,158 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.drive.Advice;
+import dev.checkedraft.drive.SpecChecker;
+import dev.checkedraft.explain.Explanation;
+import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceMessage;
+import dev.checkedraft.validate.ServerView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Adds hints to divergences that an adapter can cause by reporting too many or too few steps. A hint is given only if
+ * the trace is consistent with that mistake, so that it does not distract from a real bug.
+ */
+final class AdapterHints {
+    private static final String CHECK = "check your port: ";
+
+    private static final String HANDLES = CHECK
+            + "if the server queues messages before handling them, report {\"handles\":X} before the effects of each";
+
+    private final SpecChecker checker;
+    private final TraceEvent event;
+    private final Explanation explanation;
+
+    private AdapterHints(SpecChecker checker, Divergence divergence, Explanation explanation) {
+        this.checker = checker;
+        this.event = divergence.event();
+        this.explanation = explanation;
+    }
+
+    /** The hints for the checker's last event. */
+    static Advice advise(SpecChecker checker, Divergence divergence, Explanation explanation) {
+        AdapterHints advisor = new AdapterHints(checker, divergence, explanation);
+        if (!advisor.changesLogAtStart()) {
+            return new Advice(null, List.of(), advisor.hints());
+        }
+        String likely = "likely: " + divergence.event().node()
+                + " changes the log on disk while it starts, before any message has arrived";
+        return new Advice(null, List.of(likely), List.of());
+    }
+
+    private boolean differsIn(String field) {
+        return explanation.reasons().get(0).differences().stream()
+                .anyMatch(difference ->
+                        difference.field().replaceFirst("\\[.*", "").equals(field));
+    }
+
+    private boolean changesLogAtStart() {
+        List<TraceEvent> events = checker.events();
+        int last = events.size() - 1;
+        for (int k = last - 1; k >= 0 && checker.stepOf(k) == checker.stepOf(last); k--) {
+            if (events.get(k).action() == TraceAction.RESTART
+                    && events.get(k).node().equals(event.node())) {
+                return differsIn("log") && event.msg() == null;
+            }
+        }
+        return false;
+    }
+
+    private List<String> hints() {
+        ReportedMessage msg = eventMessage(event);
+        ReportedMessage sent = sent(event);
+        boolean isIgnore = event.action() == TraceAction.IGNORE;
+        List<String> hints = new ArrayList<>();
+        if (isIgnore && differsIn("votedFor") && hasUnanswered(event.node(), this::isFromVotedCandidate)) {
+            hints.add(CHECK
+                    + "a vote must be in the step that handles the request. If the request arrived earlier, report"
+                    + " {\"handles\":X} before the vote");
+        }
+        boolean appendsLate = isIgnore
+                && differsIn("log")
+                && hasUnanswered(event.node(), request -> request.kind() == TraceMessage.APPEND_ENTRIES);
+        boolean answersLate = differsIn("sent.term")
+                && sent != null
+                && hasUnanswered(event.node(), request -> mayAnswer(sent, request));
+        boolean wasAnsweredLate = explanation.isNeverSent()
+                && msg != null
+                && hasUnanswered(msg.from(), request -> mayAnswer(msg, request));
+        if (appendsLate || answersLate || wasAnsweredLate) {
+            hints.add(HANDLES);
+        }
+        boolean writesNothing = event.action() == TraceAction.HANDLE_APPEND_ENTRIES
+                && differsIn("log")
+                && !(event.state().get("log") instanceof LogChange)
+                && msg != null
+                && !msg.isSnapshot();
+        if (appendsLate || writesNothing) {
+            hints.add(CHECK + "if the server has the entries in memory, and writes them after further messages, report"
+                    + " them as log in the state that ends this step");
+        }
+        if (event.action() == TraceAction.SEND_APPEND_ENTRIES && msg != null && msg.lastIndex() > tracedLength()) {
+            hints.add(CHECK + "a leader may send entries before it writes them. If this one has them in memory, report"
+                    + " them as log in a state in \"did\", before the message");
+        }
+        return hints;
+    }
+
+    /** The message in an event's {@code msg} field; null if it has none. */
+    private static @Nullable ReportedMessage eventMessage(TraceEvent event) {
+        TraceMessage kind = event.action().told();
+        var fields = event.msg();
+        ReportedMessage message =
+                fields == null ? null : kind == null ? ReportedMessage.of(fields) : ReportedMessage.of(kind, fields);
+        return message == null ? null : message.between("", event.node());
+    }
+
+    private static @Nullable ReportedMessage sent(TraceEvent event) {
+        TraceMessage kind = event.action().sends();
+        ReportedMessage request = eventMessage(event);
+        return kind == null || event.sent() == null
+                ? null
+                : ReportedMessage.of(kind, event.sent()).between(event.node(), request == null ? "" : request.from());
+    }
+
+    private boolean isFromVotedCandidate(ReportedMessage request) {
+        return request.isOfElection()
+                && request.from().equals(ReportedState.of(event.state()).votedFor());
+    }
+
+    /** Whether a response could belong to a request, judging by its type and term. */
+    private static boolean mayAnswer(ReportedMessage response, ReportedMessage request) {
+        return response.isResponseTo(request) && request.term() <= response.term();
+    }
+
+    /** Whether the server has received a matching request since its last restart without responding to it. */
+    private boolean hasUnanswered(String node, Predicate<ReportedMessage> matches) {
+        List<TraceEvent> events = checker.events();
+        for (int k = events.size() - 2; k >= 0; k--) {
+            TraceEvent earlier = events.get(k);
+            ReportedMessage request = eventMessage(earlier);
+            ReportedMessage response = sent(earlier);
+            if (!earlier.node().equals(node) || earlier.action().isSend()) {
+                continue;
+            } else if (earlier.action() == TraceAction.RESTART) {
+                return false;
+            }
+            boolean waits = response == null || (response.accepts() && response.matchIndex() == 0);
+            if (request != null && !request.isResponse() && waits && matches.test(request)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The server's log length according to the trace. */
+    private long tracedLength() {
+        ServerView view = checker.validator().server(event.node());
+        return view == null ? Long.MAX_VALUE : view.lastIndex();
+    }
+}

@@ -1,0 +1,53 @@
+package dev.checkedraft.lockstep.cluster;
+
+import dev.checkedraft.lockstep.protocol.Tokens;
+import dev.checkedraft.server.Save;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** One server's simulated disk. It decodes records with the Java code, even if a port wrote them. */
+public final class Disk {
+    /** @param bytes in hex */
+    private record Written(String bytes, long lastIndex) {}
+
+    private final List<Written> records = new ArrayList<>();
+    private final Set<Written> obsolete = new HashSet<>();
+    private final SeededRandom random;
+
+    /** The average number of writes until an obsolete record is deleted. */
+    private final int writesPerDeletion;
+
+    public Disk(SeededRandom random) {
+        this.random = random;
+        writesPerDeletion = random.oneOf(1, 1, 4, Integer.MAX_VALUE);
+    }
+
+    boolean isEmpty() {
+        return records.isEmpty();
+    }
+
+    public List<String> records() {
+        return records.stream().map(Written::bytes).toList();
+    }
+
+    /**
+     * Appends a record, and garbage-collects obsolete ones: immediately, late and out of order, or never.
+     *
+     * @throws IllegalArgumentException if it cannot be decoded
+     */
+    public void write(String record, boolean replacesEarlier) {
+        Save save = Save.decode(Tokens.bytes(record));
+        records.stream()
+                .filter(earlier -> replacesEarlier || earlier.lastIndex() < save.firstIndex())
+                .forEach(obsolete::add);
+        records.removeIf(earlier -> obsolete.contains(earlier) && random.oneIn(writesPerDeletion));
+        records.add(new Written(record, save.lastIndex()));
+    }
+
+    /** @throws IllegalArgumentException if the records do not form a complete state */
+    public Save state() {
+        return Save.sum(records().stream().map(Tokens::bytes).toList());
+    }
+}

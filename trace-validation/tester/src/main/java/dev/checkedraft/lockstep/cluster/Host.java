@@ -1,0 +1,347 @@
+package dev.checkedraft.lockstep.cluster;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.Field;
+import dev.checkedraft.lockstep.protocol.Formats;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Tokens;
+import dev.checkedraft.server.Packet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Simulates the application around one server: its disk, clock and state machine. It uses only the line protocol. */
+final class Host {
+    private static final Line NO_STATUS = Line.of("ok role=FOLLOWER");
+
+    /** The server's name, as a protocol token. */
+    final String id;
+
+    boolean isPaused = false;
+    boolean isDiskHanging = false;
+
+    /** Whether it neither reports snapshot transfers nor creates the snapshots that the server requests. */
+    boolean ignoresSnapshots = false;
+
+    private final ClusterSetup setup;
+    private final SeededRandom random;
+    private final SimulatedCluster.Servers servers;
+    private final PacketNetwork network;
+    private final Clients clients;
+    private final boolean isMachineDurable;
+    private final double clockRate;
+    private final Map<String, ChecksumMachine> snapshots = new HashMap<>();
+    private Disk disk;
+    private ChecksumMachine machine = ChecksumMachine.EMPTY;
+    private boolean hasAsyncWrites;
+    private int incarnation = 0;
+    private int snapshotCount = 0;
+
+    /** Null while the host is down. */
+    private @Nullable UnaryOperator<String> server = null;
+
+    /** The Output whose record is being written; null if there is none. */
+    private @Nullable Line pendingOutput = null;
+
+    private Line status = NO_STATUS;
+    private boolean hasOutput = false;
+
+    /** The current time, and the time last reported to the server. */
+    private long clock = 0;
+
+    private long reportedClock = 0;
+
+    Host(
+            String id,
+            ClusterSetup setup,
+            SeededRandom random,
+            SimulatedCluster.Servers servers,
+            PacketNetwork network,
+            Clients clients) {
+        this.id = id;
+        this.setup = setup;
+        this.random = random;
+        this.servers = servers;
+        this.network = network;
+        this.clients = clients;
+        disk = new Disk(random);
+        isMachineDurable = random.oneIn(2);
+        clockRate = setup.stepNanos == 1 ? 1 : random.oneOf(0.96, 1.0, 1.04);
+        hasAsyncWrites = !setup.has(Feature.START) || random.oneIn(4) || setup.backupIndex > 0;
+    }
+
+    // Starts and crashes ----------------------------------------------------------------------------------------------
+
+    void start() {
+        crash();
+        server = servers.next(id);
+        incarnation++;
+        if (incarnation == 1 && hasAsyncWrites) {
+            create();
+        }
+        clock = random.oneIn(8) ? random.oneOf(random.nextLong(), -20L, Long.MAX_VALUE - 20) : random.below(3);
+        reportedClock = clock;
+        hasAsyncWrites |= !disk.isEmpty() && random.oneIn(5);
+        call(startInput() + setup.settings(clock));
+        refreshStatus();
+        if (setup.has(Feature.SNAPSHOTS)) {
+            String needed = status.fields().get("snapshot");
+            snapshots.keySet().removeIf(name -> !name.equals(needed));
+        }
+    }
+
+    private void create() {
+        boolean hasBackup = setup.backupIndex > 0 && setup.initialVoters.contains(id);
+        String backup =
+                hasBackup ? " " + setup.backupIndex + " " + store(new ChecksumMachine(setup.backupIndex, 0)) : "";
+        byte[] state = Tokens.bytes(
+                call("create " + identity() + backup + setup.clusterName()).field("bytes"));
+        for (Field field : Formats.read(state).parts()) {
+            if (field.name().equals("currentTerm") && setup.initialTerm > 0) {
+                state = Formats.replaced(state, field.from(), field.to(), Formats.encoded(setup.initialTerm));
+            }
+        }
+        write(Tokens.hex(state), false);
+    }
+
+    private String identity() {
+        return id + " " + Tokens.list(setup.initialVoters);
+    }
+
+    private String startInput() {
+        if (!hasAsyncWrites) {
+            return "start " + identity() + " " + Tokens.list(disk.records()) + " " + machine.index();
+        } else if (disk.isEmpty()) {
+            return "rejoin " + identity() + " " + new UUID(setup.servers.indexOf(id), incarnation);
+        }
+        try {
+            return "open " + identity() + " " + Tokens.hex(disk.state().encode()) + " " + machine.index();
+        } catch (IllegalArgumentException e) {
+            throw new Violation(id + " has persisted records that cannot be replayed: " + e.getMessage());
+        }
+    }
+
+    void crash() {
+        server = null;
+        pendingOutput = null;
+        status = NO_STATUS;
+        isPaused = false;
+        isDiskHanging = false;
+        machine = isMachineDurable ? machine : ChecksumMachine.EMPTY;
+    }
+
+    /** Crashes right after the next record is durable. */
+    void crashAfterSave() {
+        if (isRunning()) {
+            takeOutput();
+        }
+        if (pendingOutput != null) {
+            write(pendingOutput);
+        }
+        crash();
+    }
+
+    /** Crashes, and loses all that was durable. The next start rejoins. */
+    void loseDisk() {
+        crash();
+        disk = new Disk(random);
+        snapshots.clear();
+        machine = ChecksumMachine.EMPTY;
+        hasAsyncWrites = true;
+    }
+
+    // Inputs ----------------------------------------------------------------------------------------------------------
+
+    /** Sends the server an input, which it must accept. */
+    Line call(String input) {
+        if (clock != reportedClock && !input.equals("takeOutput")) {
+            reportedClock = clock;
+            call("clock " + Long.toUnsignedString(clock));
+        }
+        UnaryOperator<String> running = server;
+        if (running == null) {
+            throw new IllegalStateException(id + " is down");
+        }
+        String text = running.apply(input);
+        Line answer = Line.of(text);
+        if (!answer.isOk()) {
+            throw new Violation(id + " answers " + Line.of(input).head() + " with: " + text);
+        }
+        hasOutput = answer.has("hasOutput");
+        return answer;
+    }
+
+    void advanceClock() {
+        clock += setup.has(Feature.LEASES) ? Math.round(clockRate * (double) setup.stepNanos) : 0;
+    }
+
+    void refreshStatus() {
+        status = call(setup.has(Feature.REPLICATION) ? "status" : "role");
+    }
+
+    void receive(PacketEnvelope envelope) {
+        ChecksumMachine data = envelope.snapshot();
+        call(
+                data == null
+                        ? "receive " + envelope.packet()
+                        : "receiveSnapshot " + envelope.packet() + " " + store(data));
+    }
+
+    void onTransferEnd(PacketEnvelope envelope) {
+        if (isUp() && envelope.incarnation() == incarnation && !ignoresSnapshots) {
+            call("reportSnapshot " + envelope.packet());
+        }
+    }
+
+    void compact() {
+        boolean needsNoCopy = isMachineDurable && hasAsyncWrites && random.oneIn(2);
+        call("compact " + machine.index() + (needsNoCopy ? "" : " " + store(machine)));
+    }
+
+    private String store(ChecksumMachine state) {
+        String name = "s" + ++snapshotCount;
+        snapshots.put(name, state);
+        return name;
+    }
+
+    // Outputs ---------------------------------------------------------------------------------------------------------
+
+    /** Takes and processes an Output. Without asynchronous writes, processing waits until its record is durable. */
+    void takeOutput() {
+        if (!hasAsyncWrites && pendingOutput != null) {
+            return;
+        }
+        Line output = call("takeOutput");
+        boolean saves = output.fields().containsKey(hasAsyncWrites ? "save" : "record");
+        if (saves) {
+            Violation.unless(pendingOutput == null, id, "issues a second Save before the first is durable");
+            pendingOutput = output;
+        }
+        if (hasAsyncWrites || !saves) {
+            processOutput(output);
+        }
+    }
+
+    /** Completes the pending write, unless the disk is hanging. */
+    void flush() {
+        Line output = pendingOutput;
+        if (output == null || isDiskHanging) {
+            return;
+        }
+        pendingOutput = null;
+        write(output);
+        if (hasAsyncWrites) {
+            call("saved");
+        } else {
+            processOutput(output);
+        }
+    }
+
+    private void write(Line output) {
+        write(output.field(hasAsyncWrites ? "save" : "record"), output.has("replacesEarlierRecords"));
+    }
+
+    private void write(String record, boolean replacesEarlier) {
+        try {
+            disk.write(record, replacesEarlier);
+        } catch (IllegalArgumentException e) {
+            throw new Violation(id + " saves a record that the Java server cannot read: " + e.getMessage());
+        }
+    }
+
+    private void processOutput(Line output) {
+        output.items("packets").forEach(this::send);
+        apply(output);
+        output.items("answers").forEach(answer -> clients.answered(this, Tokens.parts(answer, 4)));
+        for (String name : output.items("unusedSnapshots")) {
+            Violation.unless(snapshots.remove(name) != null, id, "reports an unknown snapshot as unused");
+        }
+        if (output.has("wantsSnapshot") && !ignoresSnapshots) {
+            long index = random.oneIn(2) ? machine.index() : clients.lastCommandUpTo(machine.index());
+            call("offerSnapshot " + index + " " + store(machine));
+        }
+        if (output.has("hasStatus")) {
+            refreshStatus();
+        }
+    }
+
+    private void send(String token) {
+        Packet packet;
+        try {
+            packet = Packet.decode(Tokens.bytes(token));
+        } catch (IllegalArgumentException e) {
+            throw new Violation(id + " sends a packet that the Java server rejects: " + e.getMessage());
+        }
+        String name = packet.snapshot();
+        ChecksumMachine data = name == null ? null : snapshot(Tokens.ofName(name));
+        network.send(new PacketEnvelope(token, packet.type(), this, incarnation, Tokens.ofName(packet.to()), data));
+    }
+
+    private void apply(Line output) {
+        for (String restore : output.items("restore")) {
+            List<String> parts = Tokens.parts(restore, 2);
+            advanceTo(new ChecksumMachine(
+                    Tokens.number(parts.get(0)), snapshot(parts.get(1)).checksum()));
+        }
+        for (String command : output.items("commands")) {
+            List<String> parts = Tokens.parts(command, 2);
+            long index = Tokens.number(parts.get(0));
+            Violation.unless(index > machine.index(), id, "delivers a command twice");
+            advanceTo(machine.applied(index, parts.get(1)));
+            clients.applied(this, machine, parts.get(1));
+        }
+        advanceTo(new ChecksumMachine(Tokens.number(output.field("applied")), machine.checksum()));
+    }
+
+    private void advanceTo(ChecksumMachine next) {
+        Violation.unless(next.index() >= machine.index(), id, "rolls back its state machine");
+        machine = next;
+    }
+
+    private ChecksumMachine snapshot(String name) {
+        ChecksumMachine data = snapshots.get(name);
+        if (data == null) {
+            throw new Violation(id + " needs the snapshot " + name + ", which is unknown or was reported as unused");
+        }
+        return data;
+    }
+
+    // State -----------------------------------------------------------------------------------------------------------
+
+    boolean isUp() {
+        return server != null;
+    }
+
+    boolean isRunning() {
+        return isUp() && !isPaused;
+    }
+
+    boolean hasOutput() {
+        return hasOutput;
+    }
+
+    /** Whether it has lost its disk and persisted nothing since. */
+    boolean hasLostDisk() {
+        return hasAsyncWrites && disk.isEmpty();
+    }
+
+    int incarnation() {
+        return incarnation;
+    }
+
+    ChecksumMachine machine() {
+        return machine;
+    }
+
+    /** The most recently fetched status. */
+    Line status() {
+        return status;
+    }
+
+    boolean hasRole(String role) {
+        return status.field("role").equals(role);
+    }
+}
