@@ -2,6 +2,7 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.check.NodeView;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.schedule.Decision;
@@ -104,5 +105,15 @@ public abstract class DrivenNode implements NodeView {
     final long termAt(int index) {
         List<Entry> entry = index == 0 ? List.of() : entries(index - 1, 1);
         return entry.isEmpty() ? 0 : entry.get(0).term();
+    }
+
+    /** The latest configuration among these entries; {@code initial} if there is none. */
+    public static Voters latestVoters(List<Entry> entries, Voters initial) {
+        Voters voters = initial;
+        for (Entry entry : entries) {
+            Voters next = entry.voters();
+            voters = next == null ? voters : next;
+        }
+        return voters;
     }
 }

@@ -6,6 +6,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Failure;
@@ -148,7 +149,7 @@ final class PortState {
         if (actual.index() > committed.size()) {
             throw misbehaved(what + "only " + committed.size() + " entries are committed");
         }
-        Voters voters = voters(committed.subList(0, (int) actual.index()), initialVoters);
+        Voters voters = DrivenNode.latestVoters(committed.subList(0, (int) actual.index()), initialVoters);
         Snapshot expected = new Snapshot(
                 actual.index(), committed.get((int) actual.index() - 1).term(), voters);
         if (!actual.equals(expected)) {
@@ -206,16 +207,6 @@ final class PortState {
     /** The commit index that the node has reported, or else what it has applied. */
     long likelyCommitIndex() {
         return Math.max(reported.commitIndex(), applied);
-    }
-
-    /** The last configuration in some entries; {@code first} if they have none. */
-    static Voters voters(List<Entry> entries, Voters first) {
-        Voters voters = first;
-        for (Entry entry : entries) {
-            Voters next = entry.voters();
-            voters = next == null ? voters : next;
-        }
-        return voters;
     }
 
     /** Whether the node has reported a role other than leader. */

@@ -2,7 +2,6 @@ package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
-import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.List;
@@ -16,10 +15,8 @@ final class CaseRepair {
     /** A request may wait for the Save that is being written, and for the next one. */
     private static final List<String> FLUSH = List.of("takeOutput", "saved", "takeOutput", "saved", "takeOutput");
 
-    private final JavaServer server = JavaServer.reference();
-    private final TestCase testCase = TestCase.empty();
+    private final CaseRecorder recorder = new CaseRecorder();
     private final PacketHistory history;
-    private boolean isSaving = false;
 
     private CaseRepair(Line start) {
         history = new PacketHistory(start);
@@ -28,10 +25,10 @@ final class CaseRepair {
     /** @param inputs the first must start a server */
     static TestCase of(List<String> inputs) {
         CaseRepair repair = new CaseRepair(Line.of(inputs.get(0)));
-        repair.testCase.add(inputs.get(0), repair.server.answer(inputs.get(0)));
+        repair.recorder.submit(inputs.get(0));
         inputs.subList(1, inputs.size()).forEach(repair::submitWhenValid);
         FLUSH.forEach(repair::submit);
-        return repair.testCase;
+        return repair.recorder.testCase;
     }
 
     private void submitWhenValid(String text) {
@@ -52,7 +49,7 @@ final class CaseRepair {
         Field fields = Formats.read(Tokens.bytes(packet));
         if (fields.name().equals("AppendResponse")
                 && fields.tokenOf(Formats.CORRUPTION).isEmpty()) {
-            LongStream.iterate(Math.min(fields.number("attempt"), testCase.size()), k -> k > 0, k -> k - 1)
+            LongStream.iterate(Math.min(fields.number("attempt"), recorder.testCase.size()), k -> k > 0, k -> k - 1)
                     .mapToObj(attempt -> "receive " + ForgedPackets.withAttempt(packet, attempt))
                     .filter(text -> history.isPlausible(Line.of(text)))
                     .findFirst()
@@ -61,11 +58,8 @@ final class CaseRepair {
     }
 
     private void submit(String input) {
-        boolean endsSave = input.equals("saved");
-        if (server.isRunning() && (isSaving || !endsSave)) {
-            Line answer = Line.of(testCase.add(input, server.answer(input)));
-            history.addSent(answer);
-            isSaving = !endsSave && (isSaving || answer.fields().containsKey("save"));
+        if (recorder.isSaving() || !input.equals("saved")) {
+            history.addSent(recorder.submit(input));
         }
     }
 }

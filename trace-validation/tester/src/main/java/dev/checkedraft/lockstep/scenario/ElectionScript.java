@@ -4,10 +4,8 @@ import dev.checkedraft.lockstep.cluster.ClusterSetup;
 import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
-import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Tokens;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -15,41 +13,36 @@ import java.util.List;
  * ahead of the server's, in all combinations. A cluster without replication rarely or never reaches these states.
  */
 final class ElectionScript {
-    private static final int VOTE = 0;
-    private static final int VOTE_RESPONSE = 1;
-    private static final int PRE_VOTE = 5;
-    private static final int PRE_VOTE_RESPONSE = 6;
 
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
     private static final int STEPS = 25;
+    private static final String NO_OP_HEX = "00";
+    private static final String COMMAND_HEX = "01012a";
 
     private final SeededRandom random;
     private final List<String> voters;
-    private final JavaServer server = JavaServer.reference();
-    private final List<String> inputs = new ArrayList<>();
+    private final CaseRecorder recorder = new CaseRecorder();
     private final long cluster;
     private long lastIndex = 0;
     private long lastTerm = 0;
-    private boolean isSaving = false;
 
     private ElectionScript(SeededRandom random) {
         this.random = random;
         voters = NAMES.subList(0, random.oneOf(2, 3, 3, 4, 5));
-        byte[] owner = sealed("0000" + number(voters.size()) + names(voters));
-        cluster = Long.parseLong(Tokens.hex(owner).substring(2 * (owner.length - Integer.BYTES)), 16);
+        cluster = BytesRewrite.clusterId(Tokens.EMPTY, voters);
     }
 
     /** Generates the inputs for one incarnation of server {@code a}. */
     static List<String> play(SeededRandom random) {
         ElectionScript script = new ElectionScript(random);
         script.open();
-        for (int step = 0; step < STEPS && !script.server.leads(); step++) {
+        for (int step = 0; step < STEPS && !script.recorder.server.leads(); step++) {
             script.randomAction();
             if (random.oneIn(2)) {
                 script.flush();
             }
         }
-        return script.inputs;
+        return script.recorder.testCase.inputs();
     }
 
     private void open() {
@@ -58,11 +51,12 @@ final class ElectionScript {
         for (int left = term == 0 ? 0 : random.below(5); left > 0; left--) {
             lastIndex++;
             lastTerm = Math.min(term, Math.max(1, lastTerm + random.below(3)));
-            entries.append(number(lastTerm)).append(random.oneOf("00", "01012a"));
+            entries.append(number(lastTerm)).append(random.oneOf(NO_OP_HEX, COMMAND_HEX));
         }
-        String vote = term == 0 || random.oneIn(2) ? "00" : "01" + names(List.of(random.pick(voters)));
+        String vote = term == 0 || random.oneIn(2) ? "00" : "01" + Tokens.hex(ForgedPackets.name(random.pick(voters)));
         String owner = "a " + Tokens.list(voters);
-        byte[] created = Tokens.bytes(Line.of(server.answer("create " + owner)).field("bytes"));
+        byte[] created =
+                Tokens.bytes(Line.of(recorder.server.answer("create " + owner)).field("bytes"));
         Field currentTerm = Formats.read(created).parts().stream()
                 .filter(field -> field.name().equals("currentTerm"))
                 .findFirst()
@@ -71,88 +65,75 @@ final class ElectionScript {
         String rest = number(term) + vote + "00" + number(lastIndex) + number(lastIndex) + entries;
         byte[] state =
                 Formats.replaced(created, currentTerm.from(), created.length - Integer.BYTES, Tokens.bytes(rest));
-        submit("open " + owner + " " + Tokens.hex(state) + " 0 electionTimeout=" + random.oneOf("2:3", "3:5")
+        recorder.submit("open " + owner + " " + Tokens.hex(state) + " 0 electionTimeout=" + random.oneOf("2:3", "3:5")
                 + " heartbeatInterval=1 seed=" + random.below(10));
     }
 
     private void randomAction() {
-        long term = Tokens.number(Line.of(server.answer("role")).field("term"));
+        long term = Tokens.number(Line.of(recorder.server.answer("role")).field("term"));
         long nearbyTerm = Math.max(1, term + random.oneOf(-1, 0, 0, 0, 1, 1, 2));
-        String granted = random.oneIn(3) ? "00" : "01";
+        long granted = random.oneIn(3) ? 0 : 1;
         switch (random.below(12)) {
-            case 0, 1, 2 -> receive(nearbyTerm, VOTE, lastEntryBelow(nearbyTerm) + "00");
-            case 3 -> receive(nearbyTerm, PRE_VOTE, lastEntryBelow(nearbyTerm));
-            case 4, 5 -> receive(Math.max(1, term + random.oneOf(-1, -1, 0, 0, 0, 1)), VOTE_RESPONSE, granted);
-            case 6, 7 -> receive(nearbyTerm + random.below(2), PRE_VOTE_RESPONSE, granted);
+            case 0, 1, 2 -> requestVote(nearbyTerm, "Vote");
+            case 3 -> requestVote(nearbyTerm, "PreVote");
+            case 4, 5 -> receive(Math.max(1, term + random.oneOf(-1, -1, 0, 0, 0, 1)), "VoteResponse", granted);
+            case 6, 7 -> receive(nearbyTerm + random.below(2), "PreVoteResponse", granted);
             case 8 -> campaign(term);
-            case 9 -> submit("role");
+            case 9 -> recorder.submit("role");
             case 10 -> tick(1 + random.below(4));
             default -> waitForDisk();
         }
     }
 
     private void campaign(long term) {
-        submit("campaign");
+        recorder.submit("campaign");
         for (int left = voters.size() / 2 + random.below(2); left > 0; left--) {
-            receive(term + 1, PRE_VOTE_RESPONSE, "01");
+            receive(term + 1, "PreVoteResponse", /* voteGranted */ 1);
         }
     }
 
     /** Ticks until a pending Save is about to time out. */
     private void waitForDisk() {
-        takeOutput();
-        tick(isSaving ? random.oneOf(9, 15) + random.below(3) - 1 : 1);
+        recorder.submit("takeOutput");
+        tick(recorder.isSaving() ? random.oneOf(9, 15) + random.below(3) - 1 : 1);
     }
 
     private void tick(int ticks) {
         for (int k = 0; k < ticks; k++) {
-            submit("tick");
+            recorder.submit("tick");
         }
     }
 
     private void flush() {
-        takeOutput();
-        if (isSaving) {
-            isSaving = false;
-            submit("saved");
-            takeOutput();
+        recorder.submit("takeOutput");
+        if (recorder.isSaving()) {
+
+            recorder.submit("saved");
+            recorder.submit("takeOutput");
         }
     }
 
-    private void takeOutput() {
-        isSaving |= submit("takeOutput").fields().containsKey("save");
-    }
-
-    /** A last log index and term close to the server's own, and valid for a candidate in this term. */
-    private String lastEntryBelow(long term) {
+    /** Delivers a Vote or PreVote whose last entry is close to the server's own, and valid for this term. */
+    private void requestVote(long term, String kind) {
         long index = lastIndex + random.below(3) - 1;
         long entryTerm = Math.min(term - 1, lastTerm + random.oneOf(-1, 0, 0, 1));
-        return index <= 0 || entryTerm <= 0 ? "0000" : number(index) + number(entryTerm);
+        if (index <= 0 || entryTerm <= 0) {
+            index = 0;
+            entryTerm = 0;
+        }
+        if (kind.equals("Vote")) {
+            receive(term, kind, index, entryTerm, /* released */ 0);
+        } else {
+            receive(term, kind, index, entryTerm);
+        }
     }
 
-    private void receive(long term, int kind, String fields) {
+    private void receive(long term, String kind, long... fields) {
         String from = random.oneIn(12) ? ClusterSetup.ABSENT : random.pick(voters.subList(1, voters.size()));
-        String packet = "01" + number(cluster) + number(term) + names(List.of(from, "a")) + number(kind) + fields;
-        submit("receive " + Tokens.hex(sealed(packet)));
-    }
-
-    private Line submit(String input) {
-        inputs.add(input);
-        return Line.of(server.answer(input));
+        recorder.submit("receive " + ForgedPackets.packet(cluster, term, from, "a", kind, fields));
     }
 
     private static String number(long number) {
         return Tokens.hex(Formats.encoded(number));
-    }
-
-    /** Names of one letter, each with its length. */
-    private static String names(List<String> names) {
-        StringBuilder hex = new StringBuilder();
-        names.forEach(name -> hex.append("01").append(number(name.charAt(0))));
-        return hex.toString();
-    }
-
-    private static byte[] sealed(String hex) {
-        return Formats.replaced(new byte[Integer.BYTES], 0, 0, Tokens.bytes(hex));
     }
 }

@@ -60,7 +60,7 @@ final class LeaderScript {
         for (int actions = 0; actions < 3 && features.contains(Feature.REPLICATION); actions++) {
             script.randomAction();
         }
-        return script.peers.testCase;
+        return script.peers.testCase();
     }
 
     private void open() {
@@ -147,7 +147,9 @@ final class LeaderScript {
 
     private void propose() {
         for (int left = servers.size() <= 3 && random.oneIn(12) ? 260 : 1 + random.below(3); left > 0; left--) {
-            peers.submit("propose " + Tokens.hex(new byte[] {(byte) left, (byte) peers.testCase.size()}));
+            peers.submit("propose "
+                    + Tokens.hex(
+                            new byte[] {(byte) left, (byte) peers.testCase().size()}));
         }
         peers.flush();
     }
@@ -219,7 +221,8 @@ final class LeaderScript {
         peers.isDiskStalled = true;
         propose();
         if (features.contains(Feature.SNAPSHOTS)) {
-            peers.submit("compact " + peers.status(Status::appliedIndex) + " s" + peers.testCase.size());
+            peers.submit("compact " + peers.status(Status::appliedIndex) + " s"
+                    + peers.testCase().size());
         }
         propose();
         peers.isDiskStalled = false;

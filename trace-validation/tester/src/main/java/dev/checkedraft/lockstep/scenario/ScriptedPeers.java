@@ -3,7 +3,6 @@ package dev.checkedraft.lockstep.scenario;
 import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
-import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.server.Status;
@@ -27,13 +26,11 @@ final class ScriptedPeers {
 
     static final long COMMAND_KIND = 1;
 
-    final TestCase testCase = TestCase.empty();
-
     /** Whether the pending Save stays pending. */
     boolean isDiskStalled = false;
 
     private final SeededRandom random;
-    private final JavaServer server = JavaServer.reference();
+    private final CaseRecorder recorder = new CaseRecorder();
     private final List<Field> requests = new ArrayList<>();
 
     /** The terms of the entries in the Saves so far, by index. */
@@ -42,7 +39,6 @@ final class ScriptedPeers {
     private final List<String> voters;
     private final String statusCall;
     private final long cluster;
-    private boolean isSaving = false;
     private long jointIndex = Long.MAX_VALUE;
 
     ScriptedPeers(SeededRandom random, List<String> voters, String statusCall) {
@@ -55,24 +51,27 @@ final class ScriptedPeers {
     /** Starts the server with an empty log. */
     void open(String settings) {
         String identity = ID + " " + Tokens.list(voters);
-        String state = Line.of(server.answer("create " + identity)).field("bytes");
+        String state = Line.of(recorder.server.answer("create " + identity)).field("bytes");
         submit(("open " + identity + " " + state + " 0 " + settings).strip());
     }
 
     /** Submits an input, unless the server has stopped because the script contradicted a committed entry. */
     Line submit(String input) {
-        boolean hasStopped = testCase.size() > 0 && !server.isRunning();
-        return Line.of(hasStopped ? Line.BROKEN : testCase.add(input, server.answer(input)));
+        return recorder.submit(input);
+    }
+
+    TestCase testCase() {
+        return recorder.testCase;
     }
 
     /** A numeric status field; 0 once the server has stopped. */
     long status(ToLongFunction<Status> field) {
-        Status status = server.status();
+        Status status = recorder.server.status();
         return status == null ? 0 : field.applyAsLong(status);
     }
 
     boolean leads() {
-        return server.leads();
+        return recorder.server.leads();
     }
 
     boolean hasEnteredJointConsensus() {
@@ -82,8 +81,8 @@ final class ScriptedPeers {
     /** Takes outputs, and completes their Saves unless the disk is stalled. */
     void flush() {
         takeOutput();
-        while (isSaving && !isDiskStalled) {
-            isSaving = false;
+        while (recorder.isSaving() && !isDiskStalled) {
+
             submit("saved");
             takeOutput();
         }
@@ -93,7 +92,7 @@ final class ScriptedPeers {
         Line output = submit("takeOutput");
         output.items("packets").forEach(token -> requests.add(Formats.read(Tokens.bytes(token))));
         for (String token : output.items("save")) {
-            isSaving = true;
+
             Field save = Formats.read(Tokens.bytes(token));
             long index = save.number("lastIndex") - save.part("entries").parts().size();
             for (Field entry : save.part("entries").parts()) {

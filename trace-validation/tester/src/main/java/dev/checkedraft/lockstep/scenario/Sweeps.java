@@ -97,7 +97,7 @@ final class Sweeps {
         Sweeps script = new Sweeps();
         script.peers.open(settings);
         steps.accept(script);
-        return script.peers.testCase;
+        return script.peers.testCase();
     }
 
     private static void sweepLimit(List<TestCase> cases, String setting, Consumer<Sweeps> steps) {
@@ -145,7 +145,8 @@ final class Sweeps {
 
     private void propose(int count) {
         for (int k = 0; k < count; k++) {
-            peers.submit("propose " + Tokens.hex(new byte[] {(byte) peers.testCase.size()}));
+            peers.submit(
+                    "propose " + Tokens.hex(new byte[] {(byte) peers.testCase().size()}));
         }
         peers.flush();
     }
@@ -232,7 +233,7 @@ final class Sweeps {
         lag(Lag.SILENT, silentTicks);
         for (int count : List.of(3, 2, 1, 1, 1)) {
             commit(count);
-            snapshot("compact", "" + peers.testCase.size());
+            snapshot("compact", "" + peers.testCase().size());
             call("tick");
         }
     }

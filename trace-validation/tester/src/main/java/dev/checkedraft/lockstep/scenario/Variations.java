@@ -4,7 +4,6 @@ import dev.checkedraft.lockstep.cluster.ClusterSetup;
 import dev.checkedraft.lockstep.cluster.SeededRandom;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
-import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.ArrayList;
@@ -18,12 +17,10 @@ public final class Variations {
     private static final int MAX_STEPS = 20;
 
     private final SeededRandom random;
-    private final JavaServer server = JavaServer.reference();
-    private final TestCase testCase = TestCase.empty();
+    private final CaseRecorder recorder = new CaseRecorder();
     private final List<String> servers;
     private final List<Line> received = new ArrayList<>();
     private final List<String> sent = new ArrayList<>();
-    private boolean isSaving = false;
     private long term = 0;
     private long applied = 0;
     private long clock;
@@ -42,7 +39,7 @@ public final class Variations {
     /** Generates one variation. The first input must start a server. */
     public static TestCase of(SeededRandom random, List<String> inputs) {
         Variations variation = new Variations(random, Line.of(inputs.get(0)));
-        variation.testCase.add(inputs.get(0), variation.server.answer(inputs.get(0)));
+        variation.recorder.submit(inputs.get(0));
         int branchPoint = inputs.size() - random.mostlyLow(inputs.size());
         inputs.subList(1, branchPoint).forEach(variation::submit);
         variation.takeSteps(random.below(4));
@@ -50,7 +47,7 @@ public final class Variations {
                 .forEach(variation::submit);
         variation.takeSteps(random.below(MAX_STEPS));
         variation.flush();
-        return variation.testCase;
+        return variation.recorder.testCase;
     }
 
     private void takeSteps(int count) {
@@ -85,7 +82,7 @@ public final class Variations {
     }
 
     private void request() {
-        String snapshot = Math.max(0, applied - random.mostlyLow(4)) + " v" + testCase.size();
+        String snapshot = Math.max(0, applied - random.mostlyLow(4)) + " v" + recorder.testCase.size();
         submit(random.oneOf(
                 "changeVoters " + Tokens.list(random.nonEmptySubset(servers)),
                 "setLearners " + Tokens.list(random.nonEmptySubset(servers)),
@@ -111,7 +108,8 @@ public final class Variations {
             for (int changes = random.below(3); changes > 0; changes--) {
                 packet = mutated(packet);
             }
-            submit(earlier.head() + " " + packet + (earlier.tokens().size() > 1 ? " v" + testCase.size() : ""));
+            submit(earlier.head() + " " + packet
+                    + (earlier.tokens().size() > 1 ? " v" + recorder.testCase.size() : ""));
         }
     }
 
@@ -139,7 +137,7 @@ public final class Variations {
 
     private void flush() {
         submit("takeOutput");
-        if (isSaving) {
+        if (recorder.isSaving()) {
             submit("saved");
             submit("takeOutput");
         }
@@ -147,19 +145,15 @@ public final class Variations {
     }
 
     private void submit(String text) {
-        if (!server.isRunning()) {
-            return;
-        }
+
         Line input = Line.of(text);
-        Line answer = Line.of(testCase.add(text, server.answer(text)));
+        Line answer = recorder.submit(text);
         switch (answer.isOk() ? input.head() : "") {
             case "receive", "receiveSnapshot" -> received.add(input);
             case "clock" -> clock = Tokens.number(input.argument(0));
             case "status" -> term = Tokens.number(answer.field("term"));
-            case "saved" -> isSaving = false;
             case "takeOutput" -> {
                 sent.addAll(answer.items("packets"));
-                isSaving |= answer.fields().containsKey("save");
                 applied = Tokens.number(answer.field("applied"));
             }
             default -> {}
