@@ -66,6 +66,7 @@
             <configuration>
               <includes>
                 <include>dev/checkedraft/embedded/**</include>
+                <include>dev/checkedraft/mutation/**</include>
               </includes>
             </configuration>
           </execution>

@@ -1,21 +1,17 @@
 package dev.checkedraft.testkit;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
+import dev.checkedraft.mutation.EditedClasses;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -45,36 +41,18 @@ final class ExampleRun implements TestExecutionListener {
         String[] names = test.split("#", 2);
         Map<String, String> sources = new HashMap<>();
         sources.put(
-                names[0],
+                names[0] + ".java",
                 Files.readString(source(names[0])).replace("@Property(", "@Property(seed = \"" + seed + "\", "));
         for (Edit edit : edits) {
-            String source = sources.getOrDefault(edit.className, Files.readString(source(edit.className)));
-            assertEquals(2, source.split(Pattern.quote(edit.text), -1).length, "expected one match for " + edit);
-            sources.put(edit.className, source.replace(edit.text, edit.replacement));
+            String file = edit.className + ".java";
+            String source = sources.getOrDefault(file, Files.readString(source(edit.className)));
+            sources.put(file, EditedClasses.replaceOnce(file, source, edit.text, edit.replacement));
         }
         ExampleRun run = new ExampleRun();
-        try (URLClassLoader loader = compile(sources, Files.createTempDirectory(scratch, "example"))) {
-            run.launch(loader.loadClass("example." + names[0]), names[1]);
-        }
+        Path classes = EditedClasses.compile(sources, Files.createTempDirectory(scratch, "example"));
+        ClassLoader loader = new EditedClasses(name -> name.startsWith("example."), classes);
+        run.launch(loader.loadClass("example." + names[0]), names[1]);
         return run;
-    }
-
-    /** Returns a loader with its own copy of the whole package, so that the unedited classes use the edited ones. */
-    private static URLClassLoader compile(Map<String, String> sources, Path folder) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", folder.toString()));
-        for (Map.Entry<String, String> source : sources.entrySet()) {
-            arguments.add(Files.writeString(folder.resolve(source.getKey() + ".java"), source.getValue())
-                    .toString());
-        }
-        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)));
-        URL unedited = ExampleRun.class.getProtectionDomain().getCodeSource().getLocation();
-        return new URLClassLoader(new URL[] {folder.toUri().toURL(), unedited}, ExampleRun.class.getClassLoader()) {
-            @Override
-            protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-                boolean isNewExample = name.startsWith("example.") && findLoadedClass(name) == null;
-                return isNewExample ? findClass(name) : super.loadClass(name, resolve);
-            }
-        };
     }
 
     private void launch(Class<?> testClass, String name) {

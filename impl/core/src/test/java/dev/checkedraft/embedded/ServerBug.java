@@ -1,7 +1,6 @@
 package dev.checkedraft.embedded;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
+import dev.checkedraft.mutation.EditedClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,17 +43,14 @@ public record ServerBug(String name, List<Edit> edits, String test) {
         return new ServerBug(lines.get(0), edits, next < lines.size() ? lines.get(next) : "");
     }
 
-    /** The edited source files by name, given the path of {@code impl/core}. */
+    /** The edited source files by relative path, given the path of {@code impl/core}. */
     public Map<String, String> sources(Path module) throws IOException {
         Map<String, String> sources = new TreeMap<>();
         for (Edit edit : edits) {
             Path original = module.resolve("src/main/java/dev/checkedraft").resolve(edit.file());
-            String file = original.getFileName().toString();
+            String file = edit.file();
             String source = sources.getOrDefault(file, Files.readString(original));
-            int at = source.indexOf(edit.find());
-            assertEquals(
-                    List.of(true, at), List.of(at >= 0, source.lastIndexOf(edit.find())), "the text must occur once");
-            sources.put(file, source.replace(edit.find(), edit.replacement()));
+            sources.put(file, EditedClasses.replaceOnce(file, source, edit.find(), edit.replacement()));
         }
         return sources;
     }

@@ -3,6 +3,7 @@ package dev.checkedraft.plantedbugs;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.checkedraft.mutation.EditedClasses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -20,12 +21,7 @@ record Bug(String id, String what, String breaks, List<Edit> edits) {
     /** Replaces a text that occurs exactly once in a source file of the core. */
     record Edit(String file, String find, String replace) {
         String apply(String text) {
-            int at = text.indexOf(find);
-            if (find.isEmpty() || at < 0 || text.indexOf(find, at + 1) >= 0) {
-                throw new IllegalArgumentException(file + " does not contain this line exactly once: "
-                        + find.lines().findFirst().orElse(""));
-            }
-            return text.substring(0, at) + replace + text.substring(at + find.length());
+            return EditedClasses.replaceOnce(file, text, find, replace);
         }
     }
 

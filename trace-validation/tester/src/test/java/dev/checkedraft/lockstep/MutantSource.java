@@ -3,7 +3,6 @@ package dev.checkedraft.lockstep;
 import com.sun.source.tree.AssignmentTree;
 import com.sun.source.tree.BinaryTree;
 import com.sun.source.tree.BlockTree;
-import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ConditionalExpressionTree;
 import com.sun.source.tree.ExpressionStatementTree;
 import com.sun.source.tree.ExpressionTree;
@@ -11,12 +10,9 @@ import com.sun.source.tree.IfTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.ParenthesizedTree;
 import com.sun.source.tree.Tree;
-import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
-import com.sun.source.util.TreePathScanner;
-import com.sun.source.util.Trees;
+import dev.checkedraft.plantedbugs.MutationScanner;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,52 +22,38 @@ import java.util.regex.Pattern;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.type.TypeKind;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
  * Rewrites source files so that they contain all their mutants, of which {@link MutantSwitch} selects one at run time
  * (mutant schemata). A mutant drops a condition or a part of one, moves the boundary of a comparison, ignores an argument
  * of min or max, or skips a statement.
  */
-final class MutantSource extends TreePathScanner<Void, Void> {
+final class MutantSource extends MutationScanner {
     /** @param mutants their descriptions, by number */
     record Instrumented(Map<String, String> sources, List<String> mutants) {}
 
     private static final String SWITCH = MutantSwitch.class.getName();
     private static final Pattern BINDS_VARIABLE = Pattern.compile("instanceof [\\w.]+ \\w");
 
-    private final Trees trees;
-    private final CompilationUnitTree unit;
-    private final String file;
     private final String source;
     private final List<String> mutants;
     private final StringBuilder out = new StringBuilder();
     private int copied = 0;
 
-    private MutantSource(Trees trees, CompilationUnitTree unit, List<String> mutants) throws IOException {
-        this.trees = trees;
-        this.unit = unit;
+    private MutantSource(Analyzed file, List<String> mutants) {
+        super(file);
+        this.source = file.text();
         this.mutants = mutants;
-        file = Path.of(unit.getSourceFile().toUri()).getFileName().toString();
-        source = unit.getSourceFile().getCharContent(true).toString();
     }
 
     static Instrumented of(List<Path> files) throws IOException {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+
         Instrumented all = new Instrumented(new TreeMap<>(), new ArrayList<>());
-        try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
-            JavacTask task = (JavacTask) compiler.getTask(
-                    null, manager, null, List.of("-proc:none"), null, manager.getJavaFileObjectsFromPaths(files));
-            Iterable<? extends CompilationUnitTree> units = task.parse();
-            task.analyze();
-            for (CompilationUnitTree unit : units) {
-                MutantSource rewriter = new MutantSource(Trees.instance(task), unit, all.mutants);
-                rewriter.scan(unit, null);
-                all.sources.put(rewriter.file, rewriter.out + rewriter.source.substring(rewriter.copied));
-            }
-        }
+        analyze(files, analyzed -> {
+            MutantSource rewriter = new MutantSource(analyzed, all.mutants);
+            rewriter.scan(analyzed.unit(), null);
+            all.sources.put(analyzed.name(), rewriter.out + rewriter.source.substring(rewriter.copied));
+        });
         return all;
     }
 
@@ -129,7 +111,7 @@ final class MutantSource extends TreePathScanner<Void, Void> {
     /** Without the others, the code may not compile. Ports have no observer. */
     private boolean canBeSkipped(ExpressionTree statement) {
         if (statement instanceof AssignmentTree assignment) {
-            Element target = trees.getElement(new TreePath(getCurrentPath(), assignment.getVariable()));
+            Element target = file.trees().getElement(new TreePath(getCurrentPath(), assignment.getVariable()));
             return target == null
                     || (target.getKind().isField() && !target.getModifiers().contains(Modifier.FINAL));
         }
@@ -173,14 +155,13 @@ final class MutantSource extends TreePathScanner<Void, Void> {
     }
 
     private boolean isInteger(ExpressionTree tree) {
-        TypeKind kind =
-                trees.getTypeMirror(new TreePath(getCurrentPath(), tree)).getKind();
+        TypeKind kind = type(tree);
         return kind == TypeKind.INT || kind == TypeKind.LONG;
     }
 
     private int add(String mistake, Tree tree) {
         String code = source.substring(start(tree), end(tree)).replaceAll("\\s+", " ");
-        mutants.add(file.replace(".java", " ") + mistake + ": " + code.replaceFirst("(.{120}).{4,}", "$1..."));
+        mutants.add(file.name().replace(".java", " ") + mistake + ": " + code.replaceFirst("(.{120}).{4,}", "$1..."));
         return mutants.size() - 1;
     }
 
@@ -188,13 +169,5 @@ final class MutantSource extends TreePathScanner<Void, Void> {
     private void insert(int position, String text) {
         out.append(source, copied, position).append(text);
         copied = position;
-    }
-
-    private int start(Tree tree) {
-        return (int) trees.getSourcePositions().getStartPosition(unit, tree);
-    }
-
-    private int end(Tree tree) {
-        return (int) trees.getSourcePositions().getEndPosition(unit, tree);
     }
 }

@@ -38,7 +38,7 @@ public final class RecordedTests {
      * @param tests class names after {@code dev.checkedraft}
      */
     static List<List<String>> of(List<String> tests, Path temporary) throws IOException, ClassNotFoundException {
-        ClassLoader loader = new EditedServer(Map.of("RaftServer.java", recordingSource()), temporary);
+        ClassLoader loader = new EditedServer(Map.of("RaftServer.java", recordingSource()), temporary).loader;
         LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
                 .enableImplicitConfigurationParameters(false)
                 .filters(TagFilter.includeTags("none()"), EngineFilter.includeEngines("junit-jupiter"));

@@ -3,7 +3,6 @@ package dev.checkedraft.conform.mutants;
 import com.sun.source.tree.AssignmentTree;
 import com.sun.source.tree.BinaryTree;
 import com.sun.source.tree.BlockTree;
-import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ExpressionStatementTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.IfTree;
@@ -14,11 +13,9 @@ import com.sun.source.tree.ParenthesizedTree;
 import com.sun.source.tree.ReturnTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.Tree.Kind;
-import com.sun.source.util.JavacTask;
-import com.sun.source.util.TreePath;
-import com.sun.source.util.TreePathScanner;
-import com.sun.source.util.Trees;
 import dev.checkedraft.existing.RaftServer;
+import dev.checkedraft.mutation.EditedClasses;
+import dev.checkedraft.plantedbugs.MutationScanner;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
@@ -31,9 +28,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import javax.lang.model.type.TypeKind;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
  * Generates the mutants of an implementation mechanically: each drops a statement or a condition, or changes a
@@ -93,21 +87,9 @@ public final class Mutants {
     public static List<Mutant> of(Path file, Path folder) throws IOException, ReflectiveOperationException {
         String raft = file.getFileName().toString().replace(".java", "");
         Mutants mutants = new Mutants(raft, Files.readString(file));
-        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        List<String> options =
-                List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", folder.toString());
-        try (StandardJavaFileManager files = javac.getStandardFileManager(null, null, null)) {
-            JavacTask task =
-                    (JavacTask) javac.getTask(null, files, null, options, null, files.getJavaFileObjects(file));
-            CompilationUnitTree unit = task.parse().iterator().next();
-            task.analyze();
-            mutants.new MutationPoints(Trees.instance(task), unit).scan(unit, null);
-            Path changed = Files.writeString(folder.resolve(raft + "Mutants.java"), mutants.changedSource());
-            if (!javac.getTask(null, files, null, options, null, files.getJavaFileObjects(changed))
-                    .call()) {
-                throw new IllegalStateException(changed + " does not compile");
-            }
-        }
+        MutationScanner.analyze(
+                List.of(file), analyzed -> mutants.new MutationPoints(analyzed).scan(analyzed.unit(), null));
+        EditedClasses.compile(Map.of(raft + "Mutants.java", mutants.changedSource()), folder);
         Constructor<? extends MutableServer> constructor =
                 load(raft + "Mutants", folder).asSubclass(MutableServer.class).getConstructor();
         List<Mutant> all = new ArrayList<>();
@@ -133,14 +115,11 @@ public final class Mutants {
     }
 
     /** Finds the places to change. */
-    private final class MutationPoints extends TreePathScanner<Void, Void> {
-        private final Trees trees;
-        private final CompilationUnitTree unit;
+    private final class MutationPoints extends MutationScanner {
         private String method = "";
 
-        MutationPoints(Trees trees, CompilationUnitTree unit) {
-            this.trees = trees;
-            this.unit = unit;
+        MutationPoints(Analyzed file) {
+            super(file);
         }
 
         @Override
@@ -258,22 +237,10 @@ public final class Mutants {
             insertions.merge(end(tree), after, String::concat);
         }
 
-        private TypeKind type(Tree child) {
-            return trees.getTypeMirror(new TreePath(getCurrentPath(), child)).getKind();
-        }
-
         private String text(Tree tree) {
             return source.substring(start(tree), end(tree))
                     .replaceAll("\\s*\n\\s*(\\.)|\\s+", " $1")
                     .replace(" .", ".");
-        }
-
-        private int start(Tree tree) {
-            return (int) trees.getSourcePositions().getStartPosition(unit, tree);
-        }
-
-        private int end(Tree tree) {
-            return (int) trees.getSourcePositions().getEndPosition(unit, tree);
         }
     }
 }
