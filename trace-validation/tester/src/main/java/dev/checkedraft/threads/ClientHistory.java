@@ -2,10 +2,12 @@ package dev.checkedraft.threads;
 
 import dev.checkedraft.drive.check.StateMachineCheck;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /**
  * Records what clients and state machines observe, and reports violations. The checks compare the order of events, not
@@ -24,10 +26,10 @@ final class ClientHistory {
     /** The log index at which each value was applied. */
     private final Map<String, Long> indexes = new HashMap<>();
 
-    /** The highest log index of an acknowledged value. */
-    private long written = 0;
+    /** @param writesBefore the number of acknowledged writes when the read started */
+    private record Read(String server, int writesBefore, long lastIndex) {}
 
-    private int reads = 0;
+    private final List<Read> reads = new ArrayList<>();
 
     ClientHistory(List<String> servers) {
         this.servers = servers;
@@ -60,20 +62,31 @@ final class ClientHistory {
 
     synchronized void acknowledged(String value) {
         acknowledged.add(value);
-        written = Math.max(written, indexes.getOrDefault(value, 0L));
     }
 
-    synchronized long written() {
-        return written;
+    /** @param writesBefore the value of {@link #acknowledged()} when the read started */
+    synchronized void read(String server, int writesBefore, long lastIndex) {
+        reads.add(new Read(server, writesBefore, lastIndex));
     }
 
-    /** @param before the value of {@link #written} when the read started */
-    synchronized void read(String server, long before, long last) {
-        reads++;
-        if (last < before) {
-            violations.add(server + " answered a read with the values up to index " + last
-                    + ", after the write at index " + before + " was acknowledged");
+    /** Reads are checked last, because a write may be acknowledged before it is applied, which reveals its index. */
+    private List<String> staleReads() {
+        // No read can include a write that was never applied. But state machines that encode values hide all writes.
+        boolean isVerbatim =
+                indexes.keySet().stream().allMatch(value -> value.isEmpty() || proposed.containsKey(value));
+        ToLongFunction<String> index = value -> indexes.getOrDefault(value, isVerbatim ? Long.MAX_VALUE : 0);
+        List<String> stale = new ArrayList<>();
+        for (Read read : reads) {
+            acknowledged.subList(0, read.writesBefore).stream()
+                    .max(Comparator.comparingLong(index))
+                    .filter(value -> index.applyAsLong(value) > read.lastIndex)
+                    .map(value -> indexes.containsKey(value)
+                            ? "write at index " + indexes.get(value)
+                            : "unapplied write " + value)
+                    .ifPresent(write -> stale.add(read.server + " answered a read with the values up to index "
+                            + read.lastIndex + ", after the " + write + " was acknowledged"));
         }
+        return stale;
     }
 
     /** The number of proposed values. */
@@ -114,10 +127,13 @@ final class ClientHistory {
     }
 
     synchronized int reads() {
-        return reads;
+        return reads.size();
     }
 
+    /** Call this at the end of the run. */
     synchronized List<String> violations() {
-        return List.copyOf(violations);
+        List<String> all = new ArrayList<>(violations);
+        all.addAll(staleReads());
+        return List.copyOf(all);
     }
 }

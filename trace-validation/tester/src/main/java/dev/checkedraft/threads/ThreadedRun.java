@@ -179,7 +179,7 @@ public final class ThreadedRun {
     void read() {
         for (Surroundings server : servers.values()) {
             if (server.leads()) {
-                long before = history.written();
+                int before = history.acknowledged();
                 try {
                     var unused = server.server().read().thenAccept(last -> history.read(server.name(), before, last));
                 } catch (IOException e) {

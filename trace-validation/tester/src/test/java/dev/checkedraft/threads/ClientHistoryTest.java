@@ -43,11 +43,11 @@ class ClientHistoryTest {
 
     @Test
     void readReflectsAcknowledgedWrites() {
-        long before = history.written();
+        int before = history.acknowledged();
         write("n1", first, 1);
         history.read("n2", before, second.last());
         assertEquals(List.of(), history.violations());
-        history.read("n2", history.written(), second.last());
+        history.read("n2", history.acknowledged(), second.last());
         assertEquals(
                 List.of(
                         "n2 answered a read with the values up to index 0, after the write at index 1 was acknowledged"),
@@ -61,5 +61,30 @@ class ClientHistoryTest {
         second.apply(1, "x");
         second.apply(2, "y");
         assertEquals(List.of("n2 applied y at index 2, where n1 applied nothing"), history.violations());
+    }
+
+    @Test
+    void reportsStaleReadIfAWriteIsAcknowledgedBeforeItIsApplied() {
+        String value = history.propose();
+        history.acknowledged(value);
+        history.read("n2", history.acknowledged(), 0);
+        assertEquals(
+                List.of(
+                        "n2 answered a read with the values up to index 0, after the unapplied write v1 was acknowledged"),
+                history.violations());
+        first.apply(1, value);
+        history.read("n1", history.acknowledged(), 1);
+        assertEquals(
+                List.of(
+                        "n2 answered a read with the values up to index 0, after the write at index 1 was acknowledged"),
+                history.violations());
+    }
+
+    @Test
+    void encodedValueIsNotMistakenForAnUnappliedWrite() {
+        first.apply(1, "key=" + history.propose());
+        history.acknowledged("v1");
+        history.read("n1", history.acknowledged(), 1);
+        assertEquals(List.of(), history.violations());
     }
 }
