@@ -4,6 +4,7 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.RunResult.StepAnswer;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
@@ -58,7 +59,7 @@ public final class ClusterRun implements Cluster {
     public final RunHistory history;
     public final Voters initialVoters;
     /** A port's answers, for the determinism check. */
-    public final List<Answer> answers = new ArrayList<>();
+    private final List<StepAnswer> answers = new ArrayList<>();
 
     private final Setup setup;
     private final Adapter adapter;
@@ -241,6 +242,10 @@ public final class ClusterRun implements Cluster {
     /** The record of the current step. */
     public StepRecord record() {
         return record;
+    }
+
+    public void recordAnswer(Answer answer) {
+        answers.add(new StepAnswer(context.step(), answer));
     }
 
     /** Sends a message; see {@link NetworkMessage}. */
@@ -468,6 +473,7 @@ public final class ClusterRun implements Cluster {
         isRecovering = false;
         records.subList(before, records.size()).clear();
         record = stepRecord;
+        answers.replaceAll(each -> new StepAnswer(Math.min(each.step(), before + 1), each.answer()));
         history.mergeSteps(before + 1);
         checker.mergeSteps(before + 1);
         context.beginStep(before + 1);

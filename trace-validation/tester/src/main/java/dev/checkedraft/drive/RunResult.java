@@ -27,9 +27,12 @@ public record RunResult(
         @Nullable Failure failure,
         SpecChecker checker,
         List<Conversation> conversations,
-        List<Answer> answers,
+        List<StepAnswer> answers,
         RunCounts counts,
         RunContext context) {
+
+    /** A port's answer, with the number of its step; 0 for the initial start. */
+    public record StepAnswer(int step, Answer answer) {}
 
     public Setup setup() {
         return schedule.setup();

@@ -320,4 +320,18 @@ class ReportsTest {
                 report.text().matches("undecided: stopped after \\d+ of 1,000 runs, none of which failed; .*"),
                 report.text());
     }
+
+    /** A partition has no answer, and a recovery has many. */
+    @Test
+    void nondeterminismIsReportedAtTheStepWhoseAnswerDiffers() throws InterruptedException {
+        AtomicInteger errors = new AtomicInteger();
+        UnaryOperator<String> numbersErrors =
+                answer -> answer.replace("\"error\":\"", "\"error\":\"" + errors.incrementAndGet());
+        for (String prefix : List.of("cut n1 n2\ncut n1 n3\ncut n2 n3\n", "recover 600\ncrash n1\nrestart n1\n")) {
+            Schedule schedule = Schedule.parse("nodes 3\n" + prefix + "propose n1 x\ntick n2\n");
+            ConformReport report = replay(schedule, numbersErrors);
+            assertEquals(Failure.Kind.NOT_DETERMINISTIC, report.kind(), report.text());
+            assertTrue(report.text().contains(" step 4: "), report.text());
+        }
+    }
 }
