@@ -62,11 +62,11 @@ public record ConformReport(
      * A defect in the implementation, with a schedule that reproduces it.
      *
      * @param name the name for {@link ConformOptions#withKnown}
-     * @param run the number of the run in which it was found, or after which a search found it; 0 for a replay
+     * @param run the number of the run in which it was found, or after which a search found it; 0 if there is no such run
      * @param text one line, which begins with the grade
      * @param details further lines: the evidence, and the likely cause
      * @param steps a description of each step of the schedule
-     * @param replayable null if it was found before the first step
+     * @param replayable null if it was found before the first step, or in the statistics of all runs
      * @param listing the {@code steps}, with what is needed to print and save them
      */
     public record Finding(

@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.drive.port.TimeoutStatistics;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
@@ -23,6 +24,10 @@ final class FailureLog {
     private final Map<String, FailedRun> losses = new TreeMap<>();
     /** The test ends after this run. */
     private int lastRun = Integer.MAX_VALUE;
+
+    private final TimeoutStatistics timeouts = new TimeoutStatistics();
+    /** A finding in the statistics of all runs, which has no run or schedule; null if there is none. */
+    private @Nullable Failure statistical = null;
 
     /**
      * A finding together with the run that shows it.
@@ -84,6 +89,20 @@ final class FailureLog {
         }
     }
 
+    synchronized void addTimeouts(RunResult result) {
+        timeouts.add(result.counts().timeouts);
+        String problem = timeouts.problem();
+        if (problem != null && statistical == null) {
+            statistical =
+                    new Failure(Failure.Kind.CLOCK, 0, problem, List.of()).named(TimeoutStatistics.FIXED_TIMEOUTS);
+        }
+    }
+
+    /** Null if there is no such finding, or it is known. */
+    synchronized @Nullable Failure statisticalFinding() {
+        return statistical == null || isKnown(statistical) ? null : statistical;
+    }
+
     /** The worst graded finding of the earliest failing run before this one; null if there is none. */
     synchronized @Nullable FailedRun firstBefore(int run) {
         return findings().stream()
@@ -115,7 +134,7 @@ final class FailureLog {
 
     /** Whether this run can be skipped. */
     synchronized boolean endsBefore(int run) {
-        return run > lastRun;
+        return run > lastRun || (statistical != null && endsTest(statistical));
     }
 
     /** Whether the test has ended before its last run. */
@@ -164,17 +183,22 @@ final class FailureLog {
     /** The report lines that count undecided runs and, if the test continues after findings, each finding's runs. */
     synchronized List<String> lines() {
         List<String> lines = new ArrayList<>();
+        boolean listsFindings = options.known() != null || options.failOn() != Grade.DEVIATES;
         List<String> undecided = new ArrayList<>();
         for (Occurrences runs : found.values()) {
             Failure failure = runs.first.failure;
             if (isUndecidedRun(failure)) {
                 undecided.add(runs.count + (runs.count == 1 ? " run was" : " runs were")
                         + " undecided, and not fully checked; the first was run " + runs.first.run);
-            } else if (options.known() != null || options.failOn() != Grade.DEVIATES) {
+            } else if (listsFindings) {
                 lines.add("found: " + failure.name() + ": in " + runs.count
                         + (runs.count == 1 ? " run, " : " runs, first in ") + "run " + runs.first.run
                         + (isKnown(failure) ? " (known)" : ""));
             }
+        }
+        Failure overall = statistical;
+        if (overall != null && listsFindings) {
+            lines.add("found: " + overall.name() + ": across all runs" + (isKnown(overall) ? " (known)" : ""));
         }
         lines.addAll(undecided);
         return lines;

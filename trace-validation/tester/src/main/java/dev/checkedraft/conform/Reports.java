@@ -28,19 +28,28 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
      * Builds a test's report.
      *
      * @param found the findings, worst first
+     * @param statistical a finding in the statistics of all runs; null if there is none
      * @param check the adapter smoke test; null if it was not run
      * @param passed supplies the report if no finding fails the test
      */
-    ConformReport of(List<FailedRun> found, @Nullable AdapterCheck check, Function<RunSummary, ConformReport> passed) {
+    ConformReport of(
+            List<FailedRun> found,
+            @Nullable Failure statistical,
+            @Nullable AdapterCheck check,
+            Function<RunSummary, ConformReport> passed) {
         List<FailedRun> findings = fails(found) ? found : withCappedGrades(found);
         FailedRun first = failing(findings);
         if (first != null) {
             return assemble(
-                    findings, check == null ? AdapterCheck.warningInRun(first) : check.warningFor(first), passed);
+                    findings,
+                    statistical,
+                    check == null ? AdapterCheck.warningInRun(first) : check.warningFor(first),
+                    passed);
         }
         // A test that accepts a stall must still say that it may have checked nothing.
         AdapterWarning warning = check == null ? null : check.warning();
-        return assemble(findings, null, passed).withDetails(warning == null ? List.of() : List.of(warning.line()));
+        return assemble(findings, statistical, null, passed)
+                .withDetails(warning == null ? List.of() : List.of(warning.line()));
     }
 
     /** Adds an undecided run for each finding that is accepted only because its grade is capped. */
@@ -71,7 +80,10 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     }
 
     private ConformReport assemble(
-            List<FailedRun> findings, @Nullable AdapterWarning warning, Function<RunSummary, ConformReport> passed) {
+            List<FailedRun> findings,
+            @Nullable Failure statistical,
+            @Nullable AdapterWarning warning,
+            Function<RunSummary, ConformReport> passed) {
         FailedRun first = failing(findings);
         Diagnosis diagnosis = first == null ? null : new Diagnosis(first);
         List<Finding> described = new ArrayList<>();
@@ -83,9 +95,20 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                         diagnosis != null && place == Place.FIRST ? diagnosis : new Diagnosis(failed), grade, place));
             }
         }
+        Function<RunSummary, ConformReport> verdict =
+                diagnosis == null ? passed : summary -> failed(diagnosis, warning, summary);
+        if (statistical != null) {
+            boolean isHeadline = options.acceptance().fails(statistical)
+                    && (first == null || first.failure().kind().isUndecided());
+            Finding finding = withoutSchedule(statistical, isHeadline ? Place.FIRST : Place.APART);
+            described.add(finding);
+            if (isHeadline) {
+                verdict = summary -> summary.failed(finding);
+            }
+        }
         RunSummary summary =
                 totals.summary(!described.isEmpty(), notes.on(Occasion.ALWAYS).isEmpty());
-        ConformReport report = diagnosis == null ? passed.apply(summary) : failed(diagnosis, warning, summary);
+        ConformReport report = verdict.apply(summary);
         List<String> details = new ArrayList<>(report.details());
         details.addAll(notes.on(Occasion.ALWAYS));
         return report.with(details, described, report.listing(), report.eventSteps());
@@ -200,6 +223,11 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 schedule(failed.result()),
                 failed.result().lines(),
                 place);
+    }
+
+    private static Finding withoutSchedule(Failure deviation, Place place) {
+        String text = Grade.DEVIATES.label() + ": " + deviation.text();
+        return new Finding(Grade.DEVIATES, deviation.name(), 0, text, List.of(), List.of(), null, List.of(), place);
     }
 
     String headline(FailedRun failed) {

@@ -1,5 +1,6 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.ConformReport.Finding;
 import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Level;
@@ -18,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Formats a snapshot of the {@link RunTotals} as coverage lines, and decides the verdict if no run has failed.
@@ -35,7 +35,7 @@ record RunSummary(
         Evidence evidence,
         Map<String, Integer> optionRuns,
         long elections,
-        @Nullable String timeoutProblem,
+
         boolean hasFindings,
         boolean advises) {
     /** The report names branches that were never taken if there are at most this many. */
@@ -58,26 +58,30 @@ record RunSummary(
                         totals.runs(), options.runs(), options.seed(), totals.seconds()));
     }
 
-    /** The report of a test in which no run failed. */
-    ConformReport passed() {
+    private String extent() {
         String level = counts.isExisting() && options.level() == Level.ALL
                 ? ""
                 : " at level " + options.level().label();
-        String tried = format(
+        return format(
                 "%s of %,d steps%s, seed %d, in %.1f s",
                 Plurals.of(totals.runs(), "runs"), options.steps(), level, options.seed(), totals.seconds());
+    }
 
+    /** The report of a test that fails only in the statistics of all runs. */
+    ConformReport failed(Finding finding) {
+        return report(
+                ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: " + finding.text() + "; in " + extent());
+    }
+
+    /** The report of a test in which nothing failed. */
+    ConformReport passed() {
         String missing = String.join(", no ", neverOccurred());
-        if (timeoutProblem != null) {
-            return report(
-                    ConformReport.Verdict.DOES_NOT_CONFORM,
-                    "does not conform: deviates: " + timeoutProblem + "; in " + tried);
-        }
+
         return missing.isEmpty()
-                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + tried)
+                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + extent())
                 : report(
                         ConformReport.Verdict.UNDECIDED,
-                        "undecided: no failure in " + tried + ", but there was no " + missing);
+                        "undecided: no failure in " + extent() + ", but there was no " + missing);
     }
 
     /** The report of {@link Conformance#cover} if no path failed. */

@@ -3,15 +3,12 @@ package dev.checkedraft.conform;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.drive.RunResult;
-import dev.checkedraft.drive.port.TimeoutStatistics;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.replay.Evidence;
-import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceAction;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects totals over all runs. Thread-safe. */
 final class RunTotals {
@@ -19,7 +16,6 @@ final class RunTotals {
     private final ConformOptions options;
     private final long start = System.nanoTime();
     private final RunCounts counts = new RunCounts();
-    private final TimeoutStatistics timeouts = new TimeoutStatistics();
     /** For each option of an existing implementation, the number of runs that enabled it. */
     private final Map<String, Integer> optionRuns = new TreeMap<>();
 
@@ -39,7 +35,6 @@ final class RunTotals {
         counts.add(result.counts());
         repeated += wasRepeated && !counts.isExisting() ? 1 : 0;
         elections += result.counts().timeouts.size();
-        timeouts.add(result.counts().timeouts);
         evidence = evidence.plus(result.checker().evidence());
         result.setup().options().forEach(option -> optionRuns.merge(option, 1, Integer::sum));
         if (result.setup().voters() > 0) {
@@ -68,11 +63,6 @@ final class RunTotals {
                 seconds());
     }
 
-    /** Describes a failure that only shows in all runs together; null if there is none. */
-    synchronized @Nullable String wrong() {
-        return options.acceptance().failsAt(Grade.DEVIATES) ? timeouts.problem() : null;
-    }
-
     double seconds() {
         return (System.nanoTime() - start) / 1e9;
     }
@@ -82,6 +72,6 @@ final class RunTotals {
         RunCounts copy = new RunCounts();
         copy.add(counts);
         return new RunSummary(
-                options, totals(), copy, evidence, new TreeMap<>(optionRuns), elections, wrong(), hasFindings, advises);
+                options, totals(), copy, evidence, new TreeMap<>(optionRuns), elections, hasFindings, advises);
     }
 }

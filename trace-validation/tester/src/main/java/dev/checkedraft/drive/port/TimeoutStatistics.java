@@ -12,6 +12,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * and seeds, so a long series of equal ones indicates a bug.
  */
 public final class TimeoutStatistics {
+    /** The name of the finding. */
+    public static final String FIXED_TIMEOUTS = "FixedTimeouts";
+
     /** With 11 possible lengths, this many are all equal with a probability of 1 in 11^19. */
     private static final int MIN_COMPARISONS = 20;
 
