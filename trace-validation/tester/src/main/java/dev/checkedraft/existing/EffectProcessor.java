@@ -75,7 +75,7 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
                 : MessageKind.named(description.kind().label());
         run.counts.describedMessages += description == null ? 0 : 1;
         int to = NodeIds.number(sent.to);
-        if (to != node.number && to > 0) {
+        if (to != node.number) {
             run.monitor.onSend(node, sent.to, description, handled);
             run.send(
                     node.number,

@@ -12,6 +12,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
@@ -386,5 +387,19 @@ class ExistingRunTest {
                 did.applied(3, "c");
             }
         });
+    }
+
+    @Test
+    void messageToAnUnknownServerIsAnAdapterError() {
+        for (String recipient : List.of("2", "n4")) {
+            ConformReport report = Scripts.run("nodes 3\ntick n1\n", () -> new ScriptedServer() {
+                @Override
+                public void tick() {
+                    did.sent("ping", recipient);
+                }
+            });
+            assertEquals(Failure.Kind.MALFORMED, report.kind(), report.text());
+            assertTrue(report.text().contains('"' + recipient + '"'), report.text());
+        }
     }
 }
