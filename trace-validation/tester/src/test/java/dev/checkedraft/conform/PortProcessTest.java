@@ -165,4 +165,13 @@ class PortProcessTest {
             handle.onExit().get(60, TimeUnit.SECONDS);
         }
     }
+
+    @Test
+    void distinguishesHighExitCodesFromSignals() throws IOException, PortException, InterruptedException {
+        String exit = fails("sys.stdin.readline()\nsys.exit(-1)", 60).getMessage();
+        assertTrue(exit.startsWith("exited with code 255 "), exit);
+        String signal =
+                fails("sys.stdin.readline()\nos.kill(os.getpid(), 9)", 60).getMessage();
+        assertTrue(signal.startsWith("was killed by signal 9 "), signal);
+    }
 }
