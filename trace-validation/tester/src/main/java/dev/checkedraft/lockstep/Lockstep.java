@@ -35,6 +35,9 @@ public final class Lockstep {
     public static Result check(ServerPort port, Feature feature, Set<Feature> features, long inputBudget, long seed) {
         RandomCases randomCases = new RandomCases(feature, feature.withEarlier(features), seed);
         Result result = compare(port, DirectedCases.of(feature, features), 0);
+        if (result.difference == null) {
+            result = compare(port, DirectedCases.nearMatches(feature, features), result.inputs);
+        }
         long directed = result.inputs;
         BoundaryCases boundaries = new BoundaryCases(feature, feature.withEarlier(features), seed);
         for (long round = 0; result.difference == null && round < boundaryRounds(inputBudget); round++) {

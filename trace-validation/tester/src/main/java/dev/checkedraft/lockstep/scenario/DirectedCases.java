@@ -55,11 +55,19 @@ public final class DirectedCases {
             .flatMap(Directed::withoutSlips)
             .toList();
 
+    private static final List<Directed> NEAR_MATCHES =
+            NearMatches.all().stream().map(Directed::new).toList();
+
     private DirectedCases() {}
 
     /** The cases whose last required feature is this one, and that need only features the port has. */
     public static List<TestCase> of(Feature feature, Set<Feature> features) {
         return select(Stream.of(STORED, REPAIRED, HANDWRITTEN).flatMap(List::stream), feature, features);
+    }
+
+    /** Like {@link #of}, for the {@link NearMatches}. They are separate, because no random case is derived from them. */
+    public static List<TestCase> nearMatches(Feature feature, Set<Feature> features) {
+        return select(NEAR_MATCHES.stream(), feature, features);
     }
 
     /** Like {@link #of}, but only the cases in {@link #RESOURCE}, without the copies that {@link CaseRepair} makes. */

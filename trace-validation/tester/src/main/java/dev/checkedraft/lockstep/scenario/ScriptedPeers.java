@@ -160,6 +160,10 @@ final class ScriptedPeers {
 
     /** @param fields those of the packet's layout in {@link Formats} */
     void send(String peer, long term, String kind, long... fields) {
-        submit("receive " + ForgedPackets.packet(cluster, term, peer, ID, kind, fields));
+        submit("receive " + packet(peer, term, kind, fields));
+    }
+
+    String packet(String peer, long term, String kind, long... fields) {
+        return ForgedPackets.packet(cluster, term, peer, ID, kind, fields);
     }
 }
