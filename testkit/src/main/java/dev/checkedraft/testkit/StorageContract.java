@@ -25,7 +25,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *   <li>{@code trickle COUNT BYTES} commits commands one Save at a time, each a byte shorter than the one before.
  *   <li>{@code truncate COUNT BYTES} appends commands that the next leader discards. With an even COUNT, they
  *       begin in the middle of a Save.
- *   <li>{@code overwrite COUNT BYTES} replaces one uncommitted command by that many of another leader.
+ *   <li>{@code overwrite COUNT BYTES LOST} replaces LOST uncommitted commands by COUNT of another leader. LOST is 1 if
+ *       omitted.
  *   <li>{@code install LOST MISSED} installs a snapshot, after that many uncommitted and missed commands. With an
  *       odd MISSED, its Save also has an entry.
  *   <li>{@code replace COUNT} stores that many entries in an empty log, and then overwrites them from the first. Unless the

@@ -17,7 +17,7 @@ record WorkloadStep(String name, List<Long> arguments) {
             Map.entry("append", List.of(MAX_COUNT, MAX_BYTES)),
             Map.entry("trickle", List.of(MAX_COUNT, MAX_BYTES)),
             Map.entry("truncate", List.of(MAX_COUNT, MAX_BYTES)),
-            Map.entry("overwrite", List.of(MAX_COUNT, MAX_BYTES)),
+            Map.entry("overwrite", List.of(MAX_COUNT, MAX_BYTES, MAX_COUNT)),
             Map.entry("install", List.of(MAX_COUNT, MAX_COUNT)),
             Map.entry("replace", List.of(MAX_COUNT)),
             Map.entry("compact", List.of(MAX_COUNT)),
@@ -36,7 +36,8 @@ record WorkloadStep(String name, List<Long> arguments) {
 
     private static WorkloadStep parse(String text, int position) {
         String where = "workload step " + position + ", \"" + text + "\": expected ";
-        String[] words = text.split("\\s+", -1);
+        boolean omitsLost = text.matches("overwrite(\\s+\\S+){2}");
+        String[] words = (omitsLost ? text + " 1" : text).split("\\s+", -1);
         List<Long> limits = LIMITS.get(words[0]);
         if (words[0].equals("start") != (position == 1)) {
             throw new IllegalArgumentException(where + "\"start INDEX TERM\" as the first step, and only there");

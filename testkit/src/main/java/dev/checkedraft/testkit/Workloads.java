@@ -23,6 +23,10 @@ final class Workloads {
         // Only before all other steps can the log's very first entry be overwritten.
         Arbitrary<String> opening = Arbitraries.frequencyOf(
                 Tuple.of(2, Arbitraries.just("")), Tuple.of(1, replace.map(text -> "; " + text)));
+        Arbitrary<String> overwrite = step("overwrite", count, bytes);
+        // The next Save often deletes any leftover entries, so only an immediate restart shows them.
+        Arbitrary<String> overwriteMany = Combinators.combine(overwrite, count, Arbitraries.of("", "; restart 0 1"))
+                .as((prefix, lost, restart) -> prefix + " " + lost + restart);
         Arbitrary<String> step = Arbitraries.frequencyOf(
                 Tuple.of(12, Arbitraries.of("elect", "vote", "voters")),
                 Tuple.of(18, step("restart", Arbitraries.of(0, 0, 0, 1, 2, 3, 4, 5, 6), Arbitraries.of(1, 1, 1, 2, 8))),
@@ -30,7 +34,8 @@ final class Workloads {
                 Tuple.of(18, step("append", count, bytes)),
                 Tuple.of(8, step("trickle", sizes(4, 6, 8), bytes)),
                 Tuple.of(15, step("truncate", count, bytes)),
-                Tuple.of(9, step("overwrite", count, bytes)),
+                Tuple.of(4, overwrite),
+                Tuple.of(8, overwriteMany),
                 Tuple.of(4, replace),
                 Tuple.of(7, step("install", count, count)));
         // These are slow, so they come last, where the store loads them only once.

@@ -158,4 +158,20 @@ class StorageContractTest {
         }
         assertTrue(30 < rejected && rejected < 60, "rejected " + rejected);
     }
+
+    /** The number of entries that the last Save removes, and the number of commands that it adds. */
+    private static List<Long> lastOverwrite(String step) {
+        List<Save> saves =
+                SaveWorkload.run(WorkloadStep.parseAll("start 0 0; " + step)).saves();
+        Save last = saves.get(saves.size() - 1);
+        long removed = saves.get(saves.size() - 2).lastIndex() + 1 - last.from();
+        return List.of(
+                removed, last.entries().stream().filter(LogEntry::isCommand).count());
+    }
+
+    @Test
+    void overwriteRemovesAndAddsIndependentNumbersOfEntries() {
+        assertEquals(List.of(1L, 5L), lastOverwrite("overwrite 5 600"));
+        assertEquals(List.of(50L, 5L), lastOverwrite("overwrite 5 600 50"));
+    }
 }
