@@ -41,12 +41,13 @@ final class Workloads {
         // These are slow, so they come last, where the store loads them only once.
         Arbitrary<String> huge = Arbitraries.frequency(
                 Tuple.of(10, ""), Tuple.of(1, "; append 65537 0"), Tuple.of(1, "; append 1 16777217"));
+        // jqwik shrinks the arguments in order, so the slow step is removed first.
         return Combinators.combine(
+                        huge,
                         step("start", belowBoundary(7, 12, 40, 100), belowBoundary(3, 5, 9)),
                         opening,
-                        step.list().ofMaxSize(MAX_STEPS).withSizeDistribution(RandomDistribution.uniform()),
-                        huge)
-                .as((start, first, steps, last) ->
+                        step.list().ofMaxSize(MAX_STEPS).withSizeDistribution(RandomDistribution.uniform()))
+                .as((last, start, first, steps) ->
                         Stream.concat(Stream.of(start + first), steps.stream()).collect(Collectors.joining("; "))
                                 + last)
                 .withoutEdgeCases();

@@ -1,6 +1,7 @@
 package dev.checkedraft.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import net.jqwik.api.Shrinkable;
 import net.jqwik.api.sessions.JqwikSession;
 import org.junit.jupiter.api.Tag;
@@ -173,5 +175,16 @@ class StorageContractTest {
     void overwriteRemovesAndAddsIndependentNumbersOfEntries() {
         assertEquals(List.of(1L, 5L), lastOverwrite("overwrite 5 600"));
         assertEquals(List.of(50L, 5L), lastOverwrite("overwrite 5 600 50"));
+    }
+
+    /** Otherwise, every candidate for the other steps would run it again. */
+    @Test
+    void hugeStepIsShrunkFirst() {
+        Predicate<String> isHuge = workload -> workload.endsWith("append 65537 0") || workload.endsWith(" 16777217");
+        JqwikSession.run(() -> StorageContract.workloads().generator(100).stream(new Random(1))
+                .filter(workload -> isHuge.test(workload.value()))
+                .limit(5)
+                .map(workload -> workload.shrink().findFirst().orElseThrow().value())
+                .forEach(candidate -> assertFalse(isHuge.test(candidate), candidate)));
     }
 }
