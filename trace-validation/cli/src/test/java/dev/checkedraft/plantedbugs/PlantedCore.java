@@ -27,9 +27,10 @@ final class PlantedCore {
      * Classes that do not depend on those with Raft's logic, where most bugs are planted. All loaders share them,
      * so the spec is read only once.
      */
-    private static final Pattern SHARED = Pattern.compile("dev\\.checkedraft\\.((eval|spec|tlc|trace)\\.|core\\."
-            + "(Action|DurableState|Entry|HardState|InstallSnapshot|LogChange|Message|MessageKind"
-            + "|NamedFields|Quorum|RaftState|Ready|Snapshot|Voters)\\b)");
+    private static final Pattern SHARED =
+            Pattern.compile("dev\\.checkedraft\\.((replay\\.(eval|tlc)|spec|trace)\\.|core\\."
+                    + "(Action|DurableState|Entry|HardState|InstallSnapshot|LogChange|Message|MessageKind"
+                    + "|NamedFields|Quorum|RaftState|Ready|Snapshot|Voters)\\b)");
 
     private PlantedCore() {}
 
