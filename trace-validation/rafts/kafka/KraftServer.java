@@ -39,6 +39,7 @@ import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.raft.MockLog.LogBatch;
+import org.apache.kafka.raft.errors.NotLeaderException;
 import org.apache.kafka.raft.internals.BatchMemoryPool;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.server.common.serialization.RecordSerde;
@@ -231,7 +232,7 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
             try {
                 client.prepareAppend(client.quorum().epoch(), List.of(value));
                 client.schedulePreparedAppend();
-            } catch (RuntimeException e) {
+            } catch (NotLeaderException e) {
                 // The leader is about to resign.
             }
             work();
