@@ -43,7 +43,7 @@ export class Raft extends EventEmitter {
 
   // After the election timeout: starts a new term, votes for itself and requests votes from all peers (5.2).
   startElection() {
-    if (this.leads) throw new Refused(`${this.id} leads and starts no election`);
+    if (this.leads) throw new Refused(`${this.id} is leader and cannot campaign`);
     this.vote(this.currentTerm + 1, this.id);
     this.emit("calm");
     this.role = { name: CANDIDATE, granted: new Set([this.id]), refused: new Set() };
@@ -88,7 +88,7 @@ export class Raft extends EventEmitter {
   // Appends a client's value to the leader's log (5.3).
   propose(value) {
     if (!this.leads) throw new Refused(`${this.id} does not lead and takes no proposals`);
-    if (value === NO_OP) throw new Refused("an empty value is the no-op's and cannot be proposed");
+    if (value === NO_OP) throw new Refused("an empty value is reserved for no-op entries");
     this.append(value);
   }
 

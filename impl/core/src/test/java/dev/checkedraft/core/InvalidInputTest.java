@@ -153,7 +153,7 @@ class InvalidInputTest {
     @Test
     void rejectsEmptyProposal() {
         assertEquals(
-                "an empty value is the no-op's and cannot be proposed",
+                "an empty value is reserved for no-op entries",
                 TestNode.leader(3, 2, log(1)).refuses(node -> node.propose("")));
     }
 

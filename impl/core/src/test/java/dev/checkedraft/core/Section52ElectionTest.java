@@ -324,6 +324,6 @@ class Section52ElectionTest {
     void leaderStartsNoElection() {
         TestNode s1 = TestNode.leader(3, 1, log());
 
-        assertEquals("s1 leads and starts no election", s1.refuses(RaftNode::startElection));
+        assertEquals("s1 is leader and cannot campaign", s1.refuses(RaftNode::startElection));
     }
 }

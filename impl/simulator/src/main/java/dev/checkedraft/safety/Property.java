@@ -10,7 +10,7 @@ public enum Property {
     LOG_MATCHING("LogMatching"),
     /** An entry committed in a term is in the logs of the leaders of all later terms (section 5.4). */
     LEADER_COMPLETENESS("LeaderCompleteness"),
-    /** No two nodes ever apply different entries at the same index (section 5.4.3). */
+    /** No two nodes ever apply different entries at the same index (section 5.4.3), and no read is stale. */
     STATE_MACHINE_SAFETY("StateMachineSafety"),
     /** A committed entry is, and remains, in the durable logs of a majority. */
     COMMITTED_ENTRIES_SURVIVE("CommittedEntriesSurvive"),

@@ -124,7 +124,7 @@ final class Recovery {
      * Ends all faults, and checks that each option works: a read is answered, leadership is transferred, a node that
      * was cut off does not depose the leader when it returns, and a leader that is cut off is replaced.
      */
-    void runWithOptions(int maxTicks, RunObservers observers) {
+    void runWithOptions(int maxTicks, SimulationContext observers) {
         endFaults(maxTicks);
         int leader = progress.leader();
         steps.accept(new Read(leader));

@@ -33,7 +33,7 @@ final class SimulatedNode implements Server.Effects {
     private final int nodes;
     private final Server.Disk disk;
     private final Tracer tracer;
-    private final RunObservers observers;
+    private final SimulationContext observers;
 
     /** Null if the server has no options. */
     private final @Nullable OptionChecker optionChecker;
@@ -60,7 +60,7 @@ final class SimulatedNode implements Server.Effects {
     private long commit = 0;
     private String role = "";
 
-    SimulatedNode(int node, Server.Disk disk, RunObservers observers) {
+    SimulatedNode(int node, Server.Disk disk, SimulationContext observers) {
         this.node = node;
         this.nodes = observers.setup.nodes();
         this.observers = observers;

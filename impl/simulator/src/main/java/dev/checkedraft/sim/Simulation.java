@@ -56,7 +56,7 @@ public final class Simulation implements Cluster, AutoCloseable {
 
     private final Setup setup;
     private final Network<Envelope<?>> network;
-    private final RunObservers observers;
+    private final SimulationContext observers;
 
     /** The node with number k is at index k - 1. */
     private final List<SimulatedNode> nodes = new ArrayList<>();
@@ -96,7 +96,7 @@ public final class Simulation implements Cluster, AutoCloseable {
         IntFunction<Server.Disk> disks = provider == null ? ownDisks : provider.disks(setup, sink);
         TraceSink coreTrace = provider == null ? RebasedTrace.of(setup, sink) : TraceSink.NONE;
         this.setup = setup;
-        this.observers = new RunObservers(setup, coreTrace, checker, timers);
+        this.observers = new SimulationContext(setup, coreTrace, checker, timers);
         this.network = observers.network;
         for (int node = 1; node <= setup.nodes(); node++) {
             nodes.add(new SimulatedNode(node, disks.apply(node), observers));

@@ -49,7 +49,8 @@ final class LockstepCommand implements Callable<Integer> {
     @Option(
             names = "--inputs",
             paramLabel = "N",
-            description = "number of random inputs for a port with all features; default: " + Lockstep.DEFAULT_INPUTS)
+            description =
+                    "boundary and random inputs for a port with all features; default: " + Lockstep.DEFAULT_INPUTS)
     private @Nullable Long inputs;
 
     @Option(names = "--seed", paramLabel = "S", description = "random seed; default: ${DEFAULT-VALUE}")

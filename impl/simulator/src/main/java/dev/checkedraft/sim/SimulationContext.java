@@ -14,7 +14,7 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** What the nodes of a simulation share: the network, the observers, and a record of the current decision's effects. */
-final class RunObservers {
+final class SimulationContext {
     final Setup setup;
     final Network<Envelope<?>> network;
     final TraceSink sink;
@@ -36,7 +36,7 @@ final class RunObservers {
     /** For each pending read, by the number of its decision, the highest commit index when it arrived. */
     private final Map<Long, Long> reads = new HashMap<>();
 
-    RunObservers(Setup setup, TraceSink sink, StepChecker checker, @Nullable TimerChecker timers) {
+    SimulationContext(Setup setup, TraceSink sink, StepChecker checker, @Nullable TimerChecker timers) {
         this.setup = setup;
         this.network = new Network<>(setup.nodes(), Simulation.REMEMBERED);
         this.sink = sink;
