@@ -124,12 +124,12 @@ final class Recovery {
      * Ends all faults, and checks that each option works: a read is answered, leadership is transferred, a node that
      * was cut off does not depose the leader when it returns, and a leader that is cut off is replaced.
      */
-    void runWithOptions(int maxTicks, SimulationContext observers) {
+    void runWithOptions(int maxTicks, SimulationContext context) {
         endFaults(maxTicks);
         int leader = progress.leader();
         steps.accept(new Read(leader));
         progress.rounds(2 * setup.heartbeatInterval() + 3);
-        if (observers.isReadPending(cluster.steps()) && progress.leader() == leader) {
+        if (context.isReadPending(cluster.steps()) && progress.leader() == leader) {
             throw failed(NodeIds.name(leader) + " is leader, but does not answer a read, although no message is lost");
         }
         if (setup.voters() > 0 || others == 0) {

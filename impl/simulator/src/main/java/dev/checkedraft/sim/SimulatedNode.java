@@ -33,7 +33,7 @@ final class SimulatedNode implements Server.Effects {
     private final int nodes;
     private final Server.Disk disk;
     private final Tracer tracer;
-    private final SimulationContext observers;
+    private final SimulationContext context;
 
     /** Null if the server has no options. */
     private final @Nullable OptionChecker optionChecker;
@@ -60,13 +60,13 @@ final class SimulatedNode implements Server.Effects {
     private long commit = 0;
     private String role = "";
 
-    SimulatedNode(int node, Server.Disk disk, SimulationContext observers) {
+    SimulatedNode(int node, Server.Disk disk, SimulationContext context) {
         this.node = node;
-        this.nodes = observers.setup.nodes();
-        this.observers = observers;
+        this.nodes = context.setup.nodes();
+        this.context = context;
         this.disk = disk;
-        Setup setup = observers.setup;
-        this.tracer = new Tracer(NodeIds.name(node), setup.config(node).peers(), setup.baseTerm(), observers.sink);
+        Setup setup = context.setup;
+        this.tracer = new Tracer(NodeIds.name(node), setup.config(node).peers(), setup.baseTerm(), context.sink);
         this.optionChecker = setup.options().isEmpty() ? null : new OptionChecker(setup, node);
         this.server = disk.start(0);
         recordState(server.state());
@@ -87,12 +87,11 @@ final class SimulatedNode implements Server.Effects {
         sendsLeft = crashing == null ? Integer.MAX_VALUE : crashing.sent();
         hasCrashed = sendsLeft == CrashDuring.BEFORE_PERSISTING;
         if (given instanceof Read) {
-            observers.readArrived();
+            context.readArrived();
         }
         if (optionChecker != null) {
             boolean mayBeDropped = arriving != null && server.mayDrop(arriving.message());
-            optionChecker.beforeInput(
-                    observers.step, given, content(message), specMessage, mayBeDropped, server.state());
+            optionChecker.beforeInput(context.step, given, content(message), specMessage, mayBeDropped, server.state());
         }
         try {
             server.handle(given, message, this);
@@ -102,7 +101,7 @@ final class SimulatedNode implements Server.Effects {
         } finally {
             if (crashing != null) {
                 isUp = false;
-                observers.reached.add(
+                context.reached.add(
                         crashing.sent() == CrashDuring.BEFORE_PERSISTING
                                 ? Milestone.CRASH_BEFORE_PERSISTING
                                 : hasCrashed ? Milestone.CRASH_BEFORE_SENDING : Milestone.CRASH);
@@ -119,7 +118,7 @@ final class SimulatedNode implements Server.Effects {
     }
 
     void restart() {
-        server = disk.start(observers.step);
+        server = disk.start(context.step);
         isUp = true;
         if (optionChecker != null) {
             optionChecker.started();
@@ -131,23 +130,23 @@ final class SimulatedNode implements Server.Effects {
     private void notifyRestart() {
         RaftState state = server.state();
         recordState(state);
-        observers.reached.add(Milestone.RESTART);
-        observers.reached.restarted(node);
-        if (observers.sink != TraceSink.NONE) {
+        context.reached.add(Milestone.RESTART);
+        context.reached.restarted(node);
+        if (context.sink != TraceSink.NONE) {
             tracer.restarted(state);
         }
-        if (observers.timers != null && state instanceof RaftNode core) {
-            observers.timers.restarted(node, core);
+        if (context.timers != null && state instanceof RaftNode core) {
+            context.timers.restarted(node, core);
         }
         if (server.hasLostDisk()) {
-            observers.checker.loseDisk(node);
+            context.checker.loseDisk(node);
         } else {
-            observers.checker.check(observers.step, Observation.restarted(node, nodes, state));
+            context.checker.check(context.step, Observation.restarted(node, nodes, state));
         }
     }
 
     private void recordState(RaftState state) {
-        observers.updateCommitted(state.commitIndex());
+        context.updateCommitted(state.commitIndex());
         term = state.currentTerm();
         last = state.log().size();
         commit = state.commitIndex();
@@ -168,27 +167,27 @@ final class SimulatedNode implements Server.Effects {
     @Override
     public void saved(Object record) {
         if (!hasCrashed) {
-            disk.write(record, observers.step);
+            disk.write(record, context.step);
         }
     }
 
     private void report(Ready ready, List<Message> sending) {
-        observers.effects.ready = ready;
+        context.effects.ready = ready;
         if (hasCrashed) {
             return;
         }
         RaftState state = server.state();
-        if (observers.sink != TraceSink.NONE) {
+        if (context.sink != TraceSink.NONE) {
             tracer.handled(state, specMessage, proposed(ready), ready);
         }
         for (Message sent : sending) {
             if (!maySend()) {
                 break;
             }
-            observers.send(new Envelope<>(sent, node, NodeIds.number(sent.to()), sent.kind(), observers.step));
+            context.send(new Envelope<>(sent, node, NodeIds.number(sent.to()), sent.kind(), context.step));
         }
         if (crash != null) {
-            observers.effects.crashed = NodeState.of(state);
+            context.effects.crashed = NodeState.of(state);
         }
         observe(ready, state);
     }
@@ -198,15 +197,15 @@ final class SimulatedNode implements Server.Effects {
             optionChecker.checkElection(term, state);
         }
         if (ready.action() != null) {
-            observers.reached.count(node, state, ready, term, role, last, commit);
-            observers.checker.check(observers.step, Observation.handled(node, nodes, state, ready));
+            context.reached.count(node, state, ready, term, role, last, commit);
+            context.checker.check(context.step, Observation.handled(node, nodes, state, ready));
         }
-        if (observers.timers != null && state instanceof RaftNode core) {
+        if (context.timers != null && state instanceof RaftNode core) {
             boolean led = role.equals("Leader");
             if (input instanceof Tick) {
-                observers.timers.ticked(observers.step, node, led, term, core, ready);
+                context.timers.ticked(context.step, node, led, term, core, ready);
             } else {
-                observers.timers.handled(observers.step, node, specMessage, led, core, ready);
+                context.timers.handled(context.step, node, specMessage, led, core, ready);
             }
         }
         if (ready.action() != null) {
@@ -246,14 +245,13 @@ final class SimulatedNode implements Server.Effects {
         if (crash != null) {
             // The server may crash before it reports the step that this message reveals. What it has
             // committed in that step need not be on its disk yet.
-            observers.checker.check(
-                    observers.step,
-                    Observation.heard(node, nodes, server.state()).withCommitIndex(commit));
+            context.checker.check(
+                    context.step, Observation.heard(node, nodes, server.state()).withCommitIndex(commit));
         }
-        if (inSpec != null && observers.sink != TraceSink.NONE) {
+        if (inSpec != null && context.sink != TraceSink.NONE) {
             tracer.handled(server.state(), null, null, new Ready(null, null, null, List.of(inSpec), 1, List.of()));
         }
-        observers.send(new OpaqueMessage(sent, node, NodeIds.number(to), kind, observers.step, inSpec));
+        context.send(new OpaqueMessage(sent, node, NodeIds.number(to), kind, context.step, inSpec));
     }
 
     /** What a message says, for the check of the options. */
@@ -263,7 +261,7 @@ final class SimulatedNode implements Server.Effects {
 
     @Override
     public long step() {
-        return observers.step;
+        return context.step;
     }
 
     @Override
@@ -274,13 +272,13 @@ final class SimulatedNode implements Server.Effects {
     @Override
     public void answered(long asked, long index) {
         if (!hasCrashed) {
-            observers.readAnswered(node, asked, index);
+            context.readAnswered(node, asked, index);
         }
     }
 
     @Override
     public void read(TraceAction action, String name) {
-        if (!hasCrashed && observers.sink != TraceSink.NONE) {
+        if (!hasCrashed && context.sink != TraceSink.NONE) {
             tracer.read(action, name);
         }
     }
@@ -305,6 +303,6 @@ final class SimulatedNode implements Server.Effects {
 
     @Override
     public void reached(Milestone milestone) {
-        observers.reached.add(milestone);
+        context.reached.add(milestone);
     }
 }

@@ -56,7 +56,7 @@ public final class Simulation implements Cluster, AutoCloseable {
 
     private final Setup setup;
     private final Network<Envelope<?>> network;
-    private final SimulationContext observers;
+    private final SimulationContext context;
 
     /** The node with number k is at index k - 1. */
     private final List<SimulatedNode> nodes = new ArrayList<>();
@@ -96,10 +96,10 @@ public final class Simulation implements Cluster, AutoCloseable {
         IntFunction<Server.Disk> disks = provider == null ? ownDisks : provider.disks(setup, sink);
         TraceSink coreTrace = provider == null ? RebasedTrace.of(setup, sink) : TraceSink.NONE;
         this.setup = setup;
-        this.observers = new SimulationContext(setup, coreTrace, checker, timers);
-        this.network = observers.network;
+        this.context = new SimulationContext(setup, coreTrace, checker, timers);
+        this.network = context.network;
         for (int node = 1; node <= setup.nodes(); node++) {
-            nodes.add(new SimulatedNode(node, disks.apply(node), observers));
+            nodes.add(new SimulatedNode(node, disks.apply(node), context));
         }
     }
 
@@ -112,7 +112,7 @@ public final class Simulation implements Cluster, AutoCloseable {
     @Override
     public boolean step(Decision decision) {
         decisions.add(decision);
-        observers.begin();
+        context.begin();
         try {
             boolean applied = apply(decision);
             skipped += applied ? 0 : 1;
@@ -120,7 +120,7 @@ public final class Simulation implements Cluster, AutoCloseable {
         } catch (SafetyViolation | UncheckedIOException e) {
             throw e;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            throw SafetyViolation.of(observers.step, e);
+            throw SafetyViolation.of(context.step, e);
         } finally {
             HangDetector.end();
         }
@@ -128,12 +128,12 @@ public final class Simulation implements Cluster, AutoCloseable {
 
     /** The effects of the last decision, also if it violated a property. */
     public StepEffects effects() {
-        return observers.effects;
+        return context.effects;
     }
 
     /** The outcome of all decisions so far, which ended with this failure; null if there was none. */
     public RunOutcome outcome(@Nullable SafetyViolation failure) {
-        return new RunOutcome(new Schedule(setup, decisions), skipped, observers.reached, failure);
+        return new RunOutcome(new Schedule(setup, decisions), skipped, context.reached, failure);
     }
 
     /** Registers an input, which is reported if the core does not return from it. */
@@ -170,11 +170,11 @@ public final class Simulation implements Cluster, AutoCloseable {
         MessageRef ref = decision.message();
         Envelope<?> found = ref == null ? null : network.find(ref);
         int changes = network.carryOut(decision);
-        observers.effects.packet = changes == 0 ? null : found;
+        context.effects.packet = changes == 0 ? null : found;
         if (decision instanceof Drop) {
-            observers.reached.add(Milestone.DROP, changes);
+            context.reached.add(Milestone.DROP, changes);
         } else if (decision instanceof Cut || decision instanceof Partition) {
-            observers.reached.add(Milestone.CUT, changes);
+            context.reached.add(Milestone.CUT, changes);
         }
         return changes > 0;
     }
@@ -185,18 +185,18 @@ public final class Simulation implements Cluster, AutoCloseable {
             if (setup.options().isEmpty()) {
                 recovery.run(ticks);
             } else {
-                recovery.runWithOptions(ticks, observers);
+                recovery.runWithOptions(ticks, context);
             }
             if (!hasRecovered && BareQuorum.appliesTo(setup)) {
                 checkBareQuorum(ticks);
             }
             hasRecovered = true;
-            observers.reached.add(Milestone.RECOVERY);
+            context.reached.add(Milestone.RECOVERY);
             return true;
         } finally {
             // The nested decision has set these; they do not describe the outer one.
-            observers.effects.packet = null;
-            observers.effects.ready = null;
+            context.effects.packet = null;
+            context.effects.ready = null;
         }
     }
 
@@ -225,7 +225,7 @@ public final class Simulation implements Cluster, AutoCloseable {
             hasLearnerDelay |= isLearnerDelayed(node);
         }
         if (input instanceof Send && (crash == null || crash.sent() != CrashDuring.BEFORE_PERSISTING)) {
-            observers.reached.add(Milestone.SLICE);
+            context.reached.add(Milestone.SLICE);
         }
         nodes.get(input.node() - 1).handle(input, arriving, crash);
         return true;
@@ -261,11 +261,11 @@ public final class Simulation implements Cluster, AutoCloseable {
     }
 
     private void arrive(Envelope<?> arriving, RaftState receiver) {
-        observers.effects.packet = arriving;
+        context.effects.packet = arriving;
         int sentSince = network.count(arriving.from(), arriving.to(), arriving.kind())
                 - arriving.ref().ordinal();
         Message inSpec = OpaqueMessage.inSpec(arriving);
-        Milestones reached = observers.reached;
+        Milestones reached = context.reached;
         reached.addIf(inSpec != null && inSpec.term() < receiver.currentTerm(), Milestone.STALE_MESSAGE);
         reached.addIf(sentSince >= 100, Milestone.LATE_MESSAGE);
         reached.addIf(arriving.isDelivered(), Milestone.REPEATED_MESSAGE);
@@ -278,7 +278,7 @@ public final class Simulation implements Cluster, AutoCloseable {
             return false;
         }
         nodes.get(node - 1).crash();
-        observers.reached.add(Milestone.CRASH);
+        context.reached.add(Milestone.CRASH);
         return true;
     }
 
@@ -306,7 +306,7 @@ public final class Simulation implements Cluster, AutoCloseable {
 
     /** The number of decisions, including skipped ones. */
     public long steps() {
-        return observers.step;
+        return context.step;
     }
 
     private @Nullable Server server(int node) {

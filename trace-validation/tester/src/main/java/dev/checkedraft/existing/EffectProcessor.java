@@ -121,10 +121,10 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
     }
 
     private void answerRead(Deed effect) {
-        if (effect instanceof Deeds.Told told && told.event().answersRead()) {
-            Long index = told.index();
+        if (effect instanceof Deeds.Told read && read.event().answersRead()) {
+            Long index = read.index();
             run.monitor.onReadResult(
-                    node, told.read(), index == null ? 0 : index, index == null ? node.commitIndex() : 0);
+                    node, read.read(), index == null ? 0 : index, index == null ? node.commitIndex() : 0);
         }
     }
 }

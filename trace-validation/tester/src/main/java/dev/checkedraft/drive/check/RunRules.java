@@ -164,7 +164,7 @@ public final class RunRules implements Promises {
         unseenLeaders.clear();
     }
 
-    /** @param claimed the terms that a node has claimed to lead */
+    /** The coverage so far, given the terms in which a node has reported being leader. */
     public Checked checked(Set<Long> claimed) {
         Set<Long> unseen = new HashSet<>(unseenLeaders);
         claimed.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
@@ -238,7 +238,7 @@ public final class RunRules implements Promises {
         server(node.name()).hasLog = false;
     }
 
-    /** @param before its log before the crash */
+    /** Checks what a crash has lost; {@code before} is the node's log before it. */
     public void onCrash(NodeView node, List<Entry> before) {
         if (server(node.name()).hasLog) {
             monitor.crash(

@@ -78,7 +78,7 @@ public final class SnapshotBounds {
         of(node).offered.remove(Long.valueOf(index));
     }
 
-    /** @param maxIndex the sender's {@link StateMachineCheck#maxSnapshotIndex} */
+    /** Records a possible snapshot, up to its sender's {@link StateMachineCheck#maxSnapshotIndex}. */
     public void onUndescribedMessage(int node, long maxIndex) {
         of(node).hidden = Math.max(of(node).hidden, maxIndex);
         of(node).received = Math.max(of(node).received, maxIndex);

@@ -46,7 +46,7 @@ public final class Disk {
         records.add(new Written(record, save.lastIndex()));
     }
 
-    /** @throws IllegalArgumentException if the records do not form a complete state */
+    /** Merges the records. Throws an {@link IllegalArgumentException} if they do not form a complete state. */
     public Save state() {
         return Save.sum(records().stream().map(Tokens::bytes).toList());
     }
