@@ -71,6 +71,7 @@
             <configuration>
               <includes>
                 <include>dev/checkedraft/embedded/**</include>
+                <include>dev/checkedraft/mutation/**</include>
               </includes>
             </configuration>
           </execution>

@@ -1,6 +1,7 @@
 package dev.checkedraft.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import net.jqwik.api.Shrinkable;
 import net.jqwik.api.sessions.JqwikSession;
 import org.junit.jupiter.api.Tag;
@@ -157,5 +159,32 @@ class StorageContractTest {
             }
         }
         assertTrue(30 < rejected && rejected < 60, "rejected " + rejected);
+    }
+
+    /** The number of entries that the last Save removes, and the number of commands that it adds. */
+    private static List<Long> lastOverwrite(String step) {
+        List<Save> saves =
+                SaveWorkload.run(WorkloadStep.parseAll("start 0 0; " + step)).saves();
+        Save last = saves.get(saves.size() - 1);
+        long removed = saves.get(saves.size() - 2).lastIndex() + 1 - last.from();
+        return List.of(
+                removed, last.entries().stream().filter(LogEntry::isCommand).count());
+    }
+
+    @Test
+    void overwriteRemovesAndAddsIndependentNumbersOfEntries() {
+        assertEquals(List.of(1L, 5L), lastOverwrite("overwrite 5 600"));
+        assertEquals(List.of(50L, 5L), lastOverwrite("overwrite 5 600 50"));
+    }
+
+    /** Otherwise, every candidate for the other steps would run it again. */
+    @Test
+    void hugeStepIsShrunkFirst() {
+        Predicate<String> isHuge = workload -> workload.endsWith("append 65537 0") || workload.endsWith(" 16777217");
+        JqwikSession.run(() -> StorageContract.workloads().generator(100).stream(new Random(1))
+                .filter(workload -> isHuge.test(workload.value()))
+                .limit(5)
+                .map(workload -> workload.shrink().findFirst().orElseThrow().value())
+                .forEach(candidate -> assertFalse(isHuge.test(candidate), candidate)));
     }
 }

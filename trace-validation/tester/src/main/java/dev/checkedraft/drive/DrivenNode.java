@@ -3,19 +3,19 @@ package dev.checkedraft.drive;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.check.NodeView;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Input;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A node of a run. Gives inputs to its Raft implementation, passes its events to the run's {@link SpecChecker}, and
- * sends its messages. Any method may end the run with a {@link RunAborted} or {@link NonConformance}.
+ * A node under test. It passes inputs to the implementation, trace events to the {@link SpecChecker} and messages to
+ * the network. Any method may end the run by throwing {@link RunAborted} or {@link NonConformance}.
  */
-public abstract class DrivenNode {
+public abstract class DrivenNode implements NodeView {
     protected final ClusterRun run;
     public final int number;
     public final String name;
@@ -33,14 +33,14 @@ public abstract class DrivenNode {
     protected abstract void crash();
 
     /**
-     * Handles an input, and returns whether it applies.
+     * Handles an input. Returns false if the input is not applicable in the node's state.
      *
-     * @param message the message that arrives; null for other inputs
-     * @param decision the input, or a crash during it. The run calls {@link #crash} afterwards if the node is still up
+     * @param message the delivered message; null for other inputs
+     * @param decision the input, or a crash during it. The run then calls {@link #crash} if the node is up
      */
     protected abstract boolean handle(Input input, @Nullable NetworkMessage message, Decision decision);
 
-    /** Whether the test may send the entries after this index in the name of this leader. */
+    /** Whether the tester may synthesize an AppendEntries from this leader with the entries after this index. */
     protected boolean canSendSlice(long after) {
         return true;
     }
@@ -48,16 +48,16 @@ public abstract class DrivenNode {
     /** Sends an AppendEntries as if this leader had created it. */
     protected abstract void sendSlice(AppendEntries slice);
 
-    /** Called when a message of this node has arrived, or its last copy was lost. */
+    /** Called when a message from this node is delivered, or its last copy is dropped. */
     protected void notifySender(NetworkMessage message) {}
 
-    /** Gives the node inputs that it must refuse after its first start. */
+    /** Checks that the newly started node rejects invalid inputs. */
     protected void checkInvalidInputs() {}
 
-    /** Called when a recovery begins, for faults that the node's adapter injects itself. */
+    /** Called when recovery begins, to stop any faults that the node injects itself. */
     protected void endFaults() {}
 
-    /** Called for the leader of a cluster that has recovered, for further checks. */
+    /** Runs extra checks on the leader once the cluster has recovered. */
     protected void checkRecoveredLeader() {}
 
     /** Called after the last step of a run that has not failed. */
@@ -68,8 +68,13 @@ public abstract class DrivenNode {
         return failure;
     }
 
-    /** Releases what the node holds, at the end of any run. */
+    /** Releases the node's resources at the end of every run. */
     protected void stop() {}
+
+    @Override
+    public String name() {
+        return name;
+    }
 
     protected abstract boolean isUp();
 
@@ -77,54 +82,22 @@ public abstract class DrivenNode {
 
     protected abstract long currentTerm();
 
-    protected abstract long commitIndex();
-
     /** The last index of the log; while the node is down, of the log on its disk. */
     protected abstract int lastIndex();
 
     /** The {@code count} entries after an index. */
     protected abstract List<Entry> entries(int after, int count);
 
-    /** The log as the node has described its writes, whatever the spec says. Must not be changed. */
-    protected abstract List<Entry> log();
-
-    protected abstract Voters voters();
-
-    /** The state as the node's answers have it, whatever the spec says. */
-    protected abstract RunHistory.State described();
-
-    /** Its term, unless that is only a guess; then {@link ReportedMessage#UNKNOWN}. */
-    protected long reportedTerm() {
-        return currentTerm();
-    }
-
-    /** Whether it leads, unless that is only a guess. */
-    protected boolean reportsLead() {
-        return leads();
-    }
-
-    /** Up to this index, its log is only known from a snapshot. */
-    protected int snapshotEnd() {
-        return 0;
-    }
-
-    /** Whether the node may have voted for a candidate in its term, and say so in a message that the spec lacks. */
-    protected boolean mayHaveVotedFor(String candidate) {
-        return false;
-    }
+    /** The state according to the node's answers, as opposed to the spec. */
+    protected abstract RunHistory.State reportedState();
 
     /** Whether a crash would lose none of its writes. */
     protected boolean isSynced() {
         return true;
     }
 
-    /** Whether the node stores only the terms of entries, and applies nothing. */
-    protected boolean isWitness() {
-        return false;
-    }
-
-    /** Whether a read that this node has accepted in the current step must still be answered. */
-    protected boolean owesRead() {
+    /** Whether a read accepted in the current step is still unanswered. */
+    protected boolean hasPendingRead() {
         return false;
     }
 
@@ -132,5 +105,15 @@ public abstract class DrivenNode {
     final long termAt(int index) {
         List<Entry> entry = index == 0 ? List.of() : entries(index - 1, 1);
         return entry.isEmpty() ? 0 : entry.get(0).term();
+    }
+
+    /** The latest configuration among these entries; {@code initial} if there is none. */
+    public static Voters latestVoters(List<Entry> entries, Voters initial) {
+        Voters voters = initial;
+        for (Entry entry : entries) {
+            Voters next = entry.voters();
+            voters = next == null ? voters : next;
+        }
+        return voters;
     }
 }

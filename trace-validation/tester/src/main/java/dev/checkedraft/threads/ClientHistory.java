@@ -1,11 +1,13 @@
 package dev.checkedraft.threads;
 
-import dev.checkedraft.drive.StateMachineCheck;
+import dev.checkedraft.drive.check.StateMachineCheck;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /**
  * Records what clients and state machines observe, and reports violations. The checks compare the order of events, not
@@ -14,7 +16,7 @@ import java.util.Set;
 final class ClientHistory {
     private final List<String> servers;
     private final StateMachineCheck machines;
-    private final List<String> wrong = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
 
     /** For each proposed value, the number of values acknowledged before. These precede it in the log. */
     private final Map<String, Integer> proposed = new HashMap<>();
@@ -24,10 +26,10 @@ final class ClientHistory {
     /** The log index at which each value was applied. */
     private final Map<String, Long> indexes = new HashMap<>();
 
-    /** The highest log index of an acknowledged value. */
-    private long written = 0;
+    /** @param writesBefore the number of acknowledged writes when the read started */
+    private record Read(String server, int writesBefore, long lastIndex) {}
 
-    private int reads = 0;
+    private final List<Read> reads = new ArrayList<>();
 
     ClientHistory(List<String> servers) {
         this.servers = servers;
@@ -45,9 +47,9 @@ final class ClientHistory {
 
     synchronized void applied(String server, long index, String value) {
         indexes.putIfAbsent(value, index);
-        StateMachineCheck.Fault fault = machines.applies(number(server), index, value, Long.MAX_VALUE);
-        if (fault != null) {
-            wrong.add(server + " " + fault.text());
+        StateMachineCheck.Problem problem = machines.onApply(number(server), index, value, Long.MAX_VALUE);
+        if (problem != null) {
+            violations.add(server + " " + problem.text());
         }
     }
 
@@ -60,20 +62,31 @@ final class ClientHistory {
 
     synchronized void acknowledged(String value) {
         acknowledged.add(value);
-        written = Math.max(written, indexes.getOrDefault(value, 0L));
     }
 
-    synchronized long written() {
-        return written;
+    /** @param writesBefore the value of {@link #acknowledged()} when the read started */
+    synchronized void read(String server, int writesBefore, long lastIndex) {
+        reads.add(new Read(server, writesBefore, lastIndex));
     }
 
-    /** @param before the value of {@link #written} when the read started */
-    synchronized void read(String server, long before, long last) {
-        reads++;
-        if (last < before) {
-            wrong.add(server + " answered a read with the values up to index " + last + ", after the write at index "
-                    + before + " was acknowledged");
+    /** Reads are checked last, because a write may be acknowledged before it is applied, which reveals its index. */
+    private List<String> staleReads() {
+        // No read can include a write that was never applied. But state machines that encode values hide all writes.
+        boolean isVerbatim =
+                indexes.keySet().stream().allMatch(value -> value.isEmpty() || proposed.containsKey(value));
+        ToLongFunction<String> index = value -> indexes.getOrDefault(value, isVerbatim ? Long.MAX_VALUE : 0);
+        List<String> stale = new ArrayList<>();
+        for (Read read : reads) {
+            acknowledged.subList(0, read.writesBefore).stream()
+                    .max(Comparator.comparingLong(index))
+                    .filter(value -> index.applyAsLong(value) > read.lastIndex)
+                    .map(value -> indexes.containsKey(value)
+                            ? "write at index " + indexes.get(value)
+                            : "unapplied write " + value)
+                    .ifPresent(write -> stale.add(read.server + " answered a read with the values up to index "
+                            + read.lastIndex + ", after the " + write + " was acknowledged"));
         }
+        return stale;
     }
 
     /** The number of proposed values. */
@@ -91,22 +104,22 @@ final class ClientHistory {
      * Checks a server's final state machine for lost writes: if it has a value, it must also have all values that were
      * acknowledged before that one was proposed.
      */
-    synchronized void checkFinalValues(String server, Set<String> has) {
-        int required = has.stream()
+    synchronized void checkFinalValues(String server, Set<String> values) {
+        int required = values.stream()
                 .mapToInt(value -> proposed.getOrDefault(value, 0))
                 .max()
                 .orElse(0);
         List<String> lost = acknowledged.subList(0, required).stream()
-                .filter(value -> !has.contains(value))
+                .filter(value -> !values.contains(value))
                 .toList();
         if (!lost.isEmpty()) {
-            wrong.add(server + " has lost writes that were acknowledged: " + String.join(", ", lost));
+            violations.add(server + " has lost writes that were acknowledged: " + String.join(", ", lost));
         }
     }
 
     /** Records an exception of a server that was handling a message. */
-    synchronized void failed(String server, RuntimeException how) {
-        wrong.add(server + " failed: " + how);
+    synchronized void failed(String server, RuntimeException exception) {
+        violations.add(server + " failed: " + exception);
     }
 
     synchronized int acknowledged() {
@@ -114,10 +127,13 @@ final class ClientHistory {
     }
 
     synchronized int reads() {
-        return reads;
+        return reads.size();
     }
 
-    synchronized List<String> wrong() {
-        return List.copyOf(wrong);
+    /** Call this at the end of the run. */
+    synchronized List<String> violations() {
+        List<String> all = new ArrayList<>(violations);
+        all.addAll(staleReads());
+        return List.copyOf(all);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.conform.generate.OverlappingChangeSteps;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Bugs that only show if a change of members overlaps with another event. */
+/** Bugs that only show if a membership change overlaps with another event. */
 @Tag("long") // runs of processes
 class OverlappingChangeStepsTest {
     private static final int RUNS = 12;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.conform.generate.OverlappingChangeSteps;
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.existing.ExistingAdapter;
@@ -52,7 +54,7 @@ class RaftsInUseTest {
     /** A version with testing/synctest. */
     private static final Path GO = Path.of(System.getenv().getOrDefault("RAFT_GO", "/usr/lib/go-1.25/bin/go"));
 
-    /** Shared by all tests, so that Go compiles its standard library and each Raft only once. */
+    /** Shared by all tests, so that Go compiles its standard library and each implementation only once. */
     private static final String GO_CACHE =
             Path.of("target/go-cache").toAbsolutePath().toString();
 
@@ -73,14 +75,14 @@ class RaftsInUseTest {
         assertTrue(report.lines().toString().contains("AnyRaft.tla"), report::text);
     }
 
-    /** A run in which changes of members overlap with other events finds this. */
+    /** A run in which membership changes overlap with other events finds this. */
     @Test
     void etcdRefusesSnapshotAsOutgoingVoter() throws IOException, InterruptedException {
         List<String> command = List.of(etcd("full").toString());
         List<String> with = List.of("prevote", "checkquorum", "transfer", "reads", "snapshots");
         PortCapabilities capabilities = new PortCapabilities(PortCapabilities.NAMES, true, false, false, false);
         Adapter adapter = ExistingAdapter.of(() -> PortProcess.start(command), PortingKit.PATIENCE, capabilities);
-        long seed = new RandomRun(OPTIONS, 21).seed();
+        long seed = new RandomRun(OPTIONS.forGenerators(), 21).seed();
         Setup setup = Setup.of(4, seed).with(4, 1).voting(3).doing(with);
         try (TestCluster cluster = TestCluster.of(adapter, null, OPTIONS)) {
             Failure failure = cluster.execute(setup, new OverlappingChangeSteps(seed), () -> false, false)

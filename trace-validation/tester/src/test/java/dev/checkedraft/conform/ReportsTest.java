@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
@@ -182,7 +183,7 @@ class ReportsTest {
     }
 
     @Test
-    @Tag("long") // shortens a run with many replays
+    @Tag("long") // shrinks a run with many replays
     void reportSuggestsHashMapOrder() throws InterruptedException {
         Set<String> answers = new HashSet<>();
         ConformReport report = check(1, answer -> {
@@ -246,7 +247,7 @@ class ReportsTest {
                 report.details()::toString);
     }
 
-    /** The runs only show a deviation. The test is stopped when it begins to shorten what the search has found. */
+    /** The runs only show a deviation. The test is stopped when it begins to shrink what the search has found. */
     @Test
     @Tag("planted") // searches
     void stoppedTestReportsWhatItsSearchHasFound(@TempDir Path folder) throws Exception {
@@ -283,15 +284,15 @@ class ReportsTest {
         try (TestCluster used = TestCluster.ofPort(port, options);
                 TestCluster unused = TestCluster.ofPort(port, options)) {
             FailureLog failures = new FailureLog(options);
-            failures.add(1, used.run(new RandomRun(options, 1)));
-            used.executeWithoutSteps(Setup.of(3, 1), run -> {}); // leaves its processes running
+            failures.add(1, new RunPlanner(used).run(new RandomRun(options.forGenerators(), 1)));
+            used.executeWithoutSpecCheck(Setup.of(3, 1), run -> {}); // leaves its processes running
             List<List<String>> notes = new ArrayList<>();
             List<Long> costs = new ArrayList<>();
             for (TestCluster cluster : List.of(used, unused)) {
                 Investigation investigation = new Investigation(cluster, options, line -> {});
                 long before = cluster.cost();
                 notes.add(investigation
-                        .of(failures.findings(), failed -> "")
+                        .investigate(failures.findings(), failed -> "")
                         .get(0)
                         .notes());
                 costs.add(cluster.cost() - before);
@@ -318,5 +319,19 @@ class ReportsTest {
         assertTrue(
                 report.text().matches("undecided: stopped after \\d+ of 1,000 runs, none of which failed; .*"),
                 report.text());
+    }
+
+    /** A partition has no answer, and a recovery has many. */
+    @Test
+    void nondeterminismIsReportedAtTheStepWhoseAnswerDiffers() throws InterruptedException {
+        AtomicInteger errors = new AtomicInteger();
+        UnaryOperator<String> numbersErrors =
+                answer -> answer.replace("\"error\":\"", "\"error\":\"" + errors.incrementAndGet());
+        for (String prefix : List.of("cut n1 n2\ncut n1 n3\ncut n2 n3\n", "recover 600\ncrash n1\nrestart n1\n")) {
+            Schedule schedule = Schedule.parse("nodes 3\n" + prefix + "propose n1 x\ntick n2\n");
+            ConformReport report = replay(schedule, numbersErrors);
+            assertEquals(Failure.Kind.NOT_DETERMINISTIC, report.kind(), report.text());
+            assertTrue(report.text().contains(" step 4: "), report.text());
+        }
     }
 }

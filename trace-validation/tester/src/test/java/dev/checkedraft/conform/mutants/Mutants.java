@@ -3,7 +3,6 @@ package dev.checkedraft.conform.mutants;
 import com.sun.source.tree.AssignmentTree;
 import com.sun.source.tree.BinaryTree;
 import com.sun.source.tree.BlockTree;
-import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ExpressionStatementTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.IfTree;
@@ -14,11 +13,9 @@ import com.sun.source.tree.ParenthesizedTree;
 import com.sun.source.tree.ReturnTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.Tree.Kind;
-import com.sun.source.util.JavacTask;
-import com.sun.source.util.TreePath;
-import com.sun.source.util.TreePathScanner;
-import com.sun.source.util.Trees;
 import dev.checkedraft.existing.RaftServer;
+import dev.checkedraft.mutation.EditedClasses;
+import dev.checkedraft.plantedbugs.MutationScanner;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
@@ -31,13 +28,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import javax.lang.model.type.TypeKind;
-import javax.tools.JavaCompiler;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.ToolProvider;
 
 /**
- * Generates the mutants of a Raft mechanically: each drops a statement or a condition, or changes a comparison or an
- * operand. All are compiled into one class, in which a number switches one of them on.
+ * Generates the mutants of an implementation mechanically: each drops a statement or a condition, or changes a
+ * comparison or an operand. All are compiled into one class, in which a number switches one of them on.
  */
 public final class Mutants {
     private static final Map<Kind, List<String>> OTHER_OPERATORS = Map.of(
@@ -53,7 +47,7 @@ public final class Mutants {
             TypeKind.INT, List.of("commit", "lastIndex()", "snapshot.index()"),
             TypeKind.LONG, List.of("term", "lastTerm()", "snapshot.term()"));
 
-    /** A Raft with one change. Its name says what is changed, such as {@code JointRaft.compact: drop sync();} */
+    /** One mutant. Its name describes the mutation, such as {@code JointRaft.compact: drop sync();} */
     public record Mutant(String name, int number, Constructor<? extends MutableServer> raft) {
         /** Whether it belongs to the half with which the search may be tuned. */
         public boolean isForTuning() {
@@ -84,29 +78,18 @@ public final class Mutants {
     }
 
     /**
-     * Generates and compiles the mutants of a Raft in this package. Call it only once for each Raft.
+     * Generates and compiles the mutants of an implementation in this package. Call it only once for each
+     * implementation.
      *
-     * @param file the source of the Raft
+     * @param file the source of the implementation
      * @param folder for temporary files
      */
     public static List<Mutant> of(Path file, Path folder) throws IOException, ReflectiveOperationException {
         String raft = file.getFileName().toString().replace(".java", "");
         Mutants mutants = new Mutants(raft, Files.readString(file));
-        JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
-        List<String> options =
-                List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", folder.toString());
-        try (StandardJavaFileManager files = javac.getStandardFileManager(null, null, null)) {
-            JavacTask task =
-                    (JavacTask) javac.getTask(null, files, null, options, null, files.getJavaFileObjects(file));
-            CompilationUnitTree unit = task.parse().iterator().next();
-            task.analyze();
-            mutants.new Places(Trees.instance(task), unit).scan(unit, null);
-            Path changed = Files.writeString(folder.resolve(raft + "Mutants.java"), mutants.changedSource());
-            if (!javac.getTask(null, files, null, options, null, files.getJavaFileObjects(changed))
-                    .call()) {
-                throw new IllegalStateException(changed + " does not compile");
-            }
-        }
+        MutationScanner.analyze(
+                List.of(file), analyzed -> mutants.new MutationPoints(analyzed).scan(analyzed.unit(), null));
+        EditedClasses.compile(Map.of(raft + "Mutants.java", mutants.changedSource()), folder);
         Constructor<? extends MutableServer> constructor =
                 load(raft + "Mutants", folder).asSubclass(MutableServer.class).getConstructor();
         List<Mutant> all = new ArrayList<>();
@@ -132,14 +115,11 @@ public final class Mutants {
     }
 
     /** Finds the places to change. */
-    private final class Places extends TreePathScanner<Void, Void> {
-        private final Trees trees;
-        private final CompilationUnitTree unit;
+    private final class MutationPoints extends MutationScanner {
         private String method = "";
 
-        Places(Trees trees, CompilationUnitTree unit) {
-            this.trees = trees;
-            this.unit = unit;
+        MutationPoints(Analyzed file) {
+            super(file);
         }
 
         @Override
@@ -257,22 +237,10 @@ public final class Mutants {
             insertions.merge(end(tree), after, String::concat);
         }
 
-        private TypeKind type(Tree child) {
-            return trees.getTypeMirror(new TreePath(getCurrentPath(), child)).getKind();
-        }
-
         private String text(Tree tree) {
             return source.substring(start(tree), end(tree))
                     .replaceAll("\\s*\n\\s*(\\.)|\\s+", " $1")
                     .replace(" .", ".");
-        }
-
-        private int start(Tree tree) {
-            return (int) trees.getSourcePositions().getStartPosition(unit, tree);
-        }
-
-        private int end(Tree tree) {
-            return (int) trees.getSourcePositions().getEndPosition(unit, tree);
         }
     }
 }
