@@ -69,9 +69,9 @@ def features : List (Transition → Bool) :=
     fun t => (t.event matches .policy (.Following_useSnapshot ..)) && t.changesSnapshot,
     fun t => (t.event matches .deleteSnapshot _) &&
       (t.before.servers t.id).files ≠ (t.after.servers t.id).files,
-    -- A restart restores a snapshot from the disk.
-    fun t => (t.event matches .takeEffects) && (t.before.result t.id (Kernel_takeEffects ())).any
-      (·.restore.any (·.leader = none)),
+    -- A server restarts with an empty state machine, from a snapshot that contains commands.
+    fun t => (t.event matches .start _ _ ⟨0, _⟩) && (t.before.servers t.id).disk.snapshot.name.isSome &&
+      0 < (t.before.servers t.id).disk.snapshot.lastCommand,
     -- Clients get responses to a write, two reads, a refused write, another write and a read.
     fun t => (t.event matches .serve _) && t.after.trace.filterMap (·.getRight?.map (·.result)) =
       [some [x], some [x], some [x], none, some [x, z], some [x, z]] ]

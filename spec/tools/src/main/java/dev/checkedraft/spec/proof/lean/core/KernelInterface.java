@@ -110,7 +110,7 @@ final class KernelInterface {
 
     /** The policy can use the members of records, enums and interfaces, but they are not calls in the theorem. */
     private void checkValueMember(Element member) {
-        if (member instanceof ExecutableElement method && method.getKind() == ElementKind.METHOD) {
+        if (member instanceof ExecutableElement method && isWritten(method)) {
             List<VariableElement> inputs = new ArrayList<>(method.getParameters());
             inputs.addAll(Symbols.fields(Symbols.owner(method)));
             require(
@@ -122,6 +122,12 @@ final class KernelInterface {
         } else if (member.getKind() == ElementKind.FIELD && isStatic(member)) {
             require(!containsPacket(member.asType()), "a constant packet");
         }
+    }
+
+    /** False for the constructor that javac generates for a record. */
+    private boolean isWritten(ExecutableElement method) {
+        Tree tree = present(sources.declaration(method));
+        return sources.end(tree) > sources.start(tree);
     }
 
     private boolean isClass(TypeMirror type) {

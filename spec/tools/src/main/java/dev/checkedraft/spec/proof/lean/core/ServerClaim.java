@@ -68,9 +68,9 @@ public final class ServerClaim implements LeanClaim {
                         "Trusted/Server/Claim.lean: for " + java.definitions().size()
                                 + " translated methods of the built-in safety kernel and core",
                         "  reads and writes are linearizable, however timers and flow control call the kernel",
-                        "  no snapshot that recovery or a restore needs is deleted",
+                        "  no snapshot that a disk names or an output restores is deleted",
                         "  assumes: callers follow the contract of Output, lease clocks stay within their drift bound,",
-                        "    and the core's numbers stay within Trusted/Core/Bounds.lean, where RaftCode excludes overflow",
+                        "    and the core does not overflow, which RaftCode proves for its own calls within Trusted/Core/Bounds.lean",
                         "  not covered: the API layer, the policy's allowlist, encoding, recovery, answers to membership changes",
                         "    and transfers, synchronous mode, restored or migrated clusters, liveness and RaftHost"));
     }

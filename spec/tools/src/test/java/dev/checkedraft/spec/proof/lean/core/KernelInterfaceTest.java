@@ -27,6 +27,7 @@ class KernelInterfaceTest {
             new SourceEdit("Body.java", "interface Body {", """
                     interface Body {
                     TimeoutNow ORDER = new TimeoutNow(1, "a", "b");
+                    record Probe(long term) { public Probe(Node node) { this(node.term()); } }
                     static List<Body> orders() { return List.of(ORDER); }
                     static void fence(Controls kernel) { kernel.disk().fence(); }
                     """),
@@ -82,6 +83,7 @@ class KernelInterfaceTest {
             Kernel.invokeRead            | Kernel        | takes a dev.checkedraft.kernel.Node
             Controls.forge               | Controls      | that can reach the kernel
             Body.fence                   | Body          | that can reach the kernel
+            Probe.<init>                 | Body          | that can reach the kernel
             Body.orders                  | Body          | that returns a packet
             Body.ORDER                   | Body          | a constant packet
             Leading.<init>               | Leading       | a public constructor or static method
