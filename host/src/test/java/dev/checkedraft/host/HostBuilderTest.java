@@ -134,7 +134,7 @@ class HostBuilderTest {
             assertRejected("expected HOST:PORT", () -> builder().listenOn(address));
         }
         assertRejected("expected one of the nodes", () -> RaftHost.builder("d", MEMBERS, data));
-        assertRejected("found none", () -> builder().firstVoters(List.of()));
+        assertRejected("at least one initial voter", () -> builder().firstVoters(List.of()));
         assertRejected("requestTimeout", () -> builder().requestTimeout(Duration.ofMillis(999)));
         assertRejected("memory", () -> builder().memory((8 << 20) - 1));
         assertRejected("trace", () -> builder().trace(0));
