@@ -103,7 +103,8 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
             Finding finding = withoutSchedule(statistical, isHeadline ? Place.FIRST : Place.APART);
             described.add(finding);
             if (isHeadline) {
-                verdict = summary -> summary.failed(finding);
+                List<String> undecided = first == null ? List.of() : List.of("undecided: " + headline(first));
+                verdict = summary -> summary.failed(finding).withDetails(undecided);
             }
         }
         RunSummary summary =
