@@ -150,6 +150,16 @@ class SpecFolderTest {
     }
 
     @Test
+    void aReleasedPlanNeedNotListTheKernelsGetters(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Path plan = spec.resolve("proof/RaftCode.json");
+        Files.writeString(plan, Files.readString(plan).replaceAll(".*\"(LogRange|IsCandidate)\".*", ""));
+        Path module = spec.resolve("proof/RaftCode.tla");
+        Files.writeString(module, Files.readString(module).replaceAll("(?m)^(LogRange|IsCandidateResult).*", ""));
+        assertExit(0, "HandedOut", raft("prove", "--spec=" + spec, "--module=RaftCode", "--list", "--action=HandedOut"));
+    }
+
+    @Test
     void anUnusedPlanIsNamed(@TempDir Path spec) throws IOException {
         copyFromCheckout(spec, "", "models", "proof");
         Files.copy(spec.resolve("proof/RaftInduction.json"), spec.resolve("proof/MineInduction.json"));

@@ -26,6 +26,11 @@ import javax.lang.model.util.ElementFilter;
 final class Coverage {
     private static final String PACKAGE = "dev.checkedraft.core";
 
+    /** The bodies of the getters that the plans of released spec folders lack. The built-in plan proves them. */
+    private static final Map<String, String> LATER_GETTERS = Map.of(
+            "ServerCalls.entries(RaftNode,long,long)", "{ return node.raft.log().slice(first, last); }",
+            "ServerCalls.isCandidate(RaftNode)", "{ return node.raft.role() instanceof Role.Candidate; }");
+
     private final Source source;
     private final CodePlan plan;
 
@@ -127,7 +132,9 @@ final class Coverage {
         others.addAll(plan.assumed().keySet());
         methods.forEach((name, method) -> {
             if (!proved.contains(name) && !others.contains(name)) {
-                refuse(method, "is new: specify it in RaftCode.tla, and list it in proof/RaftCode.json");
+                if (!isUnchangedLaterGetter(name, method)) {
+                    refuse(method, "is new: specify it in RaftCode.tla, and list it in proof/RaftCode.json");
+                }
             } else if (!proved.contains(name) && takesNode(method)) {
                 refuse(method, "takes a node as an argument, so it must be one of the calls in proof/RaftCode.json");
             } else if (plan.assumed().containsKey(name)) {
@@ -147,6 +154,11 @@ final class Coverage {
             }
         }
         return reasons;
+    }
+
+    private boolean isUnchangedLaterGetter(String name, ExecutableElement method) {
+        String body = LATER_GETTERS.get(name);
+        return body != null && text(method).replaceAll("^[^{]*|\\s", "").equals(body.replace(" ", ""));
     }
 
     /** The components of a record, or the kinds of a sealed interface. */
