@@ -156,7 +156,8 @@ class SpecFolderTest {
         Files.writeString(plan, Files.readString(plan).replaceAll(".*\"(LogRange|IsCandidate)\".*", ""));
         Path module = spec.resolve("proof/RaftCode.tla");
         Files.writeString(module, Files.readString(module).replaceAll("(?m)^(LogRange|IsCandidateResult).*", ""));
-        assertExit(0, "HandedOut", raft("prove", "--spec=" + spec, "--module=RaftCode", "--list", "--action=HandedOut"));
+        assertExit(
+                0, "HandedOut", raft("prove", "--spec=" + spec, "--module=RaftCode", "--list", "--action=HandedOut"));
     }
 
     @Test

@@ -38,16 +38,15 @@ final class LateMessages {
             messages.computeIfAbsent(Situation.of(message, run.outline()), first -> new ArrayList<>())
                     .add(message);
         }
-        List<Map.Entry<Situation, List<Envelope>>> rarest = messages.entrySet().stream()
-                .sorted(Comparator.comparingInt(group -> tries.getOrDefault(group.getKey(), 0)))
-                .limit(ATTEMPTS)
-                .toList();
-        for (Map.Entry<Situation, List<Envelope>> group : rarest) {
-            Run longer = delivery.apply(Draws.any(group.getValue(), random));
+        List<Situation> rarest = new ArrayList<>(messages.keySet());
+        rarest.sort(Comparator.comparingInt(situation -> tries.getOrDefault(situation, 0)));
+        for (Situation situation : rarest.subList(0, Math.min(ATTEMPTS, rarest.size()))) {
+            Run longer = delivery.apply(Draws.any(messages.getOrDefault(situation, List.of()), random));
             boolean hasEffect = longer != null && (longer.changesServers || !longer.canContinue());
-            int count = tries.merge(group.getKey(), hasEffect ? 1 : IGNORED, Integer::sum);
+            int count = tries.getOrDefault(situation, 0) + (hasEffect ? 1 : IGNORED);
+            tries.put(situation, count);
             if (hasEffect) {
-                effective.add(group.getKey());
+                effective.add(situation);
             }
             if (hasEffect || (longer != null && count <= FEW_TRIES)) {
                 return longer;

@@ -13,6 +13,7 @@ import com.sun.source.tree.Tree;
 import com.sun.source.util.TreePath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import javax.lang.model.element.Element;
@@ -191,7 +192,7 @@ final class KernelInterface {
         for (TreePath node : sources.nodes()) {
             if (node.getLeaf() instanceof IdentifierTree name
                     && name.getName().equals(list.getSimpleName())
-                    && list.equals(sources.variable(name))) {
+                    && Objects.equals(list, sources.variable(name))) {
                 Tree use = present(node.getParentPath()).getLeaf();
                 boolean isCopy = use instanceof MethodInvocationTree
                         && sources.jdkSignature(use).equals("List.copyOf(Collection)");
