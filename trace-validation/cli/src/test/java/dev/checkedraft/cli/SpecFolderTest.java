@@ -157,7 +157,9 @@ class SpecFolderTest {
         Path module = spec.resolve("proof/RaftCode.tla");
         Files.writeString(module, Files.readString(module).replaceAll("(?m)^(LogRange|IsCandidateResult).*", ""));
         assertExit(
-                0, "HandedOut", raft("prove", "--spec=" + spec, "--module=RaftCode", "--list", "--action=HandedOut"));
+                0,
+                "ServerCalls.handedOut",
+                raft("prove", "--spec=" + spec, "--module=RaftCode", "--list", "--conjunct=HandedOut"));
     }
 
     @Test

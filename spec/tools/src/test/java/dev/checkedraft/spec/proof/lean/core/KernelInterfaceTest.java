@@ -27,7 +27,7 @@ class KernelInterfaceTest {
             new SourceEdit("Body.java", "interface Body {", """
                     interface Body {
                     TimeoutNow ORDER = new TimeoutNow(1, "a", "b");
-                    record Probe(long term) { public Probe(Node node) { this(node.term()); } }
+                    record Probe(Node node) { public Probe { node.disk.fence(); } }
                     static List<Body> orders() { return List.of(ORDER); }
                     static void fence(Controls kernel) { kernel.disk().fence(); }
                     """),
