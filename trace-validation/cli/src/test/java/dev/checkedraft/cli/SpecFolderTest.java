@@ -163,6 +163,15 @@ class SpecFolderTest {
     }
 
     @Test
+    void aReleasedCoreNeedNotHaveTheKernelsGetters() throws IOException {
+        Path core = SpecFiles.extractCore();
+        Path file = core.resolve("ServerCalls.java");
+        Files.writeString(
+                file, Files.readString(file).replaceAll("public static \\S+ (entries|isCandidate)\\([^}]*}", ""));
+        assertExit(0, "ServerCalls.handedOut", raft("prove", "--core=" + core, "--list", "--conjunct=HandedOut"));
+    }
+
+    @Test
     void anUnusedPlanIsNamed(@TempDir Path spec) throws IOException {
         copyFromCheckout(spec, "", "models", "proof");
         Files.copy(spec.resolve("proof/RaftInduction.json"), spec.resolve("proof/MineInduction.json"));

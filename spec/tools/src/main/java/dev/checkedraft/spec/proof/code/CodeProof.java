@@ -53,13 +53,13 @@ public final class CodeProof {
 
     private CodeProof(
             CodePlan plan, TranslatedSpec spec, Set<String> facts, int servers, Source source, List<String> policies) {
-        this.plan = plan;
+        this.plan = plan.withoutCallsOf(Coverage.absentLaterGetters(source));
         this.spec = spec;
         this.facts = facts;
         this.servers = servers;
         this.source = source;
         this.policies = policies;
-        coverage = new Coverage(source, plan);
+        coverage = new Coverage(source, this.plan);
     }
 
     /** The proof of the same statement for other sources. */

@@ -26,7 +26,7 @@ import javax.lang.model.util.ElementFilter;
 final class Coverage {
     private static final String PACKAGE = "dev.checkedraft.core";
 
-    /** The bodies of the getters that the plans of released spec folders lack. The built-in plan proves them. */
+    /** The bodies of the getters that released cores and their plans lack. The built-in plan proves them. */
     private static final Map<String, String> LATER_GETTERS = Map.of(
             "ServerCalls.entries(RaftNode,long,long)", "{ return node.raft.log().slice(first, last); }",
             "ServerCalls.isCandidate(RaftNode)", "{ return node.raft.role() instanceof Role.Candidate; }");
@@ -154,6 +154,17 @@ final class Coverage {
             }
         }
         return reasons;
+    }
+
+    /** The later getters that these sources do not declare, so that there is nothing to prove of them. */
+    static Set<String> absentLaterGetters(Source source) {
+        Set<String> absent = new HashSet<>(LATER_GETTERS.keySet());
+        for (TypeElement type : source.classes) {
+            for (ExecutableElement method : ElementFilter.methodsIn(type.getEnclosedElements())) {
+                absent.remove(Source.name(method));
+            }
+        }
+        return absent;
     }
 
     private boolean isUnchangedLaterGetter(String name, ExecutableElement method) {
