@@ -193,6 +193,19 @@ class VariantCheckTest {
         assertVerdict(Kind.UNDECIDED, "failed lemmas: TypeOK, Unled");
     }
 
+    /** The shipped corollaries follow from the other properties, but an edited one need not. */
+    @Test
+    @Tag("long") // loads TLC twice
+    void refutesAnEditedCorollaryAsEarlyAsAnyProperty() throws IOException {
+        String claim = "(\\A n \\in Server : role[n] = Leader => currentTerm[n] # 4) /\\";
+        edit("OneLeaderPerTerm ==", "OneLeaderPerTerm == " + claim);
+        VariantVerdict corollary = assertVerdict(Kind.VIOLATED, "OneLeaderPerTerm is violated");
+        edit(claim, "");
+        edit("LogMatching ==", "LogMatching == " + claim);
+        VariantVerdict property = assertVerdict(Kind.VIOLATED, "LogMatching is violated");
+        assertEquals(property.steps(), corollary.steps());
+    }
+
     @Test
     @Tag("long") // loads TLC
     void livenessInSpecIsRejectedWithOnePlace() throws IOException {
