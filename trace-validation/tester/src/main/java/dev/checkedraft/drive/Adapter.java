@@ -3,13 +3,12 @@ package dev.checkedraft.drive;
 import dev.checkedraft.schedule.Setup;
 import java.util.List;
 
-/** Connects one kind of implementation to a {@link ClusterRun}. It is reused across runs, and not thread-safe. */
+/** Connects a port or an existing implementation to a {@link ClusterRun}. Reused across runs; not thread-safe. */
 public interface Adapter {
-
     /** The reusable processes, one per node; empty if the nodes are objects in this JVM. */
     List<DrivenProcess> processes();
 
-    /** The names of the options that are enabled in a run with this setup. */
+    /** The names of the optional features, such as prevote, that are enabled in a run with this setup. */
     List<String> options(Setup setup);
 
     /**

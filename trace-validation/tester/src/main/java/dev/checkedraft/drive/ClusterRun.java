@@ -68,14 +68,14 @@ public final class ClusterRun implements Cluster {
     private final RunNetwork network;
     private final List<DrivenNode> nodes = new ArrayList<>();
     private final List<StepRecord> records = new ArrayList<>();
-    /** The record of the current step. */
+    /** The record of the current step; a placeholder before the first. */
     private StepRecord record = new StepRecord(0, new HealAll(), null);
     /** The highest step ID so far. */
     private int lastStepId = 0;
 
     private boolean isRecovering = false;
     /** The node that caused the first non-fatal finding; 0 if there is none. */
-    private int suspect = 0;
+    private int firstSuspectNode = 0;
 
     /** @param killsProcess decides for each crash whether it kills the process, or only stops the node within it */
     public ClusterRun(
@@ -111,7 +111,7 @@ public final class ClusterRun implements Cluster {
         try {
             processes.forEach(DrivenProcess::beginRun);
             adapter.start(this, fresh);
-            endIfOver();
+            endRunIfOver();
             scheduler.decide(this);
             finish(processes);
         } catch (RunEnded e) {
@@ -134,7 +134,7 @@ public final class ClusterRun implements Cluster {
         } finally {
             nodes.forEach(DrivenNode::stop);
         }
-        confirmFindings(processes);
+        checkForUnsolicitedOutput(processes);
         counts.checked.add(monitor.checked());
         counts.partlyValidated += checker.isTracing() && !checker.isValidating() ? 1 : 0;
         List<Conversation> conversations = processes.stream()
@@ -147,7 +147,7 @@ public final class ClusterRun implements Cluster {
 
     /** Finishes each node, and fails if one has written unsolicited output. */
     private void finish(List<DrivenProcess> processes) throws InterruptedException {
-        String last = context.activeNode();
+        String previouslyActive = context.activeNode();
         for (DrivenNode node : nodes) {
             context.setActiveNode(node.name);
             if (!processes.isEmpty()) {
@@ -155,13 +155,13 @@ public final class ClusterRun implements Cluster {
             }
             node.finish();
         }
-        context.setActiveNode(last);
+        context.setActiveNode(previouslyActive);
     }
 
-    /** Finds the real cause of a fatal failure. After a process failure, adds stderr and kills all processes. */
-    private Failure diagnose(Failure found, List<DrivenProcess> processes) throws InterruptedException {
+    /** Returns the failure or its real cause. If a process failed, attaches its stderr and kills all processes. */
+    private Failure diagnose(Failure original, List<DrivenProcess> processes) throws InterruptedException {
         int active = NodeIds.number(context.activeNode());
-        Failure failure = active > 0 ? node(active).confirm(found) : found;
+        Failure failure = active > 0 ? node(active).confirm(original) : original;
         if (active > 0 && failure.kind().isOfTheProcess() && !processes.isEmpty()) {
             failure = failure.with(processes.get(active - 1).lastWords());
             processes.forEach(DrivenProcess::kill);
@@ -178,9 +178,9 @@ public final class ClusterRun implements Cluster {
         }
     }
 
-    private void endIfOver() {
-        if (suspect == 0 && !findings.all().isEmpty()) {
-            suspect = NodeIds.number(context.activeNode());
+    private void endRunIfOver() {
+        if (firstSuspectNode == 0 && !findings.all().isEmpty()) {
+            firstSuspectNode = NodeIds.number(context.activeNode());
         }
         if (findings.isOver()) {
             throw new RunEnded();
@@ -188,16 +188,16 @@ public final class ClusterRun implements Cluster {
     }
 
     /** Unsolicited output misaligns a node's answers with its inputs, which invalidates all other findings. */
-    private void confirmFindings(List<DrivenProcess> processes) throws InterruptedException {
+    private void checkForUnsolicitedOutput(List<DrivenProcess> processes) throws InterruptedException {
         if (findings.all().isEmpty()) {
             return;
         }
         Failure last = findings.all().get(findings.all().size() - 1);
-        if (suspect > 0 && !last.kind().isOfTheProcess()) {
+        if (firstSuspectNode > 0 && !last.kind().isOfTheProcess()) {
             String active = context.activeNode();
-            context.setActiveNode(NodeIds.name(suspect));
+            context.setActiveNode(NodeIds.name(firstSuspectNode));
             last = diagnose(findings.all().get(0), processes);
-            context.setActiveNode(last.kind() == Failure.Kind.UNASKED ? NodeIds.name(suspect) : active);
+            context.setActiveNode(last.kind() == Failure.Kind.UNASKED ? NodeIds.name(firstSuspectNode) : active);
         }
         if (last.kind() == Failure.Kind.UNASKED) {
             findings.replaceAll(last);
@@ -206,7 +206,6 @@ public final class ClusterRun implements Cluster {
 
     // Called by nodes -------------------------------------------------------------------------------------------------
 
-    /** Adds the next node. */
     public void add(DrivenNode node) {
         nodes.add(node);
     }
@@ -248,7 +247,7 @@ public final class ClusterRun implements Cluster {
         answers.add(new StepAnswer(context.step(), answer));
     }
 
-    /** Sends a message; see {@link NetworkMessage}. */
+    /** Puts a message in flight. {@code described} is its form in the spec, and {@code payload} what is delivered. */
     public void send(int from, int to, MessageKind kind, PortMessage described, Object payload) {
         NetworkMessage message = new NetworkMessage(record.id, from, to, kind, described, payload);
         network.send(message);
@@ -259,16 +258,17 @@ public final class ClusterRun implements Cluster {
 
     @Override
     public boolean step(Decision decision) {
-        // A synthetic message caps an adapter's findings at "deviates", which only trace validation detects.
-        boolean capsGrade = input(decision) instanceof Send
+        // A synthetic message caps an existing implementation's later findings at "deviates". So send one only in
+        // a traced run, which can detect deviations, and only before the first finding.
+        boolean skipsSyntheticSend = input(decision) instanceof Send
                 && !adapter.isPort()
                 && !(checker.isTracing() && findings.all().isEmpty());
         // Generators skip timeouts of presumed leaders. A saved schedule may still contain them.
-        boolean isIgnored = input(decision) instanceof Timeout && !adapter.isPort() && leads(decision.node());
-        return level.includes(decision) && !capsGrade && !isIgnored && execute(linked(decision));
+        boolean skipsTimeout = input(decision) instanceof Timeout && !adapter.isPort() && leads(decision.node());
+        return level.includes(decision) && !skipsSyntheticSend && !skipsTimeout && execute(assignIdAndLink(decision));
     }
 
-    /** Stops all faults, and allows enough ticks to recover with any flow control and length of log. */
+    /** Runs the liveness check, with enough ticks to catch up the longest log under any flow control. */
     public void recover() {
         int longestLog = nodes.stream().mapToInt(DrivenNode::lastIndex).max().orElse(0);
         step(new Recover(30 * setup.maxElectionTimeout() + 2 * setup.heartbeatInterval() * longestLog));
@@ -296,7 +296,7 @@ public final class ClusterRun implements Cluster {
      * Assigns a decision the next step ID. A delivery is linked to the first message with the same content, so that
      * shrinking can remove the steps that resent it.
      */
-    private Item linked(Decision decision) {
+    private Item assignIdAndLink(Decision decision) {
         int id = ++lastStepId;
         MessageRef ref = input(decision) instanceof Deliver deliver ? deliver.message() : null;
         if (ref != null && adapter.hasOrderedLinks()) {
@@ -306,35 +306,35 @@ public final class ClusterRun implements Cluster {
         if (message == null) {
             return new Item(id, decision);
         }
-        NetworkMessage first = adapter.hasOrderedLinks() ? message : network.first(message);
+        NetworkMessage first = adapter.hasOrderedLinks() ? message : network.firstWithSameContent(message);
         if (!first.isInFlight()) {
-            // Otherwise the first message is delivered, and this one stays in flight.
+            // The step names the first copy, which is no longer in flight, so remove this copy in its place.
             links().land(message);
         }
         return new Item(id, decision.about(first.ref()), first.sentBy, first.ordinalInStep, decision);
     }
 
-    /** Executes a step, and returns whether it applied. */
+    /** Executes a step. Returns false if it is not applicable, such as the delivery of a message that was not sent. */
     public boolean execute(Item step) {
         lastStepId = Math.max(lastStepId, step.id());
         counts.lastDecision = isRecovering ? counts.lastDecision : step.id();
         Input input = input(step.decision());
+        // CrashWithin is only for existing implementations, and CrashDuring only for ports.
         if (adapter.isPort() ? step.decision() instanceof CrashWithin : step.decision() instanceof CrashDuring) {
             return false;
         }
-        List<Decision> parts = adapter.isPort() ? parts(step.decision()) : List.of();
+        List<Decision> parts = adapter.isPort() ? splitForPort(step.decision()) : List.of();
         if (!parts.isEmpty()) {
             return parts.stream().allMatch(part -> execute(new Item(step.id(), part)));
         }
         NetworkMessage message = network.find(step);
-        if (message == null
-                ? step.decision().message() != null
-                : !linksAllow(step.decision(), message, input != null)) {
+        boolean isMessageMissing = message == null && step.decision().message() != null;
+        if (isMessageMissing || (message != null && !linksAllow(step.decision(), message, input != null))) {
             return false;
         }
         Decision decision = message == null ? step.decision() : step.decision().about(message.ref());
-        int before = records.size();
-        context.beginStep(before + 1);
+        int stepsBefore = records.size();
+        context.beginStep(stepsBefore + 1);
         StepRecord stepRecord = new StepRecord(step.id(), decision, message);
         record = stepRecord;
         boolean applies = true;
@@ -342,22 +342,22 @@ public final class ClusterRun implements Cluster {
             applies = perform(decision, message);
         } finally {
             // If a recovery fails in a substep, its substeps replace it, so that they can be shrunk.
-            if ((applies || stepRecord.hasInput()) && records.size() == before) {
+            if ((applies || stepRecord.hasInput()) && records.size() == stepsBefore) {
                 records.add(stepRecord);
             }
         }
-        endIfOver();
+        endRunIfOver();
         return applies;
     }
 
     /** Whether partitions and link ordering permit this decision. */
-    private boolean linksAllow(Decision decision, NetworkMessage message, boolean arrives) {
-        return !(arrives && links().isCut(message.from(), message.to()))
+    private boolean linksAllow(Decision decision, NetworkMessage message, boolean isDelivery) {
+        return !(isDelivery && links().isCut(message.from(), message.to()))
                 && !(adapter.hasOrderedLinks() && (!message.isInFlight() || decision instanceof Duplicate));
     }
 
     /** Splits a decision that a port cannot execute in one step; empty for all others. */
-    private static List<Decision> parts(Decision decision) {
+    private static List<Decision> splitForPort(Decision decision) {
         CrashDuring crash = decision instanceof CrashDuring during ? during : null;
         if (input(decision) instanceof Append append) {
             Propose propose = new Propose(append.node(), append.value());
@@ -409,7 +409,7 @@ public final class ClusterRun implements Cluster {
         if (input instanceof Send send) {
             boolean applies = canSend(send) && node.canSendSlice(send.after());
             if (applies) {
-                node.sendSlice(slice(node, send));
+                node.sendSlice(syntheticAppendEntries(node, send));
             }
             return applies;
         } else if ((input instanceof ForPorts optional && !hasOption(requiredOption(optional)))
@@ -445,7 +445,7 @@ public final class ClusterRun implements Cluster {
      * Creates a synthetic AppendEntries that a correct leader could send: any slice of its log, with any commit index
      * up to its own. This exposes follower bugs that the implementation's own leader never triggers.
      */
-    private static AppendEntries slice(DrivenNode leader, Send send) {
+    private static AppendEntries syntheticAppendEntries(DrivenNode leader, Send send) {
         int after = (int) send.after();
         return new AppendEntries(
                 leader.currentTerm(),
@@ -457,26 +457,26 @@ public final class ClusterRun implements Cluster {
                 send.commit());
     }
 
-    /** Stops all faults, and checks that the cluster recovers. Its steps count as one unless one of them fails. */
+    /** Stops all faults, and checks that the cluster recovers. The substeps merge into one step unless one fails. */
     private void performRecovery(int ticks) {
-        int before = records.size();
+        int stepsBefore = records.size();
         StepRecord stepRecord = record;
         int idsBefore = lastStepId;
         int sentBefore = network.sent.size();
         // Schedules omit a port's optional-feature messages, so substeps could not reproduce this recovery.
         boolean isOneStep = adapter.isPort() && hasOptions();
         RecoveryCheck check = new RecoveryCheck(
-                this, adapter.isPort(), isOneStep ? this::performWithinStep : part -> execute(linked(part)));
+                this, adapter.isPort(), isOneStep ? this::performWithinStep : part -> execute(assignIdAndLink(part)));
         nodes.forEach(DrivenNode::endFaults);
         isRecovering = true;
         String stall = check.run(ticks);
         isRecovering = false;
-        records.subList(before, records.size()).clear();
+        records.subList(stepsBefore, records.size()).clear();
         record = stepRecord;
-        answers.replaceAll(each -> new StepAnswer(Math.min(each.step(), before + 1), each.answer()));
-        history.mergeSteps(before + 1);
-        checker.mergeSteps(before + 1);
-        context.beginStep(before + 1);
+        answers.replaceAll(each -> new StepAnswer(Math.min(each.step(), stepsBefore + 1), each.answer()));
+        history.mergeSteps(stepsBefore + 1);
+        checker.mergeSteps(stepsBefore + 1);
+        context.beginStep(stepsBefore + 1);
         // A replay may recover in a different number of substeps, so later steps must not refer to them.
         network.mergeSteps(sentBefore, stepRecord.id);
         lastStepId = idsBefore;
@@ -504,7 +504,7 @@ public final class ClusterRun implements Cluster {
     private void performWithinStep(Decision decision) {
         record.clear();
         perform(decision, network.find(new Item(0, decision)));
-        endIfOver();
+        endRunIfOver();
         record.clear();
     }
 
@@ -519,7 +519,7 @@ public final class ClusterRun implements Cluster {
         return nodes.get(number - 1);
     }
 
-    /** The voters whose reported logs are no more up to date than the candidate's. Only a search heuristic. */
+    /** The voters that could vote for a candidate, since their logs are no more up to date. Only a search heuristic. */
     public List<Integer> likelyVoters(int candidate) {
         DrivenNode self = node(candidate);
         Position last = Position.in(self.log(), self.log().size());
@@ -545,7 +545,8 @@ public final class ClusterRun implements Cluster {
 
     /** A node that lacks the last applied value but could probably win an election; 0 if there is none. */
     public int candidateWithoutLastValue() {
-        for (DrivenNode node : counts.describedLogs == 0 && !context.hasStates() ? List.<DrivenNode>of() : nodes) {
+        boolean areLogsUnknown = counts.describedLogs == 0 && !context.hasStates();
+        for (DrivenNode node : areLogsUnknown ? List.<DrivenNode>of() : nodes) {
             if (!node.isWitness()
                     && !monitor.machines.hasLastValue(node.log())
                     && node.voters()
@@ -572,7 +573,7 @@ public final class ClusterRun implements Cluster {
                 .orElse(null);
     }
 
-    /** The names of the options that nodes must enable at their start. */
+    /** The names of the optional features that nodes must enable at their start. */
     public List<String> enabledOptions() {
         Stream<String> members = hasOption(Extra.MEMBERS) ? Stream.of(Extra.MEMBERS.label()) : Stream.empty();
         return Stream.concat(members, options.stream()).toList();

@@ -5,7 +5,7 @@ import dev.checkedraft.schedule.Decision.CrashWithin;
 /**
  * A point between a node's disk writes at which a crash can be injected.
  *
- * @param kind equal for points at the same position in similar sequences of writes
+ * @param kind a key that groups similar points: those at the same position in similar sequences of writes
  * @param crash the decision that crashes the node there
  */
 public record CrashPoint(String kind, CrashWithin crash) {}

@@ -25,19 +25,19 @@ record Deviation(
         Advice advice,
         @Nullable NetworkMessage arriving) {
     Failure toFailure(SpecChecker checker, RunHistory history, int step) {
-        NetworkMessage handled = handled();
+        NetworkMessage handled = handledMessage();
         boolean isSnapshot = handled != null && handled.isSnapshot();
-        Function<SentMessage, String> location = sent -> "step "
+        Function<SentMessage, String> whereSent = sent -> "step "
                 + checker.stepOf(
                         (int) Math.min(sent.sentAt().line(), checker.events().size() - 1));
         String reason = advice.reason();
         List<String> details = new ArrayList<>(advice.before());
         if (reason == null) {
-            // The spec merges equal messages and expands snapshots, so prefer the network's record.
+            // The spec cannot tell equal messages apart and sees a snapshot as entries, so cite the real message.
             details.addAll(explanation.details(
-                    handled == null ? location : sent -> "step " + history.stepOf(handled),
+                    handled == null ? whereSent : sent -> "step " + history.stepOf(handled),
                     sent -> isSnapshot ? String.valueOf(handled) : sent.text()));
-            details.addAll(explanation.alternatives(location));
+            details.addAll(explanation.alternatives(whereSent));
         }
         details.addAll(advice.after());
         String text = event.node() + " " + event.action().label() + (isSnapshot ? ", of a snapshot: " : ": ")
@@ -48,15 +48,15 @@ record Deviation(
     }
 
     /** The network message that the event handles; null if it is unknown. */
-    private @Nullable NetworkMessage handled() {
+    private @Nullable NetworkMessage handledMessage() {
         NetworkMessage message = arriving;
-        PortMessage msg = new PortMessage(Objects.requireNonNullElse(event.msg(), Map.of()));
-        if (msg.isNone() || message == null || event.action().isSend()) {
+        PortMessage traced = new PortMessage(Objects.requireNonNullElse(event.msg(), Map.of()));
+        if (traced.isNone() || message == null || event.action().isSend()) {
             return null;
         }
         boolean matches = NodeIds.name(message.to()).equals(event.node())
-                && msg.type().equals(message.message().type())
-                && msg.from().equals(message.message().from());
+                && traced.type().equals(message.message().type())
+                && traced.from().equals(message.message().from());
         return matches ? message : null;
     }
 }

@@ -36,7 +36,7 @@ public abstract class DrivenNode implements NodeView {
      * Handles an input. Returns false if the input is not applicable in the node's state.
      *
      * @param message the delivered message; null for other inputs
-     * @param decision the input, or a crash during it. The run then calls {@link #crash} if the node is up
+     * @param decision the input, or a crash during it. After a crash, the run calls {@link #crash} if the node is up
      */
     protected abstract boolean handle(Input input, @Nullable NetworkMessage message, Decision decision);
 
@@ -45,7 +45,7 @@ public abstract class DrivenNode implements NodeView {
         return true;
     }
 
-    /** Sends an AppendEntries as if this leader had created it. */
+    /** Sends a synthetic AppendEntries with a range ("slice") of this leader's log, as if the leader created it. */
     protected abstract void sendSlice(AppendEntries slice);
 
     /** Called when a message from this node is delivered, or its last copy is dropped. */
@@ -63,7 +63,7 @@ public abstract class DrivenNode implements NodeView {
     /** Called after the last step of a run that has not failed. */
     protected abstract void finish() throws InterruptedException;
 
-    /** Called after the node has caused a failure. Returns that failure, or its real cause. */
+    /** Called after the node has caused a failure. Returns that failure, or its real cause: unsolicited output. */
     protected Failure confirm(Failure failure) throws InterruptedException {
         return failure;
     }

@@ -19,9 +19,11 @@ public final class DrivenProcess implements AutoCloseable {
 
     private final String node;
     private final Pipe.Launcher launcher;
+    /** The timeout for each answer. */
     private final Duration patience;
+
     private volatile @Nullable Pipe pipe = null;
-    private boolean isFresh = true;
+    private boolean awaitsFirstInput = true;
     private long launches = 0;
     private final List<Conversation> conversations = new ArrayList<>();
 
@@ -38,19 +40,13 @@ public final class DrivenProcess implements AutoCloseable {
                 .toList();
     }
 
-    /** Prepares for a new run. */
     void beginRun() {
         conversations.clear();
     }
 
-    /**
-     * Ensures that there is a process.
-     *
-     * @param newProcess whether to replace a running process
-     * @return whether the process is new
-     */
-    public boolean ensureProcess(boolean newProcess) {
-        if (newProcess) {
+    /** Launches a process if none is running, or if {@code replaceRunning} is set. Returns whether it launched one. */
+    public boolean ensureProcess(boolean replaceRunning) {
+        if (replaceRunning) {
             kill();
         }
         boolean isNew = pipe == null;
@@ -63,7 +59,7 @@ public final class DrivenProcess implements AutoCloseable {
                         Failure.Kind.NOT_STARTED,
                         "cannot be started: " + JsonFields.shorten(String.valueOf(e.getMessage())));
             }
-            isFresh = true;
+            awaitsFirstInput = true;
         }
         if (isNew || conversations.isEmpty()) {
             conversations.add(new Conversation(node, new ArrayList<>(), new ArrayList<>()));
@@ -76,27 +72,26 @@ public final class DrivenProcess implements AutoCloseable {
         return launches;
     }
 
-    /** Sends an input, and returns the answer. */
     public String ask(String line) {
         Pipe current = pipe;
         if (current == null) {
             // Another thread has stopped the test and killed all processes.
             throw new RunAborted(Failure.Kind.DIED, "was killed because the test was stopped");
         }
-        Duration wait = isFresh && patience.compareTo(STARTUP_TIMEOUT) < 0 ? STARTUP_TIMEOUT : patience;
-        isFresh = false;
+        Duration timeout = awaitsFirstInput && patience.compareTo(STARTUP_TIMEOUT) < 0 ? STARTUP_TIMEOUT : patience;
+        awaitsFirstInput = false;
         Conversation latest = conversations.get(conversations.size() - 1);
         latest.inputs().add(line);
         try {
-            String answer = current.ask(line, wait);
+            String answer = current.ask(line, timeout);
             latest.answers().add(answer);
             return answer;
         } catch (PortException e) {
             // An earlier process answered in this run, so the command works and the server failed to restart.
-            boolean restarts = e.kind() == Failure.Kind.NOT_STARTED
+            boolean failedToRestart = e.kind() == Failure.Kind.NOT_STARTED
                     && conversations.stream()
                             .anyMatch(earlier -> !earlier.answers().isEmpty());
-            throw new RunAborted(restarts ? Failure.Kind.DIED : e.kind(), e.getMessage());
+            throw new RunAborted(failedToRestart ? Failure.Kind.DIED : e.kind(), e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RunAborted(Failure.Kind.DIED, "was interrupted");
@@ -138,7 +133,7 @@ public final class DrivenProcess implements AutoCloseable {
         return pipe instanceof PortProcess;
     }
 
-    /** Whether there is no process, or {@link Pipe#isExhausted} holds. */
+    /** Whether there is no process, or it plays back a transcript and has reached the end. */
     boolean isExhausted() {
         Pipe current = pipe;
         return current == null || current.isExhausted();

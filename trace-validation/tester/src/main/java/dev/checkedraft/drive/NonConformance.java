@@ -2,7 +2,7 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Failure;
 
-/** Thrown to end a run that does not conform. */
+/** Thrown to end a run with a complete {@link Failure}. A {@link RunAborted} still lacks the node and the step. */
 public final class NonConformance extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -26,6 +26,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * The liveness check. It stops all faults, and then requires the cluster to elect a leader, commit one proposal on all
  * voters, and quiesce. An existing implementation may omit the no-op, drop some proposals and ignore non-voters. A port
  * must also catch up every node, before and after the proposal, and serve a read.
+ *
+ * <p>A message normally takes one tick, which may exceed an existing implementation's RPC timeout. So before a stall is
+ * reported, such an implementation gets a <i>fast-network period</i> with instant delivery.
  */
 final class RecoveryCheck {
     private static final String VALUE = "recovered";
@@ -33,27 +36,24 @@ final class RecoveryCheck {
     /** A stall report lists message types that were sent at least this often on one link. */
     private static final int MIN_REPEATS = 5;
 
-    private static final int MAX_SHOWN = 4;
+    private static final int MAX_REPEATS_SHOWN = 4;
 
     /** The extra message hops per tick in the fast-network period: enough for two RPCs. */
     private static final int FAST_HOPS = 3;
 
-    private static final int FAST_TIMEOUTS = 10;
+    private static final int FAST_PERIOD_ELECTION_TIMEOUTS = 10;
     /** Bounds memory use in the fast-network period, in case each heartbeat starts an endless exchange. */
     private static final int MAX_FAST_MESSAGES = 20_000;
 
     private final ClusterRun run;
     private final boolean isPort;
+    /** Executes each decision, and observes it in order to explain a stall. */
     private final StallDiagnosis steps;
 
-    /** The highest term when the faults ended. */
-    private long firstTerm = 0;
-
-    /** The number of messages that were sent before the faults ended. */
-    private int firstMessage = 0;
-
-    /** The number of messages sent before the fast-network period. */
-    private int slowMessages = 0;
+    // The highest term, and the number of messages sent, when the faults ended.
+    private long termAtStart = 0;
+    private int sentAtStart = 0;
+    private int sentBeforeFastPeriod = 0;
 
     private int proposals = 0;
     /** The term of the leader that got the last proposal, and its last index before that. */
@@ -61,14 +61,13 @@ final class RecoveryCheck {
 
     private int proposedAfter = 0;
 
-    /** @param steps executes a decision */
-    RecoveryCheck(ClusterRun run, boolean isPort, Consumer<Decision> steps) {
+    RecoveryCheck(ClusterRun run, boolean isPort, Consumer<Decision> executor) {
         this.run = run;
         this.isPort = isPort;
-        this.steps = new StallDiagnosis(run, steps);
+        this.steps = new StallDiagnosis(run, executor);
     }
 
-    /** Describes the progress still missing after this many ticks; null if the cluster recovered. */
+    /** Runs the check for this many ticks. Returns a description of the missing progress; null if there is none. */
     @Nullable
     String run(int ticks) {
         for (NetworkMessage message : List.copyOf(run.links().inFlight())) {
@@ -78,8 +77,8 @@ final class RecoveryCheck {
         }
         ProgressCheck progress = new ProgressCheck(run, steps);
         progress.endFaults();
-        firstTerm = highestTerm();
-        firstMessage = run.messages().size();
+        termAtStart = highestTerm();
+        sentAtStart = run.messages().size();
         String missing = isPort ? progress.settle(ticks, "after the last fault") : null;
         if (missing == null) {
             missing = run.context.hasStates() ? commitProposal(progress, ticks) : applyProposal(progress, ticks);
@@ -98,22 +97,22 @@ final class RecoveryCheck {
         boolean isOpaque =
                 Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
         List<String> lines = new ArrayList<>(isPort || !isOpaque ? steps.explain(leader()) : List.of());
-        if (!isPort && highestTerm() > firstTerm + 1) {
-            lines.add("since the last fault, the highest term increased from " + firstTerm + " to " + highestTerm());
+        if (!isPort && highestTerm() > termAtStart + 1) {
+            lines.add("since the last fault, the highest term increased from " + termAtStart + " to " + highestTerm());
         }
         for (int node = 1; !isPort && node <= run.setup().nodes(); node++) {
-            lines.add(
-                    "at the end, " + NodeIds.name(node) + ": " + (run.isUp(node) ? state(run.node(node)) : "stopped"));
+            lines.add("at the end, " + NodeIds.name(node) + ": "
+                    + (run.isUp(node) ? describeState(run.node(node)) : "stopped"));
         }
         lines.addAll(repeatedMessages());
         return lines;
     }
 
-    /** The last message of each type that keeps being resent on a link, lagging nodes first. */
+    /** The last message of each type that keeps being resent late in the check, lagging nodes first. */
     private List<String> repeatedMessages() {
         List<NetworkMessage> all = run.messages();
         Map<List<Object>, List<NetworkMessage>> byLinkAndKind = new LinkedHashMap<>();
-        for (NetworkMessage message : all.subList((firstMessage + all.size()) / 2, all.size())) {
+        for (NetworkMessage message : all.subList((sentAtStart + all.size()) / 2, all.size())) {
             byLinkAndKind
                     .computeIfAbsent(List.of(message.from(), message.to(), message.kind()), first -> new ArrayList<>())
                     .add(message);
@@ -123,7 +122,7 @@ final class RecoveryCheck {
                 .map(messages -> messages.get(messages.size() - 1))
                 .sorted(Comparator.comparingLong(
                         last -> Math.min(run.commitIndex(last.from()), run.commitIndex(last.to()))))
-                .limit(MAX_SHOWN)
+                .limit(MAX_REPEATS_SHOWN)
                 .map(last -> "repeatedly: " + NodeIds.name(last.to()) + " receives " + last)
                 .toList();
     }
@@ -135,7 +134,7 @@ final class RecoveryCheck {
                 .orElse(0);
     }
 
-    private String state(DrivenNode node) {
+    private String describeState(DrivenNode node) {
         return (node.leads() ? "leader of term " : "term ") + node.currentTerm() + ", commitIndex " + node.commitIndex()
                 + ", log of " + Plurals.of(node.lastIndex(), "entries")
                 + (run.hasOption(Extra.MEMBERS) ? ", voters " + node.voters() : "");
@@ -151,15 +150,15 @@ final class RecoveryCheck {
     private @Nullable String commitProposal(ProgressCheck progress, int ticks) {
         // An existing implementation may append a proposal later; a port accepts or rejects it at once.
         int retryTicks = isPort ? 1 : run.setup().maxElectionTimeout();
-        int next = 0;
+        int nextProposalTick = 0;
         String missing = "there is no leader";
         for (int tick = 0; shouldContinue(tick, ticks); tick++) {
             int leader = leader();
-            if (leader > 0 && tick >= next && acceptedIndex(run.node(leader)) == 0) {
+            if (leader > 0 && tick >= nextProposalTick && acceptedIndex(run.node(leader)) == 0) {
                 proposals++;
                 proposedTerm = run.currentTerm(leader);
                 proposedAfter = run.lastIndex(leader);
-                next = tick + retryTicks;
+                nextProposalTick = tick + retryTicks;
                 steps.accept(new Propose(leader, VALUE));
             }
             missing = leader() == 0 ? "there is no leader" : missingCommit(run.node(leader()));
@@ -167,7 +166,7 @@ final class RecoveryCheck {
                 return null;
             }
             if (!isPort && leader() == 0) {
-                drift(tick, ticks);
+                driftClocks(tick, ticks);
             }
             round(progress, tick, ticks);
             String flood = progress.flood();
@@ -179,14 +178,14 @@ final class RecoveryCheck {
     }
 
     /**
-     * A message normally takes one tick, which may exceed an existing implementation's RPC timeout. So before a stall
-     * is reported, it gets a fast-network period with instant delivery, unless its transcript ends first.
+     * Whether time is left: the regular {@code ticks}, then any fast-network period, unless a transcript ends first.
      */
     private boolean shouldContinue(int tick, int ticks) {
-        int more = FAST_TIMEOUTS * run.setup().maxElectionTimeout();
-        slowMessages = tick <= ticks ? run.messages().size() : slowMessages;
-        boolean isOverBudget = tick >= ticks + more || run.messages().size() > slowMessages + MAX_FAST_MESSAGES;
-        return tick < ticks || (!isPort && ticks >= more && !isOverBudget && !run.isExhausted());
+        int fastTicks = FAST_PERIOD_ELECTION_TIMEOUTS * run.setup().maxElectionTimeout();
+        sentBeforeFastPeriod = tick <= ticks ? run.messages().size() : sentBeforeFastPeriod;
+        boolean isOverBudget =
+                tick >= ticks + fastTicks || run.messages().size() > sentBeforeFastPeriod + MAX_FAST_MESSAGES;
+        return tick < ticks || (!isPort && ticks >= fastTicks && !isOverBudget && !run.isExhausted());
     }
 
     private void round(ProgressCheck progress, int tick, int ticks) {
@@ -197,36 +196,33 @@ final class RecoveryCheck {
     }
 
     /** Simulates clock drift, which resolves split votes even with a fixed election timeout. */
-    private void drift(int tick, int ticks) {
+    private void driftClocks(int tick, int ticks) {
         if (tick > ticks / 3 && tick % 3 == 0) {
-            steps.accept(new Tick(1
-                    + tick
-                            / (4 * run.setup().maxElectionTimeout())
-                            % run.setup().nodes()));
+            // One node gets an extra tick. The nodes take turns, for four election timeouts each.
+            int turn = tick / (4 * run.setup().maxElectionTimeout());
+            steps.accept(new Tick(1 + turn % run.setup().nodes()));
         }
     }
 
     /** For nodes that report no state: periodically proposes to all of them, until all apply a new value. */
     private @Nullable String applyProposal(ProgressCheck progress, int ticks) {
         StateMachineCheck machines = run.monitor.machines;
-        long before = machines.lastValueIndex();
-        long index = 0;
+        long lastValueAtStart = machines.lastValueIndex();
+        long appliedAt = 0;
         String missing = "";
         for (int tick = 0; shouldContinue(tick, ticks); tick++) {
-            for (int node = 1;
-                    tick % run.setup().minElectionTimeout() == 0
-                            && node <= run.setup().nodes();
-                    node++) {
+            boolean isProposalDue = tick % run.setup().minElectionTimeout() == 0;
+            for (int node = 1; isProposalDue && node <= run.setup().nodes(); node++) {
                 steps.accept(new Propose(node, VALUE));
             }
-            if (index == 0) {
-                drift(tick, ticks);
+            if (appliedAt == 0) {
+                driftClocks(tick, ticks);
             }
             round(progress, tick, ticks);
-            if (index == 0 && machines.lastValueIndex() > before && machines.isLastValue(VALUE)) {
-                index = machines.lastValueIndex();
+            if (appliedAt == 0 && machines.lastValueIndex() > lastValueAtStart && machines.isLastValue(VALUE)) {
+                appliedAt = machines.lastValueIndex();
             }
-            String lagging = index == 0 ? "no server applies a new value" : missingValue(index);
+            String lagging = appliedAt == 0 ? "no server applies a new value" : missingValue(appliedAt);
             String flood = progress.flood();
             if (lagging == null || flood != null) {
                 return flood;
@@ -250,22 +246,20 @@ final class RecoveryCheck {
     /** The index at which a leader has appended the proposal; 0 if it has not. */
     private int acceptedIndex(DrivenNode leader) {
         long term = leader.currentTerm();
+        // Search the entries after this index. A leader of a later term may have the proposal anywhere in its log.
         int after =
                 term == proposedTerm ? proposedAfter : term > proposedTerm && proposals > 0 ? 0 : leader.lastIndex();
         // A faulty leader may be in term 0, or have truncated its log.
-        boolean mayHave = term > 0 && after <= leader.lastIndex();
-        int found =
-                mayHave ? leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE)) : -1;
-        return found < 0 ? 0 : after + found + 1;
+        boolean inRange = term > 0 && after <= leader.lastIndex();
+        int offset =
+                inRange ? leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE)) : -1;
+        return offset < 0 ? 0 : after + offset + 1;
     }
 
     private @Nullable String missingCommit(DrivenNode leader) {
         int index = acceptedIndex(leader);
         if (index == 0) {
-            boolean hasSent = run
-                    .messages()
-                    .subList(firstMessage, run.messages().size())
-                    .stream()
+            boolean hasSent = run.messages().subList(sentAtStart, run.messages().size()).stream()
                     .map(message -> message.description)
                     .anyMatch(description -> description != null
                             && description.entries().contains(new Entry(leader.currentTerm(), VALUE)));

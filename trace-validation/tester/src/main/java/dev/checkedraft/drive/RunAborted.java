@@ -22,12 +22,11 @@ public final class RunAborted extends RuntimeException {
         return new RunAborted(Failure.Kind.MISBEHAVED, text);
     }
 
-    /** Creates the exception for a malformed answer. */
-    public static RunAborted malformed(String input, ProtocolException why, String answer) {
+    public static RunAborted malformed(String input, ProtocolException cause, String answer) {
         return new RunAborted(
                 Failure.Kind.MALFORMED,
                 "gave an invalid answer to"
-                        + " " + JsonFields.shorten(input, 60) + ": " + why.getMessage() + "; the answer was "
+                        + " " + JsonFields.shorten(input, 60) + ": " + cause.getMessage() + "; the answer was "
                         + JsonFields.shorten(answer, 60));
     }
 

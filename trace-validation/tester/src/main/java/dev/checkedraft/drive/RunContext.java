@@ -43,17 +43,17 @@ public final class RunContext {
         return activeNode;
     }
 
-    /** A failure at the current step. */
+    /** Creates the exception for a failure at the current step. The caller throws it, or records its failure. */
     public NonConformance failed(Failure.Kind kind, String text) {
         return failed(kind, text, List.of());
     }
 
-    /** A failure of the node that received the last input. */
+    /** Creates the exception for a failure of the active node, whose name is put before the text. */
     public NonConformance failed(RunAborted aborted, String... details) {
         return failed(aborted.kind(), activeNode + " " + aborted.getMessage(), List.of(details));
     }
 
-    /** A failure at the current step, with more lines of explanation. */
+    /** Creates the exception for a failure at the current step, with more lines of explanation. */
     public NonConformance failed(Failure.Kind kind, String text, List<String> details) {
         return new NonConformance(new Failure(kind, step, text, details));
     }

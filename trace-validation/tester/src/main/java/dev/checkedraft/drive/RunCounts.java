@@ -31,17 +31,17 @@ public final class RunCounts {
     public boolean hasAppliedValue = false;
     /** The number of timer-driven heartbeats. */
     public long heartbeats = 0;
-    /** The nodes' protocol version; 0 if none has started. */
+    /** The nodes' protocol version: 1 or 2 for a port, 3 for an existing implementation, 0 if none has started. */
     public int protocol = 0;
     /** Whether the adapter reports no states, which disables trace validation. */
     public boolean lacksStates = false;
-    /** The numbers of messages and log writes that the adapter has described. */
+    /** The messages that the adapter has described in terms of the spec. */
     public long describedMessages = 0;
-
+    /** The log changes that the adapter has described. */
     public long describedLogs = 0;
-    /** The coverage of the safety checks. */
+    /** How many elections, commits, applied values and reads the safety checks could and could not verify. */
     public final Checked checked = new Checked();
-    /** How often each option was used. */
+    /** How often each optional feature was used. */
     public final Map<Extra, Integer> optionUses = new EnumMap<>(Extra.class);
     /** The election timeouts that elapsed through ticks alone, in order. */
     public final List<ElapsedTimeout> timeouts = new ArrayList<>();

@@ -20,7 +20,7 @@ public final class RunFindings {
     private Grade gradeCap = Grade.LOSES_DATA;
 
     /**
-     * @param known the names of findings that the user accepts
+     * @param known the names of the findings that the user accepts with {@code --known}; all others are "unknown"
      * @param stopsRun selects the findings that end the run. Data loss always does, unless it is known
      */
     public RunFindings(Set<String> known, Predicate<Failure> stopsRun) {
@@ -29,21 +29,22 @@ public final class RunFindings {
     }
 
     /** Adds a non-fatal finding. */
-    public void add(Failure found) {
-        Failure failure = found;
-        if (failure.isAtLeast(Grade.UNSAFE) && failure.grade() != gradeCap && failure.isAtLeast(gradeCap)) {
-            isOver |= isUnknownLoss(failure);
+    public void add(Failure original) {
+        Failure failure = original;
+        boolean exceedsCap = failure.grade() != gradeCap && failure.isAtLeast(gradeCap);
+        if (failure.isAtLeast(Grade.UNSAFE) && exceedsCap) {
+            isOver |= isUnknownDataLoss(failure);
             failure = failure.graded(gradeCap)
                     .named(failure.name() + Failure.AFTER_SEND)
                     .with(List.of("The grade is capped because this run includes a synthesized message."));
         }
-        isOver |= isUnknownLoss(failure) || stopsRun.test(failure);
+        isOver |= isUnknownDataLoss(failure) || stopsRun.test(failure);
         if (all.stream().noneMatch(failure::isSameFinding)) {
             all.add(failure);
         }
     }
 
-    private boolean isUnknownLoss(Failure failure) {
+    private boolean isUnknownDataLoss(Failure failure) {
         return failure.isAtLeast(Grade.LOSES_DATA) && !failure.isAmong(known);
     }
 
@@ -53,7 +54,10 @@ public final class RunFindings {
         isOver = true;
     }
 
-    /** Replaces all findings with their real cause. If only that cause is known, the run is undecided. */
+    /**
+     * Replaces all findings with the unsolicited output that caused them. If the user accepts that cause, but not all
+     * of the replaced findings, the run is undecided.
+     */
     void replaceAll(Failure cause) {
         List<String> unreliable =
                 unknown().stream().map(Failure::name).distinct().toList();
@@ -72,11 +76,10 @@ public final class RunFindings {
     }
 
     /** Moves the findings of all later steps to this step, and regenerates their text. */
-    void mergeSteps(int number, UnaryOperator<Failure> reword) {
-        all.replaceAll(failure -> failure.step() > number ? reword.apply(failure.at(number)) : failure);
+    void mergeSteps(int step, UnaryOperator<Failure> reword) {
+        all.replaceAll(failure -> failure.step() > step ? reword.apply(failure.at(step)) : failure);
     }
 
-    /** Whether the run ends early. */
     public boolean isOver() {
         return isOver;
     }

@@ -20,29 +20,27 @@ final class RunNetwork {
     private record Origin(int step, MessageKind kind, int to) {}
 
     private final Map<Origin, List<NetworkMessage>> byOrigin = new HashMap<>();
-    /** The first message sent with each content. */
-    private final Map<Object, NetworkMessage> first = new HashMap<>();
+    private final Map<Object, NetworkMessage> firstByContent = new HashMap<>();
 
     RunNetwork(int nodes) {
         links = new Network<>(nodes, Network.ALL);
     }
 
-    /** Puts a message in flight. */
     void send(NetworkMessage message) {
         links.send(message);
         sent.add(message);
-        attribute(message, message.sentBy);
-        first.putIfAbsent(message.content(), message);
+        attributeToStep(message, message.sentBy);
+        firstByContent.putIfAbsent(message.content(), message);
     }
 
     /** Attributes the messages from this position in {@link #sent} onward to one step. */
     void mergeSteps(int from, int step) {
         List<NetworkMessage> messages = sent.subList(from, sent.size());
         messages.forEach(message -> byOrigin.remove(new Origin(message.sentBy, message.kind(), message.to())));
-        messages.forEach(message -> attribute(message, step));
+        messages.forEach(message -> attributeToStep(message, step));
     }
 
-    private void attribute(NetworkMessage message, int step) {
+    private void attributeToStep(NetworkMessage message, int step) {
         List<NetworkMessage> siblings =
                 byOrigin.computeIfAbsent(new Origin(step, message.kind(), message.to()), origin -> new ArrayList<>());
         message.sentBy = step;
@@ -50,12 +48,11 @@ final class RunNetwork {
         siblings.add(message);
     }
 
-    /** The first message with the same content; it is equivalent to this one. */
-    NetworkMessage first(NetworkMessage message) {
-        return first.getOrDefault(message.content(), message);
+    NetworkMessage firstWithSameContent(NetworkMessage message) {
+        return firstByContent.getOrDefault(message.content(), message);
     }
 
-    /** The message that a step refers to; null if there is none, or it was not sent. */
+    /** The message that a step refers to, by its sending step if that is known; null if there is no such message. */
     @Nullable
     NetworkMessage find(Item step) {
         MessageRef ref = step.decision().message();
@@ -67,7 +64,6 @@ final class RunNetwork {
         return step.ordinal() < siblings.size() ? siblings.get(step.ordinal()) : null;
     }
 
-    /** Drops the matching in-flight messages. */
     void drop(Predicate<NetworkMessage> filter) {
         links.inFlight().stream().filter(filter).toList().forEach(links::lose);
     }

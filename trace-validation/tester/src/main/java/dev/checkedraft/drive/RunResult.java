@@ -47,11 +47,12 @@ public record RunResult(
         return lines().stream().map(StepRecord.Line::text).toList();
     }
 
+    /** The steps, formatted for a report. */
     public List<StepRecord.Line> lines() {
-        Map<Integer, Integer> firstArrivals = new HashMap<>();
-        history().duplicateDeliveries().forEach((event, first) -> firstArrivals.put(event.step(), first));
+        Map<Integer, Integer> firstDeliverySteps = new HashMap<>();
+        history().duplicateDeliveries().forEach((event, first) -> firstDeliverySteps.put(event.step(), first));
         return IntStream.range(0, records.size())
-                .mapToObj(k -> records.get(k).line(firstArrivals.getOrDefault(k + 1, 0)))
+                .mapToObj(k -> records.get(k).line(firstDeliverySteps.getOrDefault(k + 1, 0)))
                 .toList();
     }
 
@@ -77,7 +78,6 @@ public record RunResult(
                 context);
     }
 
-    /** A copy with a different failure. */
     public RunResult with(@Nullable Failure other) {
         return new RunResult(schedule, records, other, checker, conversations, answers, counts, context);
     }

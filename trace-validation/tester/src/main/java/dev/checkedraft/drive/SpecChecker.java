@@ -28,7 +28,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * For a port, validation ends there. For an existing implementation, it resumes from the reported state.
  */
 public final class SpecChecker implements TraceSink {
-    /** Validation ends after this many unknown divergences, since each is expensive. */
+    /** Validation ends after this many divergences that the user has not listed as known, since each is expensive. */
     private static final int MAX_DIVERGENCES = 12;
 
     /** The spec that steps are checked against. */
@@ -52,19 +52,17 @@ public final class SpecChecker implements TraceSink {
 
     private @Nullable TraceHeader header = null;
 
-    /** Supplies protocol-specific hints for a divergence. */
+    /** Supplies hints for a divergence, which differ between ports and existing implementations. */
     private BiFunction<Divergence, Explanation, Advice> advisor = (divergence, explanation) -> Advice.NONE;
 
     /** The reported divergences, kept so that their text can be regenerated when steps are renumbered. */
     private final List<Deviation> deviations = new ArrayList<>();
 
-    /** The coverage up to the last time that validation resumed. */
+    /** The spec coverage up to the last time that validation resumed after a divergence. */
     private Evidence earlierEvidence = Evidence.NONE;
 
     private final List<TraceEvent> events = new ArrayList<>();
-
-    /** For each event, the number of its step. */
-    private final List<Integer> steps = new ArrayList<>();
+    private final List<Integer> eventSteps = new ArrayList<>();
 
     public SpecChecker(Spec spec, RunContext context) {
         this.spec = spec;
@@ -85,7 +83,7 @@ public final class SpecChecker implements TraceSink {
         divergences = new DivergenceLog(findings.known());
     }
 
-    /** Whether events are recorded. Recording outlasts validation, so that the whole run can be rendered. */
+    /** Whether events are recorded. Recording goes on after validation ends, so that reports show the whole run. */
     public boolean isTracing() {
         return isEnabled() && context.hasStates();
     }
@@ -100,12 +98,11 @@ public final class SpecChecker implements TraceSink {
     }
 
     /**
-     * Runs a tracing action or step check, if tracing is on. A failure ends validation, but not the run.
-     *
-     * @return whether the check was completed
+     * Runs a tracing action or step check if tracing is on. Returns whether it ran to completion. A failure ends
+     * validation, but not the run.
      */
     public boolean check(Runnable check) {
-        return checked(() -> {
+        return checkAndGet(() -> {
                     check.run();
                     return true;
                 })
@@ -113,7 +110,7 @@ public final class SpecChecker implements TraceSink {
     }
 
     /** Like {@link #check}, for a check with a result. Returns null if it was not completed. */
-    public <T> @Nullable T checked(Supplier<@Nullable T> check) {
+    public <T> @Nullable T checkAndGet(Supplier<@Nullable T> check) {
         try {
             return isTracing() ? check.get() : null;
         } catch (RunAborted e) {
@@ -147,8 +144,8 @@ public final class SpecChecker implements TraceSink {
         return header;
     }
 
-    public void setAdvisor(BiFunction<Divergence, Explanation, Advice> function) {
-        advisor = function;
+    public void setAdvisor(BiFunction<Divergence, Explanation, Advice> newAdvisor) {
+        advisor = newAdvisor;
     }
 
     /** Whether only steps of Raft.tla are accepted. */
@@ -165,10 +162,9 @@ public final class SpecChecker implements TraceSink {
     }
 
     /** Attributes the events and findings of all later steps to this one. */
-    void mergeSteps(int number) {
-        steps.replaceAll(later -> Math.min(later, number));
-
-        findings.mergeSteps(number, this::renumbered);
+    void mergeSteps(int step) {
+        eventSteps.replaceAll(later -> Math.min(later, step));
+        findings.mergeSteps(step, this::renumbered);
     }
 
     /** All events of the run, including one that is not a step of the spec. */
@@ -178,12 +174,12 @@ public final class SpecChecker implements TraceSink {
 
     /** For each event, the number of its step. */
     public List<Integer> eventSteps() {
-        return steps;
+        return eventSteps;
     }
 
-    /** The step to which an event belongs. */
+    /** The number of the step that the event at this position in {@link #events()} belongs to. */
     public int stepOf(int event) {
-        return steps.get(event);
+        return eventSteps.get(event);
     }
 
     public Evidence evidence() {
@@ -203,7 +199,7 @@ public final class SpecChecker implements TraceSink {
                     event.node() + " reported an event that is invalid in the trace format: " + e.getMessage());
         }
         events.add(event);
-        steps.add(context.step());
+        eventSteps.add(context.step());
         DivergenceLog log = divergences;
         while (!accepted && isValidating) {
             if (log != null && validator().verdict() instanceof Verdict.Diverged diverged) {
@@ -220,13 +216,13 @@ public final class SpecChecker implements TraceSink {
     /** Reports a divergence, unless an earlier one may have caused it. Returns whether validation has resumed. */
     private boolean resume(TraceEvent event, Verdict.Diverged diverged, DivergenceLog log) {
         boolean isNew = log.add(diverged.divergence());
-        List<Finding> all = log.findings();
-        Finding last = all.get(all.size() - 1);
+        List<Finding> logged = log.findings();
+        Finding last = logged.get(logged.size() - 1);
         if ((isNew || last.isKnown())
-                && findings.all().stream().noneMatch(found -> found.name().equals(last.name()))) {
+                && findings.all().stream().noneMatch(failure -> failure.name().equals(last.name()))) {
             findings.add(failure(event, diverged));
         }
-        long unknown = all.stream().filter(finding -> !finding.isKnown()).count();
+        long unknown = logged.stream().filter(finding -> !finding.isKnown()).count();
         isValidating = !findings.isOver() && unknown < MAX_DIVERGENCES;
         if (!isValidating) {
             return false;
@@ -241,7 +237,7 @@ public final class SpecChecker implements TraceSink {
             Divergence divergence = diverged.divergence();
             Explanation explanation = Explanation.ofCompleteTrace(divergence);
             Advice advice = isStrict() && event.action().raft() == null
-                    ? Advice.instead(
+                    ? Advice.replacingReason(
                             "Raft.tla has no such step; to check against AnyRaft.tla instead, omit --strict", List.of())
                     : advisor.apply(divergence, explanation);
             Deviation deviation = new Deviation(event, explanation, advice, context.history.arriving());

@@ -14,54 +14,53 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Observes a cluster's recovery after all faults have ended, to explain a stall. */
+/** Explains why a cluster stalls in the {@link RecoveryCheck}, whose decisions it observes and passes on. */
 final class StallDiagnosis implements Consumer<Decision> {
     private final ClusterRun cluster;
-    private final Consumer<Decision> steps;
+    private final Consumer<Decision> executor;
 
     /** The nodes that started an election, for each round of ticks with an election. */
-    private final Map<Integer, Set<Integer>> elections = new HashMap<>();
+    private final Map<Integer, Set<Integer>> candidatesByRound = new HashMap<>();
 
     private int round = 0;
 
-    /** @param steps executes a decision */
-    StallDiagnosis(ClusterRun cluster, Consumer<Decision> steps) {
+    StallDiagnosis(ClusterRun cluster, Consumer<Decision> executor) {
         this.cluster = cluster;
-        this.steps = steps;
+        this.executor = executor;
     }
 
     @Override
     public void accept(Decision decision) {
         if (!(decision instanceof Tick tick)) {
-            steps.accept(decision);
+            executor.accept(decision);
             return;
         }
         round += tick.node() == 1 ? 1 : 0;
         long term = cluster.currentTerm(tick.node());
-        steps.accept(decision);
+        executor.accept(decision);
         if (cluster.currentTerm(tick.node()) > term) {
-            elections.computeIfAbsent(round, first -> new TreeSet<>()).add(tick.node());
+            candidatesByRound.computeIfAbsent(round, first -> new TreeSet<>()).add(tick.node());
         }
     }
 
     /**
      * Explains in one line why the cluster makes no progress; empty if the reason is unclear.
      *
-     * @param leader the only leader; 0 if there is none
+     * @param leader the leader of the highest term; 0 if there is none
      */
     List<String> explain(int leader) {
-        String why = leader == 0 ? noLeader() : lagging(leader);
+        String why = leader == 0 ? explainNoLeader() : explainLaggingNode(leader);
         return why.isEmpty() ? List.of() : List.of("likely: " + why);
     }
 
-    private String noLeader() {
-        if (elections.isEmpty()) {
+    private String explainNoLeader() {
+        if (candidatesByRound.isEmpty()) {
             return "no node started an election: a tick must start one when the timeout has elapsed";
         }
         Set<Integer> candidates = new TreeSet<>();
-        elections.values().forEach(candidates::addAll);
-        int count = elections.size();
-        if (candidates.size() > 1 && elections.values().stream().allMatch(candidates::equals)) {
+        candidatesByRound.values().forEach(candidates::addAll);
+        int count = candidatesByRound.size();
+        if (candidates.size() > 1 && candidatesByRound.values().stream().allMatch(candidates::equals)) {
             return names(candidates) + " started elections at the same tick " + count
                     + " times: timeouts must differ between nodes and terms";
         }
@@ -73,32 +72,34 @@ final class StallDiagnosis implements Consumer<Decision> {
                         + " started none";
     }
 
-    private String lagging(int leader) {
+    private String explainLaggingNode(int leader) {
         for (int node = 1; node <= cluster.setup().nodes(); node++) {
             if (!cluster.haveSameLog(node, leader)) {
-                return compareSent(leader, node);
+                return explainLastAppendEntries(leader, node);
             }
         }
         return "";
     }
 
     /** Compares the last entries that the leader has sent to a node with the node's log. */
-    private String compareSent(int leader, int node) {
-        String pair = NodeIds.name(leader) + " sends " + NodeIds.name(node);
+    private String explainLastAppendEntries(int leader, int node) {
+        String prefix = NodeIds.name(leader) + " sends " + NodeIds.name(node);
         for (int k = cluster.messages().size() - 1; k >= 0; k--) {
             NetworkMessage message = cluster.messages().get(k);
             if (message.kind() == MessageKind.APPEND_ENTRIES && message.from() == leader && message.to() == node) {
                 ReportedMessage request = message.description;
-                long before = request == null ? 0 : Math.max(0, request.logIndex());
-                long last = before + (request == null ? 0 : request.entries().size());
+                long prevLogIndex = request == null ? 0 : Math.max(0, request.logIndex());
+                long lastSent =
+                        prevLogIndex + (request == null ? 0 : request.entries().size());
                 int lastIndex = cluster.lastIndex(node);
-                return before > lastIndex
-                        ? pair + " entries after index " + before + ", but its log ends at " + lastIndex
-                                + ": a rejection must lower nextIndex"
-                        : last <= lastIndex
-                                ? pair + " only entries that it already has, up to index " + last
-                                        + ": a success must raise matchIndex and nextIndex"
-                                : "";
+                if (prevLogIndex > lastIndex) {
+                    return prefix + " entries after index " + prevLogIndex + ", but its log ends at " + lastIndex
+                            + ": a rejection must lower nextIndex";
+                } else if (lastSent <= lastIndex) {
+                    return prefix + " only entries that it already has, up to index " + lastSent
+                            + ": a success must raise matchIndex and nextIndex";
+                }
+                return "";
             }
         }
         return NodeIds.name(leader) + " has sent " + NodeIds.name(node) + " no AppendEntries";

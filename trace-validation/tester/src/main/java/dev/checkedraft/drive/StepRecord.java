@@ -31,12 +31,11 @@ public final class StepRecord {
         this.message = message;
     }
 
-    /** Adds descriptions of effects. */
     public void add(Supplier<List<String>> descriptions) {
         effects.add(descriptions);
     }
 
-    /** Registers the source of the step's crash points. Only its first input with effects can be interrupted. */
+    /** Registers a function that lists the step's crash points. Only its node's first input with effects counts. */
     public void offerCrashPoints(int node, Function<Decision.Input, List<CrashPoint>> points) {
         if (!hasCrashPoints && decision.node() == node) {
             hasCrashPoints = true;
@@ -44,14 +43,13 @@ public final class StepRecord {
         }
     }
 
-    /** The write boundaries within this step. */
+    /** The points between this step's disk writes at which a crash can be injected. */
     public List<CrashPoint> crashPoints() {
         return decision instanceof Decision.Input input && !(input instanceof Decision.Append)
                 ? crashPoints.apply(input)
                 : List.of();
     }
 
-    /** Forgets all effects. */
     void clear() {
         effects.clear();
     }
@@ -75,7 +73,7 @@ public final class StepRecord {
      * A formatted step.
      *
      * @param isIdle whether it is a tick without any effect
-     * @param nativeMessage the payload of its message, if the adapter did not describe that; otherwise empty
+     * @param nativeMessage the raw form of the step's message, if the adapter did not describe it; otherwise empty
      */
     public record Line(String text, boolean isIdle, String nativeMessage) {}
 
@@ -86,16 +84,17 @@ public final class StepRecord {
      */
     Line line(int firstArrival) {
         boolean isDuplicate = message != null && firstArrival > 0;
-        String what = DecisionText.of(decision, isDuplicate ? message + " again, as in step " + firstArrival : message);
-        List<String> done =
+        String heading =
+                DecisionText.of(decision, isDuplicate ? message + " again, as in step " + firstArrival : message);
+        List<String> effectTexts =
                 effects.stream().flatMap(effect -> effect.get().stream()).toList();
         return new Line(
-                done.isEmpty() ? what : what + ": " + String.join("; ", done),
-                done.isEmpty() && decision instanceof Decision.Tick,
+                effectTexts.isEmpty() ? heading : heading + ": " + String.join("; ", effectTexts),
+                effectTexts.isEmpty() && decision instanceof Decision.Tick,
                 message != null && message.message().isNone() ? String.valueOf(message.payload) : "");
     }
 
-    /** The step as part of a schedule. */
+    /** The step as an item of a schedule, linked to the step that sent its message. */
     Item item() {
         return new Item(
                 id,

@@ -17,13 +17,13 @@ import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Adds hints to divergences that an adapter can cause by reporting too many or too few steps. A hint is given only if
- * the trace is consistent with that mistake, so that it does not distract from a real bug.
+ * Adds hints to the report of a divergence from the spec, in case the adapter caused it by reporting too many or too
+ * few steps. A hint is given only if the trace fits that mistake, so that it does not distract from a real bug.
  */
 final class AdapterHints {
-    private static final String CHECK = "check your port: ";
+    private static final String PREFIX = "check your port: ";
 
-    private static final String HANDLES = CHECK
+    private static final String QUEUED_MESSAGES_HINT = PREFIX
             + "if the server queues messages before handling them, report {\"handles\":X} before the effects of each";
 
     private final SpecChecker checker;
@@ -36,15 +36,15 @@ final class AdapterHints {
         this.explanation = explanation;
     }
 
-    /** The hints for the checker's last event. */
+    /** The hints for a divergence at the checker's last event. */
     static Advice advise(SpecChecker checker, Divergence divergence, Explanation explanation) {
         AdapterHints advisor = new AdapterHints(checker, divergence, explanation);
         if (!advisor.changesLogAtStart()) {
             return new Advice(null, List.of(), advisor.hints());
         }
-        String likely = "likely: " + divergence.event().node()
+        String likelyCause = "likely: " + divergence.event().node()
                 + " changes the log on disk while it starts, before any message has arrived";
-        return new Advice(null, List.of(likely), List.of());
+        return new Advice(null, List.of(likelyCause), List.of());
     }
 
     private boolean differsIn(String field) {
@@ -67,11 +67,11 @@ final class AdapterHints {
 
     private List<String> hints() {
         ReportedMessage msg = eventMessage(event);
-        ReportedMessage sent = sent(event);
+        ReportedMessage sent = sentMessage(event);
         boolean isIgnore = event.action() == TraceAction.IGNORE;
         List<String> hints = new ArrayList<>();
         if (isIgnore && differsIn("votedFor") && hasUnanswered(event.node(), this::isFromVotedCandidate)) {
-            hints.add(CHECK
+            hints.add(PREFIX
                     + "a vote must be in the step that handles the request. If the request arrived earlier, report"
                     + " {\"handles\":X} before the vote");
         }
@@ -85,7 +85,7 @@ final class AdapterHints {
                 && msg != null
                 && hasUnanswered(msg.from(), request -> mayAnswer(msg, request));
         if (appendsLate || answersLate || wasAnsweredLate) {
-            hints.add(HANDLES);
+            hints.add(QUEUED_MESSAGES_HINT);
         }
         boolean writesNothing = event.action() == TraceAction.HANDLE_APPEND_ENTRIES
                 && differsIn("log")
@@ -93,11 +93,11 @@ final class AdapterHints {
                 && msg != null
                 && !msg.isSnapshot();
         if (appendsLate || writesNothing) {
-            hints.add(CHECK + "if the server has the entries in memory, and writes them after further messages, report"
+            hints.add(PREFIX + "if the server has the entries in memory, and writes them after further messages, report"
                     + " them as log in the state that ends this step");
         }
-        if (event.action() == TraceAction.SEND_APPEND_ENTRIES && msg != null && msg.lastIndex() > tracedLength()) {
-            hints.add(CHECK + "a leader may send entries before it writes them. If this one has them in memory, report"
+        if (event.action() == TraceAction.SEND_APPEND_ENTRIES && msg != null && msg.lastIndex() > tracedLogLength()) {
+            hints.add(PREFIX + "a leader may send entries before it writes them. If this one has them in memory, report"
                     + " them as log in a state in \"did\", before the message");
         }
         return hints;
@@ -112,7 +112,7 @@ final class AdapterHints {
         return message == null ? null : message.between("", event.node());
     }
 
-    private static @Nullable ReportedMessage sent(TraceEvent event) {
+    private static @Nullable ReportedMessage sentMessage(TraceEvent event) {
         TraceMessage kind = event.action().sends();
         ReportedMessage request = eventMessage(event);
         return kind == null || event.sent() == null
@@ -136,22 +136,22 @@ final class AdapterHints {
         for (int k = events.size() - 2; k >= 0; k--) {
             TraceEvent earlier = events.get(k);
             ReportedMessage request = eventMessage(earlier);
-            ReportedMessage response = sent(earlier);
+            ReportedMessage response = sentMessage(earlier);
             if (!earlier.node().equals(node) || earlier.action().isSend()) {
                 continue;
             } else if (earlier.action() == TraceAction.RESTART) {
                 return false;
             }
-            boolean waits = response == null || (response.accepts() && response.matchIndex() == 0);
-            if (request != null && !request.isResponse() && waits && matches.test(request)) {
+            // A success with matchIndex 0 may be the placeholder from StepEvents.traceMissingResponse.
+            boolean lacksResponse = response == null || (response.accepts() && response.matchIndex() == 0);
+            if (request != null && !request.isResponse() && lacksResponse && matches.test(request)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** The server's log length according to the trace. */
-    private long tracedLength() {
+    private long tracedLogLength() {
         ServerView view = checker.validator().server(event.node());
         return view == null ? Long.MAX_VALUE : view.lastIndex();
     }

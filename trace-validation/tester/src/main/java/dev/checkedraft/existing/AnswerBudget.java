@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A token bucket that limits the total output of one server incarnation. A run retains every record and message, so
+ * A token bucket that limits a server's total output between two restarts. A run retains every record and message, so
  * individually valid answers could still exhaust memory. Correct implementations stay far below the limit.
  */
 final class AnswerBudget {
@@ -44,12 +44,12 @@ final class AnswerBudget {
         }
     }
 
-    private static ProtocolException exceeded(int initial, String what, int perInput) {
+    private static ProtocolException exceeded(int initial, String unit, int perInput) {
         return new ProtocolException(String.format(
                 Locale.ROOT,
                 "too many writes or sends: the limit is %,d %s in total, plus %,d per input",
                 initial,
-                what,
+                unit,
                 perInput));
     }
 }

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Parses an adapter's answers (protocol version 3): {@code {"did":[...],"state":{...}}}. The implementation's native
- * messages and records are kept as opaque text.
+ * Parses an adapter's answers, {@code {"did":[effects],"state":{...}}}, as specified in docs/ADAPTERS.md. The
+ * implementation's native messages and disk records are kept as opaque text.
  */
 final class AnswerParser {
     /** The fields whose values are kept as text. */
@@ -38,10 +38,10 @@ final class AnswerParser {
     private final List<String> servers;
 
     /** The text of the last state. The next one is often the same, and then need not be parsed. */
-    private String stateText = "";
+    private String lastStateText = "";
 
-    /** The last line, if it had no effects. Most ticks get the same answer, which need not be parsed again. */
-    private String idleLine = "";
+    /** The last answer if it had no effects; else empty. Most ticks repeat it, and need not be parsed again. */
+    private String lastIdleLine = "";
 
     private StateFields state = new StateFields();
     private List<Entry> firstLog = List.of();
@@ -57,22 +57,22 @@ final class AnswerParser {
         return state;
     }
 
-    /** The log that came with the last state. */
+    /** The log that came with the last state. It is only used as the initial log, after the server's first start. */
     List<Entry> firstLog() {
         return firstLog;
     }
 
-    /** Whether any state so far has declared the server a witness. */
+    /** Whether any state so far has declared the server a witness, which stores no values. */
     boolean isWitness() {
         return isWitness;
     }
 
     /** Parses an answer and appends its effects to {@code effects}. */
     void read(String line, Deeds effects) throws ProtocolException {
-        if (line.equals(idleLine)) {
+        if (line.equals(lastIdleLine)) {
             return;
         }
-        idleLine = "";
+        lastIdleLine = "";
         StateFields before = state;
         boolean hasEffects = false;
         try (JsonParser json = PortJson.parser(line)) {
@@ -100,14 +100,14 @@ final class AnswerParser {
                                 + "; an answer has the fields \"did\" and \"state\"");
                 }
             }
-            if (!hasState && !stateText.isEmpty()) {
+            if (!hasState && !lastStateText.isEmpty()) {
                 throw new ProtocolException("the response has no \"state\" field, but the previous one did");
             }
             if (json.nextToken() != null) {
                 throw new ProtocolException("unexpected text after the JSON value");
             }
             RpcResponses.correctTerms(effects.recorded(), before, state);
-            idleLine = hasEffects ? "" : line;
+            lastIdleLine = hasEffects ? "" : line;
         } catch (IOException e) {
             throw PortJson.notJson(e);
         }
@@ -115,47 +115,47 @@ final class AnswerParser {
 
     private void readState(JsonParser json, String line) throws IOException, ProtocolException {
         String text = PortJson.text(json, line);
-        if (!text.equals(stateText)) {
+        if (!text.equals(lastStateText)) {
             JsonFields fields = JsonFields.of(PortJson.read(text), "state");
             firstLog = fields.has("log") ? fields.logChange("log").entries() : List.of();
             isWitness |= fields.isTrue("witness");
-            state = state(fields);
-            stateText = text;
+            state = parseState(fields);
+            lastStateText = text;
         }
     }
 
-    private StateFields state(JsonFields fields) throws ProtocolException {
+    private StateFields parseState(JsonFields fields) throws ProtocolException {
         fields.only(
                 List.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "voters", "log", "witness"));
-        StateFields read = new StateFields();
+        StateFields parsed = new StateFields();
         // Once a server has reported a field, it must keep reporting it.
         Predicate<String> isRequired = field -> fields.has(field) || state.map().containsKey(field);
         if (isRequired.test("currentTerm")) {
-            read.currentTerm(fields.number("currentTerm", 0));
+            parsed.currentTerm(fields.number("currentTerm", 0));
         }
         if (isRequired.test("role")) {
-            read.role(fields.oneOf("role", StateField.ROLES));
+            parsed.role(fields.oneOf("role", StateField.ROLES));
         }
         if (isRequired.test("commitIndex")) {
-            read.commitIndex(fields.number("commitIndex", 0));
+            parsed.commitIndex(fields.number("commitIndex", 0));
         }
         if (fields.has("votedFor")) {
-            read.votedFor(server(fields, "votedFor"));
+            parsed.votedFor(serverOrNull(fields, "votedFor"));
         }
         if (fields.has("matchIndex")) {
             JsonFields indexes = fields.object("matchIndex").only(servers);
-            Map<String, Long> matches = new LinkedHashMap<>();
-            for (String other : indexes.names()) {
-                if (!other.equals(node)) {
-                    matches.put(other, indexes.number(other, 0));
+            Map<String, Long> matchIndex = new LinkedHashMap<>();
+            for (String peer : indexes.names()) {
+                if (!peer.equals(node)) {
+                    matchIndex.put(peer, indexes.number(peer, 0));
                 }
             }
-            read.matchIndex(matches);
+            parsed.matchIndex(matchIndex);
         }
-        return fields.has("voters") ? read.voters(fields.voters("voters")) : read;
+        return fields.has("voters") ? parsed.voters(fields.voters("voters")) : parsed;
     }
 
-    private @Nullable String server(JsonFields fields, String name) throws ProtocolException {
+    private @Nullable String serverOrNull(JsonFields fields, String name) throws ProtocolException {
         return fields.stringOrNull(name) == null ? null : fields.oneOf(name, servers);
     }
 
@@ -166,10 +166,10 @@ final class AnswerParser {
         if (json.currentToken() != JsonToken.START_ARRAY) {
             throw new ProtocolException("\"did\" must be an array");
         }
-        int k = 0;
+        int count = 0;
         int messages = 0;
-        for (; json.nextToken() != JsonToken.END_ARRAY; k++) {
-            String path = "did[" + k + "]";
+        for (; json.nextToken() != JsonToken.END_ARRAY; count++) {
+            String path = "did[" + count + "]";
             if (json.currentToken() != JsonToken.START_OBJECT) {
                 throw new ProtocolException(path + " must be an object");
             }
@@ -180,7 +180,7 @@ final class AnswerParser {
                 readEffect(effect, path, effects);
             }
         }
-        return k > 0;
+        return count > 0;
     }
 
     private void readEffect(JsonFields effect, String path, Deeds effects) throws ProtocolException {
@@ -220,8 +220,8 @@ final class AnswerParser {
             effects.add(
                     new Deeds.Told(event, read.string("value"), read.has("index") ? read.number("index", 0) : null));
         } else if (effect.has("state")) {
-            JsonFields between = effect.only(List.of("state")).object("state");
-            effects.stepped(between.has("log") ? state(between).log(between.logChange("log")) : state(between));
+            JsonFields step = effect.only(List.of("state")).object("state");
+            effects.stepped(step.has("log") ? parseState(step).log(step.logChange("log")) : parseState(step));
         } else if (effect.has("stop")) {
             if (effect.only(List.of("stop")).flag("stop")) {
                 effects.ended();
@@ -232,6 +232,7 @@ final class AnswerParser {
         }
     }
 
+    /** Parses the rest of a write. Its {@code "is"} field describes the Raft state that the record changes. */
     private void readWrite(JsonFields effect, Deeds.Written written) throws ProtocolException {
         written.text = effect.has("text") ? effect.string("text") : "";
         if (effect.has("file")) {
@@ -246,7 +247,7 @@ final class AnswerParser {
             written.commitIndex(description.number("commitIndex", 0));
         }
         if (description.has("currentTerm") || description.has("votedFor")) {
-            written.term(description.number("currentTerm", 0), server(description, "votedFor"));
+            written.term(description.number("currentTerm", 0), serverOrNull(description, "votedFor"));
         }
         if (description.has("snapshot")) {
             JsonFields snapshot = description.object("snapshot").only(List.of("index", "term"));

@@ -14,8 +14,8 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Records the effects of a {@link RaftServer} in order: writes, fsyncs, sends and applied entries. A simulated crash
- * may follow any of them.
+ * Records the effects ("deeds") of a {@link RaftServer} in order: writes, fsyncs, sends and applied entries. A
+ * simulated crash may follow any of them.
  *
  * <p>Messages and disk records are the implementation's native objects, and are passed back to it unchanged. The
  * adapter describes each of them in terms of the trace format.
@@ -27,7 +27,7 @@ public final class Deeds {
     /** An fsync of one file, or of all files if {@code file} is null. */
     record Synced(@Nullable String file) implements Deed {}
 
-    /** The boundary between two spec steps. */
+    /** The boundary between two spec steps, with the server's state after the first. */
     record Stepped(StateFields state) implements Deed {}
 
     /** The log has changed in memory. A later record writes the change. */
@@ -42,7 +42,7 @@ public final class Deeds {
     /** The state machine skipped an index that no snapshot covers. */
     record Skipped(long index) implements Deed {}
 
-    /** A read event, with the read index if there is one. */
+    /** An event of a client's read, with the read's ID and, if reported, its read index. */
     record Told(TraceAction event, String read, @Nullable Long index) implements Deed {}
 
     /** The server has shut itself down. */
@@ -62,12 +62,12 @@ public final class Deeds {
         /** For an RPC response, the request's term until {@link RpcResponses} has applied it; otherwise 0. */
         long requestTerm = 0;
 
-        /** Whether to notify the sender once the message has arrived or was lost, and whether that was done. */
+        /** Whether the sender has asked to be notified when the message arrives or is lost. */
         final boolean notifiesSender;
 
         boolean isSenderNotified = false;
 
-        /** Only if the sender reports no state: see {@link StateEstimate}. */
+        /** The kind and sender's term as guessed by {@link StateEstimate}. Set only if the sender reports no state. */
         @Nullable
         MessageKind estimatedKind = null;
 
@@ -293,13 +293,13 @@ public final class Deeds {
         effects.add(effect);
     }
 
-    /** The state after the first of several steps; {@code last} if there was only one. */
-    StateFields firstState(StateFields last) {
+    /** The state after the first of several recorded steps; {@code finalState} if there was only one step. */
+    StateFields firstState(StateFields finalState) {
         return effects.stream()
                 .filter(Stepped.class::isInstance)
                 .map(effect -> ((Stepped) effect).state)
                 .findFirst()
-                .orElse(last);
+                .orElse(finalState);
     }
 
     /** All effects since the last {@link #take}. */

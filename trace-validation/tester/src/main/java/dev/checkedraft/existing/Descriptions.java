@@ -8,7 +8,7 @@ import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 import java.util.Map;
 
-/** Converts an adapter's message descriptions, the {@code "is"} field of a send, to trace fields. */
+/** Converts an adapter's description of a sent message (the JSON field {@code "is"}) to the fields of a trace event. */
 final class Descriptions {
     private Descriptions() {}
 
@@ -52,6 +52,7 @@ final class Descriptions {
                 description.number("leaderCommit", 0));
     }
 
+    /** Converts a parsed description back to trace fields. */
     static MessageFields fields(ReportedMessage m) {
         return switch (m.kind()) {
             case REQUEST_VOTE -> MessageFields.requestVote(m.term(), m.from(), m.to(), m.logIndex(), m.logTerm());

@@ -16,13 +16,17 @@ import java.util.List;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Routes a server's effects: writes to its disk, messages to the network, and client results to the checks. */
+/**
+ * Carries out the effects ({@link Deed}s) that a server of an existing implementation reported for one input. Writes
+ * and fsyncs go to its simulated disk, messages to the network, and applied values and read results to the safety
+ * checks.
+ */
 record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, ReceivedMessages received) {
     /**
      * The input that caused the effects.
      *
      * @param message the delivered message; null for other inputs
-     * @param handlesDeferred whether the server also handled messages that it had queued
+     * @param handlesDeferred whether the server also handled messages that it had received earlier and queued
      * @param committedBefore the server's commit index before the input
      */
     record Trigger(@Nullable Sent message, boolean handlesDeferred, long committedBefore) {
@@ -32,23 +36,23 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         }
     }
 
-    /** Applied values are compared with the log after all writes, and reads with all applied values. */
+    /** Makes three passes, so that applied values are checked after all writes, and reads after all applied values. */
     void process(List<Deed> effects, Trigger trigger) {
-        writeAndSend(effects, trigger);
-        effects.forEach(effect -> apply(effect, trigger));
-        effects.forEach(this::answerRead);
+        performWritesAndSends(effects, trigger);
+        effects.forEach(effect -> updateStateMachine(effect, trigger));
+        effects.forEach(this::checkReadResult);
     }
 
-    private void writeAndSend(List<Deed> effects, Trigger trigger) {
+    private void performWritesAndSends(List<Deed> effects, Trigger trigger) {
         ReportedMessage handled = trigger.description();
-        int[] unsynced = new int[effects.size()];
+        int[] unsyncedAfter = new int[effects.size()];
         for (int k = 0; k < effects.size(); k++) {
             Deed effect = effects.get(k);
             if (effect instanceof Sent sent) {
                 transmit(sent, handled, trigger);
-            } else if (effect instanceof Deeds.Handles earlier) {
-                handled = received.find(earlier);
-            } else if (!disk.fits(effect)) {
+            } else if (effect instanceof Deeds.Handles queued) {
+                handled = received.descriptionOf(queued);
+            } else if (!disk.leavesNoGap(effect)) {
                 run.monitor.onLogGap(node);
             }
             run.counts.describedLogs += Step.changesLog(effect) ? 1 : 0;
@@ -58,14 +62,18 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
             } else if (effect instanceof Deeds.Synced synced) {
                 run.history.synced(synced.file(), disk.isSynced());
             }
-            unsynced[k] = disk.unsynced();
+            unsyncedAfter[k] = disk.unsyncedCount();
         }
-        run.record().offerCrashPoints(node.number, decision -> WriteBoundaries.of(decision, effects, unsynced));
+        run.record().offerCrashPoints(node.number, input -> WriteBoundaries.crashPoints(input, effects, unsyncedAfter));
     }
 
     /**
-     * Sends a message. Schedules know only four message kinds, so a heartbeat counts as an AppendEntries. An undescribed
-     * message counts as a RequestVote, or as its response if a message triggered it.
+     * Puts a message on the network. Schedules select messages by Raft's four message kinds, so a heartbeat counts as
+     * an AppendEntries. A message that the adapter has not described gets the kind that {@link StateEstimate} guessed.
+     * If there is no guess, it counts as a RequestVoteResponse if the input was a message, and otherwise as a
+     * RequestVote.
+     *
+     * @param handled the message that the server is handling; null if there is none, or it is not described
      */
     private void transmit(Sent sent, @Nullable ReportedMessage handled, Trigger trigger) {
         ReportedMessage description = sent.description;
@@ -88,7 +96,7 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         }
     }
 
-    private void apply(Deed effect, Trigger trigger) {
+    private void updateStateMachine(Deed effect, Trigger trigger) {
         if (effect instanceof Written written && written.snapshotIndex > 0) {
             recordSnapshot(written.snapshotIndex, trigger);
         } else if (effect instanceof Deeds.Skipped skipped) {
@@ -98,33 +106,40 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
             run.counts.applied++;
             run.counts.hasAppliedValue |= !applied.value().isEmpty();
             run.history.applied(applied.index(), applied.value());
-            String problem = run.monitor.onApply(node, applied.index(), applied.value());
+            String mildProblem = run.monitor.onApply(node, applied.index(), applied.value());
+            // The monitor records data loss itself. A milder problem, such as a gap in the applied indexes, is a
+            // finding only if no unreported snapshot can explain it.
             boolean mayHideSnapshots = !run.context.hasStates() && run.monitor.machines.snapshots.areEnabled();
-            if (problem != null && run.checker.isEnabled() && !mayHideSnapshots) {
-                RunAborted cause = new RunAborted(Failure.Kind.APPLIED, problem);
+            if (mildProblem != null && run.checker.isEnabled() && !mayHideSnapshots) {
+                RunAborted cause = new RunAborted(Failure.Kind.APPLIED, mildProblem);
                 run.findings.add(run.context.failed(cause).failure());
             }
         }
     }
 
-    /** Only an initial or received snapshot can supply entries. A server's own has just those that it has applied. */
+    /**
+     * Tells the state machine check how far a written snapshot lets the server skip entries. Only a snapshot that it
+     * started with or received counts: one that it took itself holds only entries that it has already applied.
+     */
     private void recordSnapshot(long lastIndex, Trigger trigger) {
         SnapshotBounds snapshots = run.monitor.machines.snapshots;
         ReportedMessage input = trigger.description();
-        boolean isExternal = run.context.step() == 0 || (input != null && input.hasEntries() && input.logIndex() == 0);
-        long end = isExternal ? lastIndex : Math.min(lastIndex, snapshots.maxReceived(node.number));
+        boolean isInitial = run.context.step() == 0;
+        boolean isReceived = input != null && input.hasEntries() && input.logIndex() == 0;
+        long skipUpTo = isInitial || isReceived ? lastIndex : Math.min(lastIndex, snapshots.maxReceived(node.number));
         snapshots.enable();
-        snapshots.onPersist(node.number, end);
-        if (end > 0 && (trigger.message != null || trigger.handlesDeferred)) {
-            run.monitor.machines.onSnapshotInstall(node.number, end, trigger.committedBefore);
+        snapshots.onPersist(node.number, skipUpTo);
+        if (skipUpTo > 0 && (trigger.message != null || trigger.handlesDeferred)) {
+            run.monitor.machines.onSnapshotInstall(node.number, skipUpTo, trigger.committedBefore);
         }
     }
 
-    private void answerRead(Deed effect) {
+    private void checkReadResult(Deed effect) {
         if (effect instanceof Deeds.Told read && read.event().answersRead()) {
+            // Without a read index, the server may be holding the response until it has applied its commit index.
             Long index = read.index();
-            run.monitor.onReadResult(
-                    node, read.read(), index == null ? 0 : index, index == null ? node.commitIndex() : 0);
+            long mayWaitFor = index == null ? node.commitIndex() : 0;
+            run.monitor.onReadResult(node, read.read(), index == null ? 0 : index, mayWaitFor);
         }
     }
 }

@@ -20,34 +20,34 @@ final class EffectText {
      * @param deferred the queued message that each {@code Handles} effect refers to
      * @param completed the number of effects that complete before a crash
      */
-    static List<String> of(List<Deed> effects, Map<Deed, Sent> deferred, int completed) {
+    static List<String> describe(List<Deed> effects, Map<Deed, Sent> deferred, int completed) {
         int end = Math.min(completed, effects.size());
         List<String> lines = new ArrayList<>();
         // Consecutive sends of the same message are merged into one line.
         Map<String, List<String>> receivers = new LinkedHashMap<>();
         for (Deed effect : effects.subList(0, end)) {
             Sent handled = effect instanceof Deeds.Handles ? deferred.get(effect) : null;
-            String text = handled == null ? text(effect) : "handles " + handled + sender(handled);
+            String text = handled == null ? text(effect) : "handles " + handled + senderSuffix(handled);
             if (effect instanceof Sent sent) {
                 receivers.computeIfAbsent(text, same -> new ArrayList<>()).add(sent.to);
             } else if (!text.isEmpty()) {
-                addSent(lines, receivers);
+                flushSends(lines, receivers);
                 lines.add(text);
             }
         }
-        addSent(lines, receivers);
+        flushSends(lines, receivers);
         if (end < effects.size()) {
-            String next = text(effects.get(end));
-            lines.add("crashes" + (next.isEmpty() ? "" : " before it " + next));
+            String firstSkipped = text(effects.get(end));
+            lines.add("crashes" + (firstSkipped.isEmpty() ? "" : " before it " + firstSkipped));
         }
         return lines;
     }
 
-    private static String sender(Sent sent) {
+    private static String senderSuffix(Sent sent) {
         return sent.description == null ? "" : " from " + sent.description.from();
     }
 
-    private static void addSent(List<String> lines, Map<String, List<String>> receivers) {
+    private static void flushSends(List<String> lines, Map<String, List<String>> receivers) {
         receivers.forEach((text, to) -> lines.add(text + " to " + String.join(", ", to)));
         receivers.clear();
     }

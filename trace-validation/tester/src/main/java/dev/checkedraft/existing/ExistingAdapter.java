@@ -40,7 +40,7 @@ public final class ExistingAdapter implements Adapter {
         this.servers = servers;
     }
 
-    /** Runs each server in its own process, which is reused if the adapter allows it. */
+    /** Runs each server in a process, reused if the adapter allows it. {@code patience} is the timeout per answer. */
     public static ExistingAdapter of(Pipe.Launcher launcher, Duration patience, PortCapabilities capabilities) {
         List<DrivenProcess> processes = DrivenProcess.pool(launcher, patience);
         return new ExistingAdapter(capabilities, processes, node -> {
@@ -54,7 +54,11 @@ public final class ExistingAdapter implements Adapter {
         RaftServer probe = servers.get();
         return new ExistingAdapter(
                 new PortCapabilities(
-                        probe.abilities(), true, false, probe.changesVotersOnAppend(), probe.needsOrderedLinks()),
+                        probe.abilities(),
+                        /* reuse= */ true,
+                        /* many= */ false,
+                        probe.changesVotersOnAppend(),
+                        probe.needsOrderedLinks()),
                 List.of(),
                 node -> servers.get());
     }
@@ -104,10 +108,10 @@ public final class ExistingAdapter implements Adapter {
         run.counts.protocol = PortCapabilities.PROTOCOL;
         run.checker.setAdvisor((divergence, explanation) -> AdapterHints.advise(run.checker, divergence, explanation));
         run.checker.continueAfterDivergences();
-        AtomicInteger reads = new AtomicInteger();
+        AtomicInteger readCount = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();
         for (int number = 1; number <= setup.nodes(); number++) {
-            ExistingNode node = new ExistingNode(run, number, servers, reads);
+            ExistingNode node = new ExistingNode(run, number, servers, readCount);
             nodes.add(node);
             run.add(node);
             node.bootstrap();
@@ -117,11 +121,12 @@ public final class ExistingAdapter implements Adapter {
         }
         TraceHeader header = header(nodes, setup, run.witnesses());
         run.checker.start(header);
-        int election = nodes.get(0).server().quorums(setup.nodes()).election();
-        run.startRules(RuleMonitor.smallestQuorums(election, setup.nodes()));
+        int electionQuorum = nodes.get(0).server().quorums(setup.nodes()).election();
+        run.startRules(RuleMonitor.smallestQuorums(electionQuorum, setup.nodes()));
         nodes.forEach(node -> run.runSideEffect(node, () -> node.beginTrace(header)));
     }
 
+    /** Turns off trace validation for servers that report no state, and fails if a requested feature needs it. */
     private void runWithoutStates(ClusterRun run) {
         for (String option : List.of(PortCapabilities.MEMBERS, PortCapabilities.SLICES)) {
             if (capabilities.with().contains(option)) {
@@ -137,26 +142,27 @@ public final class ExistingAdapter implements Adapter {
         run.counts.lacksStates = true;
     }
 
-    private static NonConformance needsStates(ClusterRun run, String what) {
+    private static NonConformance needsStates(ClusterRun run, String feature) {
         return run.context.failed(
                 Failure.Kind.UNDECIDED,
-                what + " needs a state with currentTerm, role and commitIndex in each answer: add it, or"
+                feature + " needs a state with currentTerm, role and commitIndex in each answer: add it, or"
                         + " drop that option");
     }
 
     /** Builds the trace header from the servers' initial states. */
     private TraceHeader header(List<ExistingNode> nodes, Setup setup, Set<String> witnesses) {
-        Set<String> observes = new TreeSet<>(nodes.get(0).reportedFields());
-        Map<String, Map<String, Object>> initial = new LinkedHashMap<>();
+        boolean changesMembers = setup.voters() > 0;
+        Set<String> reportedFields = new TreeSet<>(nodes.get(0).reportedFields());
+        Map<String, Map<String, Object>> initialStates = new LinkedHashMap<>();
         for (ExistingNode node : nodes) {
-            observes.retainAll(node.reportedFields());
+            reportedFields.retainAll(node.reportedFields());
             if (node.lastIndex() > 0) {
-                initial.put(node.name, node.initialState().map());
+                initialStates.put(node.name, node.initialState().map());
             }
         }
-        observes.add("log");
+        reportedFields.add("log");
         // The trace format cannot express that a leader drops the matchIndex of a removed server.
-        observes.remove(setup.voters() > 0 ? "matchIndex" : "voters");
+        reportedFields.remove(changesMembers ? "matchIndex" : "voters");
         Map<Integer, Quorums> quorums = new HashMap<>();
         for (int size = 1; size <= setup.nodes(); size++) {
             Quorums quorum = nodes.get(0).server().quorums(size);
@@ -165,14 +171,14 @@ public final class ExistingAdapter implements Adapter {
             }
         }
         return new TraceHeader(
-                setup.voters() > 0 ? TraceHeader.MEMBERS : TraceHeader.ANY_RAFT,
+                changesMembers ? TraceHeader.MEMBERS : TraceHeader.ANY_RAFT,
                 NodeIds.names(setup.nodes()),
-                observes,
+                reportedFields,
                 Map.of("seed", String.valueOf(setup.seed())),
                 Set.of(),
-                setup.voters() > 0 ? null : quorums.get(setup.nodes()),
-                initial,
-                setup.voters() > 0 ? new Membership(setup.firstVoters(), capabilities.onAppend(), quorums) : null,
+                changesMembers ? null : quorums.get(setup.nodes()),
+                initialStates,
+                changesMembers ? new Membership(setup.firstVoters(), capabilities.onAppend(), quorums) : null,
                 Set.of(),
                 witnesses);
     }

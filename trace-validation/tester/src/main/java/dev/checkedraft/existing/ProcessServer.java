@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A {@link RaftServer} proxy for an adapter process (protocol version 3). Messages and records stay JSON text. */
+/** A {@link RaftServer} that forwards each call to an adapter process. Messages and disk records stay JSON text. */
 final class ProcessServer implements RaftServer {
     private final DrivenProcess process;
     private final PortCapabilities capabilities;
 
-    // Set by the first input.
+    // Placeholders until start() replaces them.
     private AnswerParser parser = new AnswerParser("", List.of());
     private AnswerBudget budget = new AnswerBudget(List.of());
     private Deeds effects = new Deeds();
@@ -53,9 +53,9 @@ final class ProcessServer implements RaftServer {
             start.put("settings", capabilities.settings());
         }
         String fields = PortJson.write(start.fields());
-        // The records are JSON already.
-        String before = "{\"start\":" + fields.substring(0, fields.length() - 1) + ",\"disk\":[";
-        ask(disk.stream().map(String::valueOf).collect(Collectors.joining(",", before, "]}}")));
+        // The records are JSON already, so splice them in before the closing brace of the other fields.
+        String prefix = "{\"start\":" + fields.substring(0, fields.length() - 1) + ",\"disk\":[";
+        ask(disk.stream().map(String::valueOf).collect(Collectors.joining(",", prefix, "]}}")));
     }
 
     @Override

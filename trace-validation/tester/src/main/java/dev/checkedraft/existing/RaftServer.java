@@ -25,8 +25,8 @@ public interface RaftServer {
      *
      * @param config the names of all servers, and the timeouts in ticks. All randomness should come from its seed
      * @param with the options to enable, out of {@link #abilities}
-     * @param disk the records that it wrote before its last crash and that were not lost, in their order
-     * @param did receives everything that the server does
+     * @param disk the records that the server wrote and that survived its crashes, oldest first
+     * @param did records the server's effects: writes, fsyncs, sends and applied entries
      */
     void start(Config config, List<String> with, List<?> disk, Deeds did);
 
@@ -57,7 +57,7 @@ public interface RaftServer {
         return false;
     }
 
-    /** The options that it supports, such as members or reads. ADAPTERS.md lists them. */
+    /** The optional features that the implementation supports, such as members or reads. ADAPTERS.md lists them. */
     default List<String> abilities() {
         return List.of();
     }
@@ -80,7 +80,7 @@ public interface RaftServer {
         return Quorums.majorities(voters);
     }
 
-    /** The election timeout elapses now. If this does nothing, the clock ticks instead until it does. */
+    /** Fires the election timeout now. If this has no effect, the tester calls {@link #tick} until the server acts. */
     default void electionTimeout() {}
 
     /** Requests a membership change. */

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Remembers the messages delivered to a server since its last start, because it may handle them later. */
+/**
+ * Remembers the messages delivered to a server since its last start. A server may queue a message, and later report
+ * with a {@link Handles} effect that it now handles it.
+ */
 final class ReceivedMessages {
     private final List<Sent> received = new ArrayList<>();
 
@@ -24,9 +27,9 @@ final class ReceivedMessages {
         received.add(message);
     }
 
-    /** The description of the queued message that the server now handles; null if it has none. */
+    /** The description of the queued message that the server now handles; null if the adapter gave none. */
     @Nullable
-    ReportedMessage find(Handles handles) {
+    ReportedMessage descriptionOf(Handles handles) {
         Sent sent = lookUp(handles);
         if (sent == null) {
             throw RunAborted.misbehaved("handles a message that it has not received since it started: "
@@ -57,10 +60,10 @@ final class ReceivedMessages {
     }
 
     /** Compares JSON by value, since an adapter process may serialize the same message differently. */
-    private static boolean matches(Sent sent, Object received) {
+    private static boolean matches(Sent sent, Object handled) {
         Object message = sent.message instanceof ExistingNode.Slice slice ? slice.message() : sent.message;
-        if (!(received instanceof String text)) {
-            return message == received || message.equals(received);
+        if (!(handled instanceof String text)) {
+            return message == handled || message.equals(handled);
         }
         try {
             String json =

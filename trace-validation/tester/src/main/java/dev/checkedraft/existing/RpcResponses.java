@@ -18,16 +18,16 @@ final class RpcResponses {
 
     /** Rewrites the responses among one answer's effects, given the server's states before and after. */
     static void correctTerms(List<Deed> effects, StateFields before, StateFields after) {
-        StateFields last = before;
+        StateFields current = before;
         for (int k = 0; k < effects.size(); k++) {
             Deed effect = effects.get(k);
             if (effect instanceof Stepped stepped) {
-                last = stepped.state();
+                current = stepped.state();
             } else if (effect instanceof Sent sent && sent.requestTerm > 0) {
                 ReportedMessage description = sent.description;
                 if (description != null) {
                     MessageFields normalized =
-                            withEffectiveTerm(description, sent.requestTerm, last, nextState(effects, k, after));
+                            withEffectiveTerm(description, sent.requestTerm, current, nextState(effects, k, after));
                     Sent corrected = new Sent(sent.message, sent.to, normalized, sent.notifiesSender);
                     corrected.text = sent.text;
                     effects.set(k, corrected);
@@ -36,21 +36,21 @@ final class RpcResponses {
         }
     }
 
-    private static StateFields nextState(List<Deed> effects, int from, StateFields last) {
+    private static StateFields nextState(List<Deed> effects, int from, StateFields finalState) {
         for (Deed effect : effects.subList(from, effects.size())) {
             if (effect instanceof Stepped stepped) {
                 return stepped.state();
             }
         }
-        return last;
+        return finalState;
     }
 
     /** A vote or acknowledgement counts in the request's term. A rejection has the server's current term. */
     private static MessageFields withEffectiveTerm(
             ReportedMessage response, long requestTerm, StateFields before, StateFields after) {
         boolean accepts = response.accepts();
-        long adopted = Math.min(requestTerm, ReportedState.of(after).currentTerm());
-        long serverTerm = Math.max(ReportedState.of(before).currentTerm(), adopted);
+        long adoptedTerm = Math.min(requestTerm, ReportedState.of(after).currentTerm());
+        long serverTerm = Math.max(ReportedState.of(before).currentTerm(), adoptedTerm);
         long term = Math.max(response.term(), accepts ? requestTerm : serverTerm);
         return response.isOfElection()
                 ? MessageFields.requestVoteResponse(term, response.from(), response.to(), accepts)

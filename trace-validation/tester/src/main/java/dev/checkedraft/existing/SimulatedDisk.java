@@ -23,7 +23,7 @@ final class SimulatedDisk {
 
     /** The log before the server wrote anything. */
     private List<Entry> initialLog = List.of();
-    /** Each entry that is only known from a snapshot is represented by the snapshot's last entry. */
+    /** The current log. Entries known only from a snapshot are placeholders: no-ops with the snapshot's last term. */
     private final List<Entry> log = new ArrayList<>();
 
     private int snapshotEnd = 0;
@@ -41,7 +41,7 @@ final class SimulatedDisk {
         return log;
     }
 
-    /** Whether the log has the last entry that a message covers, if it covers any. */
+    /** Whether the log has the last entry that an AppendEntries covers. True if the message covers no entries. */
     boolean hasEntries(ReportedMessage message) {
         long last = message.lastIndex();
         return last == 0 || (last <= log.size() && log.get((int) last - 1).term() == message.lastTerm());
@@ -57,8 +57,8 @@ final class SimulatedDisk {
         return records.stream().map(written -> written.record).toList();
     }
 
-    /** Whether a write or a change in memory leaves no gap in the log. */
-    boolean fits(Deeds.Deed effect) {
+    /** Whether a write or in-memory change would keep the log contiguous. True for all other effects. */
+    boolean leavesNoGap(Deeds.Deed effect) {
         if (effect instanceof Written written) {
             return written.log == null || written.log.from() <= Math.max(log.size(), written.snapshotIndex) + 1;
         }
@@ -77,7 +77,7 @@ final class SimulatedDisk {
     }
 
     private void write(Written record) {
-        if (hasLastEntry(record)) {
+        if (isSnapshotOfLog(record)) {
             snapshotEntries.put(record, List.copyOf(log.subList(0, (int) record.snapshotIndex)));
         }
         records.add(record);
@@ -86,19 +86,19 @@ final class SimulatedDisk {
     }
 
     /** Whether a record is a snapshot whose last entry the log has. */
-    private boolean hasLastEntry(Written record) {
+    private boolean isSnapshotOfLog(Written record) {
         int index = (int) record.snapshotIndex;
         return index > 0 && index <= log.size() && log.get(index - 1).term() == record.snapshotTerm;
     }
 
     private void applyToLog(Written record) {
-        int index = (int) record.snapshotIndex;
-        if (index > 0 && !hasLastEntry(record)) {
-            List<Entry> known = snapshotEntries.get(record);
-            log.subList(0, Math.min(index, log.size())).clear();
-            log.addAll(
-                    0, known == null ? Collections.nCopies(index, new Entry(record.snapshotTerm, Entry.NO_OP)) : known);
-            snapshotEnd = index;
+        int snapshotIndex = (int) record.snapshotIndex;
+        if (snapshotIndex > 0 && !isSnapshotOfLog(record)) {
+            List<Entry> knownEntries = snapshotEntries.get(record);
+            log.subList(0, Math.min(snapshotIndex, log.size())).clear();
+            Entry placeholder = new Entry(record.snapshotTerm, Entry.NO_OP);
+            log.addAll(0, knownEntries == null ? Collections.nCopies(snapshotIndex, placeholder) : knownEntries);
+            snapshotEnd = snapshotIndex;
         }
         LogChange change = record.log;
         if (change != null) {
@@ -132,8 +132,7 @@ final class SimulatedDisk {
         return durable.contains(record);
     }
 
-    /** The number of records that a crash would lose. */
-    int unsynced() {
+    int unsyncedCount() {
         return unsynced.size();
     }
 

@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Estimates the role and term of a server that reports no state, from the pattern of its writes and sends. The estimate
- * only guides the generators. No finding depends on it.
+ * only guides the generation of workloads and faults. No finding depends on it.
  */
 final class StateEstimate {
     /** The kind of an input other than a message. */
@@ -27,7 +27,7 @@ final class StateEstimate {
     private final boolean isSingleNode;
 
     private boolean leads = false;
-    /** Whether it has requested votes without writing anything, as in PreVote. */
+    /** Whether the server has requested votes without writing anything, as in PreVote. */
     private boolean isPreCandidate = false;
     /** Incremented by each election, and raised by the terms of received messages. */
     private long term = 0;
@@ -60,24 +60,25 @@ final class StateEstimate {
         unanswered.clear();
     }
 
+    /** Updates the estimate after an input other than a message, such as a tick or a proposal. */
     void onLocalInput(InputKind kind, List<Deed> effects) {
         boolean writes = has(Written.class, effects);
-        boolean mayAnswer = kind == InputKind.OTHER && !writes && !leads;
-        boolean sends = effects.stream()
+        boolean maySendResponse = kind == InputKind.OTHER && !writes && !leads;
+        boolean sendsRequest = effects.stream()
                 .anyMatch(effect -> effect instanceof Sent sent
                         && !(sent.description != null
                                 ? sent.description.isResponse()
-                                : mayAnswer && unanswered.containsKey(NodeIds.number(sent.to))));
+                                : maySendResponse && unanswered.containsKey(NodeIds.number(sent.to))));
         if (kind == InputKind.PROPOSAL) {
             leads |= writes;
         } else if (isSingleNode) {
             leads |= writes || kind == InputKind.ELECTION_TIMEOUT;
-        } else if (kind == InputKind.ELECTION_TIMEOUT || (sends && writes)) {
+        } else if (kind == InputKind.ELECTION_TIMEOUT || (sendsRequest && writes)) {
             campaign(writes);
-        } else if (sends) {
-            leads = true; // only heartbeats need no write
+        } else if (sendsRequest) {
+            leads = true; // a request that needs no write is a heartbeat
         }
-        if (sends) {
+        if (sendsRequest) {
             unanswered.clear();
         }
         classifyMessages(effects, null);
@@ -93,7 +94,7 @@ final class StateEstimate {
             leads = false;
         } else if (isResponse(message.kind()) && has(Sent.class, effects)) {
             if (isPreCandidate && !leads) {
-                campaign(true);
+                campaign(true); // the PreVote has succeeded
             } else {
                 leads = true;
             }
@@ -104,10 +105,10 @@ final class StateEstimate {
         }
     }
 
-    private void campaign(boolean writes) {
+    private void campaign(boolean persistsTerm) {
         leads = false;
-        isPreCandidate = !writes;
-        term += writes ? 1 : 0;
+        isPreCandidate = !persistsTerm;
+        term += persistsTerm ? 1 : 0;
     }
 
     /** Estimates each sent message's type and term. An adapter's description overrides the estimate. */
@@ -122,12 +123,13 @@ final class StateEstimate {
                     isPreCandidate = false;
                 }
                 sent.senderTerm = term;
-                sent.estimatedKind = kind(sent, handled != null ? handled : unanswered.get(NodeIds.number(sent.to)));
+                sent.estimatedKind =
+                        estimateKind(sent, handled != null ? handled : unanswered.get(NodeIds.number(sent.to)));
             }
         }
     }
 
-    private MessageKind kind(Sent sent, @Nullable NetworkMessage handled) {
+    private MessageKind estimateKind(Sent sent, @Nullable NetworkMessage handled) {
         if (handled != null && !isResponse(handled.kind()) && handled.from() == NodeIds.number(sent.to)) {
             return handled.kind() == MessageKind.REQUEST_VOTE
                     ? MessageKind.REQUEST_VOTE_RESPONSE

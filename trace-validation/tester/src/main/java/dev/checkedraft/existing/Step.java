@@ -15,11 +15,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * The effects of a server that make up one step of the spec.
  *
- * @param after the state to trace after the step
+ * @param after the server's state after the step, as it goes into the trace
  * @param input the handled message; null if there is none
  */
 record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage input, Outcome outcome) {
+    /** How far the step got with its input. */
     enum Outcome {
+        /** The ordinary case: the step changed the state or had effects. */
         CHANGED,
         /** The server stepped down or truncated its log, but has not yet written the vote or the entries. */
         UNFINISHED,
@@ -27,7 +29,7 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
         LEARNS_COMMIT_INDEX,
         /** The step changed nothing. The server may only have queued the message. */
         NONE,
-        /** It changed nothing, and the log lacks entries of the message, so it cannot have acknowledged them. */
+        /** The step changed nothing, and the log lacks some of the message's entries, so it cannot acknowledge them. */
         LACKS_ENTRIES;
 
         boolean isIdle() {
@@ -35,7 +37,7 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
         }
     }
 
-    static boolean isChange(Deed effect) {
+    static boolean isWriteOrLogChange(Deed effect) {
         return effect instanceof Written || effect instanceof Changed;
     }
 
@@ -45,7 +47,7 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
     }
 
     /** Whether an effect truncates the log without appending. */
-    static boolean isRemoval(Deed effect) {
+    static boolean isTruncation(Deed effect) {
         LogChange log = effect instanceof Written written && written.snapshotIndex == 0 ? written.log : null;
         return log != null && log.entries().isEmpty();
     }
@@ -61,12 +63,12 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
     }
 
     /** Whether this step could have caused a message that is sent later. */
-    boolean causes(ReportedMessage message) {
+    boolean mayHaveCaused(ReportedMessage message) {
         return message.isResponse()
                 ? isAnsweredBy(message)
                         && message.term() == ReportedState.of(after).currentTerm()
                         && !hasResponse()
-                        && isCovered(message)
+                        && justifies(message)
                 : ReportedState.of(after).maySend(message);
     }
 
@@ -75,8 +77,8 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
         return input != null && response.isResponseTo(input);
     }
 
-    /** Whether this step's input asks for everything that a response grants or acknowledges. */
-    private boolean isCovered(ReportedMessage response) {
+    /** Whether the input asked for all that a response grants or acknowledges, and the step completed that work. */
+    private boolean justifies(ReportedMessage response) {
         if (!response.accepts()) {
             return true;
         }

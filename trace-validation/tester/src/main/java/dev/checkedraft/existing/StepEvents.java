@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Converts a server's {@link Step}s to trace events and passes them to the {@link SpecChecker}. */
+/** Converts a server's {@link Step}s to trace events for the {@link SpecChecker}, when {@link StepTracer} says so. */
 final class StepEvents {
     private final String name;
     private final Emitter emitter;
@@ -34,11 +34,10 @@ final class StepEvents {
     /** The state after the last step that was traced. */
     private StateFields lastTraced;
 
-    /** The input of a step that a crash has left partly written; null if there is none. */
-    private @Nullable ReportedMessage interrupted = null;
+    /** The message whose handling a crash interrupted after some of its writes; null if there is none. */
+    private @Nullable ReportedMessage interruptedInput = null;
 
-    /** The fields of all responses that were traced. */
-    private final Set<ReportedMessage> responses = new HashSet<>();
+    private final Set<ReportedMessage> tracedResponses = new HashSet<>();
 
     StepEvents(
             String name,
@@ -55,28 +54,28 @@ final class StepEvents {
         this.lastTraced = first;
     }
 
-    /** @param lastState the last state that the server reported before its crash */
+    /** Traces a restart. {@code lastState} is the last state that the server reported before its crash. */
     void restarted(StateFields lastState, StateFields after) {
         emitter.log(disk.log());
         emitter.flushed();
-        boolean resumes = ReportedState.of(after).leads()
+        boolean resumesAsLeader = ReportedState.of(after).leads()
                 && ReportedState.of(after).currentTerm() == tracedTerm()
                 && !specChecker.isStrict();
-        if (resumes) {
-            states.resumed(tracedCommit());
+        if (resumesAsLeader) {
+            states.resumed(tracedCommitIndex());
         } else {
-            states.restarted(after, tracedCommit());
+            states.restarted(after, tracedCommitIndex());
         }
-        StateFields traced = states.of(lastState, after, null);
-        if (resumes) {
+        StateFields traced = states.normalize(lastState, after, null);
+        if (resumesAsLeader) {
             // To its peers, the leader has only paused. The spec requires the same log and a quorum of votes.
-            begin(ReportedState.of(lastTraced).leads() ? null : interrupted);
+            begin(ReportedState.of(lastTraced).leads() ? null : interruptedInput);
             emitter.state(traced);
             emitter.end(ReportedState.of(lastTraced).leads() ? TraceAction.IGNORE : null);
         } else {
             emitter.restarted(traced);
         }
-        interrupted = null;
+        interruptedInput = null;
         lastTraced = traced;
     }
 
@@ -85,7 +84,7 @@ final class StepEvents {
     }
 
     /** Whether a state's term or vote differs from the last traced one. */
-    boolean hasOtherVote(StateFields state) {
+    boolean changesTermOrVote(StateFields state) {
         return ReportedState.of(state).currentTerm() != tracedTerm()
                 || !Objects.equals(
                         ReportedState.of(state).votedFor(),
@@ -95,7 +94,6 @@ final class StepEvents {
     /** Whether a message is consistent with the last traced term and vote. */
     boolean fitsTracedTermAndVote(ReportedMessage message) {
         if (message.isOfElection() && !message.refuses()) {
-
             return message.isResponse()
                     && message.term() == ReportedState.of(lastTraced).currentTerm()
                     && message.to().equals(ReportedState.of(lastTraced).votedFor());
@@ -103,7 +101,7 @@ final class StepEvents {
         return message.term() <= tracedTerm();
     }
 
-    long tracedCommit() {
+    long tracedCommitIndex() {
         return ReportedState.of(lastTraced).commitIndex();
     }
 
@@ -118,10 +116,10 @@ final class StepEvents {
     /**
      * Traces a step.
      *
-     * @param end how many effects the server completed
+     * @param completed how many of the step's effects the server completed before a crash, or else all
      * @param isDurable whether all its writes are durable, although the server may not know that yet
      */
-    void trace(Step step, int end, boolean isDurable) {
+    void trace(Step step, int completed, boolean isDurable) {
         traceSkippedTerms(step);
         boolean onlyRaisesTerm = onlyRaisesTerm(step);
         begin(onlyRaisesTerm ? null : step.input());
@@ -131,9 +129,9 @@ final class StepEvents {
                 traceWrite(written);
             } else if (effect instanceof Changed changed) {
                 emitter.changed(changed.log());
-            } else if (effect instanceof Synced && (k < end || isDurable)) {
+            } else if (effect instanceof Synced && (k < completed || isDurable)) {
                 emitter.flushed();
-            } else if (effect instanceof Sent sent && sent.description != null && (k < end || isDurable)) {
+            } else if (effect instanceof Sent sent && sent.description != null && (k < completed || isDurable)) {
                 traceSend(step, sent.description);
             }
         }
@@ -153,12 +151,12 @@ final class StepEvents {
 
     /** If a candidate skips terms, first traces a step to the term just before its new one. */
     private void traceSkippedTerms(Step step) {
-        long before = ReportedState.of(step.after()).currentTerm() - 1;
+        long previousTerm = ReportedState.of(step.after()).currentTerm() - 1;
         if (step.input() == null
-                && before > tracedTerm()
+                && previousTerm > tracedTerm()
                 && !ReportedState.of(step.after()).follows()
                 && !specChecker.isStrict()) {
-            traceRaiseTerm(before);
+            traceRaiseTerm(previousTerm);
         }
     }
 
@@ -177,7 +175,7 @@ final class StepEvents {
                 .currentTerm(term)
                 .votedFor(null)
                 .role("Follower")
-                .commitIndex(tracedCommit());
+                .commitIndex(tracedCommitIndex());
         emitter.begin();
         emitter.state(lastTraced);
         emitter.end(TraceAction.IGNORE);
@@ -190,11 +188,9 @@ final class StepEvents {
     private boolean onlyRaisesTerm(Step step) {
         ReportedState after = ReportedState.of(step.after());
         ReportedMessage input = step.input();
-        return (input == null
-                        || (input.isOfElection()
-                                && !input.isResponse()
-                                && input.term()
-                                        == ReportedState.of(step.after()).currentTerm()))
+        boolean isVoteRequestOfNewTerm =
+                input != null && input.isOfElection() && !input.isResponse() && input.term() == after.currentTerm();
+        return (input == null || isVoteRequestOfNewTerm)
                 && !specChecker.isStrict()
                 && after.currentTerm() > tracedTerm()
                 && after.follows()
@@ -204,12 +200,12 @@ final class StepEvents {
 
     /** Traces a sent message. A delayed response from an earlier term gets its own event, unless it is a retry. */
     private void traceSend(Step step, ReportedMessage message) {
-        boolean isNew = !message.isResponse() || responses.add(message);
+        boolean isNew = !message.isResponse() || tracedResponses.add(message);
         boolean isForOtherInput =
                 message.term() != ReportedState.of(step.after()).currentTerm()
                         || (step.input() != null && !step.isAnsweredBy(message));
         if (!isNew && isForOtherInput && !specChecker.isStrict()) {
-            // It is not the response to this step's input, even if it goes to the same server.
+            // Omit a resent response, which would be taken for the response to this step's input.
             return;
         } else if (message.isResponse() && isNew && message.term() < tracedTerm() && !step.isAnsweredBy(message)) {
             TraceAction handler =
@@ -221,31 +217,29 @@ final class StepEvents {
                     Descriptions.fields(message).map(),
                     null,
                     Map.of()));
-
         } else {
             emitter.send(Descriptions.fields(message), () -> {});
         }
     }
 
     /**
-     * Traces that a follower acknowledges nothing while it waits for its disk. Without a response in the event, the
-     * validator would have to consider every response that the follower might have sent.
+     * Traces a placeholder response with matchIndex 0 for a follower that waits for its disk before it responds.
+     * Without a response in the event, the validator would have to consider every response the follower might send.
      */
     private void traceMissingResponse(Step step) {
         ReportedMessage input = step.input();
         if (input != null
-                && !input.isOfElection()
-                && !input.isResponse()
+                && input.isFromLeader()
                 && !specChecker.isStrict()
-                && (!disk.isSynced() || step.effects().stream().anyMatch(Step::isChange))
+                && (!disk.isSynced() || step.effects().stream().anyMatch(Step::isWriteOrLogChange))
                 && !step.hasResponse()
                 && ReportedState.of(step.after()).follows()
                 && input.term() == ReportedState.of(step.after()).currentTerm()) {
             // In the spec, a follower that only removes conflicting entries rejects the message.
-            boolean onlyRemoves = step.effects().stream().anyMatch(Step::isRemoval)
+            boolean onlyTruncates = step.effects().stream().anyMatch(Step::isTruncation)
                     && (step.outcome() == Step.Outcome.UNFINISHED || !disk.hasEntries(input));
             emitter.send(
-                    MessageFields.appendEntriesResponse(input.term(), name, input.from(), !onlyRemoves, 0), () -> {});
+                    MessageFields.appendEntriesResponse(input.term(), name, input.from(), !onlyTruncates, 0), () -> {});
         }
     }
 
@@ -255,7 +249,7 @@ final class StepEvents {
             if (effect instanceof Told read) {
                 Long index = read.index();
                 if (index == null) {
-                    checkKnowsCommitted(read, lastState);
+                    checkNotStaleAfterRestart(read, lastState);
                     emitter.read(read.event(), read.read());
                 } else {
                     emitter.read(read.event(), read.read(), index);
@@ -265,7 +259,7 @@ final class StepEvents {
     }
 
     /** Detects stale reads after a restart has lowered the commit index, which the trace does not show. */
-    private void checkKnowsCommitted(Told read, StateFields lastState) {
+    private void checkNotStaleAfterRestart(Told read, StateFields lastState) {
         long forgotten = states.forgottenCommits(lastState);
         if (forgotten > 0 && read.event().answersRead()) {
             long commit = ReportedState.of(lastState).commitIndex();
@@ -279,7 +273,7 @@ final class StepEvents {
     /** Begins a step that a crash interrupts, and traces those of its writes that survive. */
     void traceDurableWrites(Step step) {
         List<Written> writes = step.writes();
-        interrupted = step.input();
+        interruptedInput = step.input();
         if (writes.stream().anyMatch(written -> written.term != null && disk.isDurable(written))) {
             traceSkippedTerms(step);
         }

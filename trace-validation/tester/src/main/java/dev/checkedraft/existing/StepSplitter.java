@@ -20,9 +20,12 @@ import java.util.Objects;
 import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Splits the effects between two reported states of a server into steps of AnyRaft.tla. */
+/**
+ * Splits the effects between two reported states of a server into steps of AnyRaft.tla. An implementation may do in one
+ * step what takes the spec several, such as counting a vote and then appending entries as leader.
+ */
 final class StepSplitter {
-    /** A sequence of effects, the resulting state, and the handled message or null. */
+    /** One or more spec steps: their effects, the resulting state, and the handled message or null. */
     record Part(
             List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {}
 
@@ -40,15 +43,15 @@ final class StepSplitter {
         votersWaitForCommit = membership != null && !membership.onAppend();
     }
 
-    /** @param lastState the state before */
+    /** Splits {@code whole}, which begins in {@code lastState}. Returns only {@code whole} if it is one step. */
     List<Part> split(StateFields lastState, Part whole) {
         List<Deed> effects = whole.effects();
         StateFields after = whole.after();
         ReportedMessage input = whole.input();
-        String role = roleBeforeStepDown(lastState, effects, after, input);
-        if (role != null) {
+        String earlierRole = roleBeforeStepDown(lastState, effects, after, input);
+        if (earlierRole != null) {
             List<Part> parts = new ArrayList<>(split(
-                    lastState, new Part(effects, after.without("matchIndex").role(role), input)));
+                    lastState, new Part(effects, after.without("matchIndex").role(earlierRole), input)));
             parts.add(new Part(List.of(), after, null));
             return parts;
         } else if (isStrict) {
@@ -56,24 +59,25 @@ final class StepSplitter {
         } else if (input == null) {
             return splitAtMembershipChanges(lastState, whole);
         }
-        StateFields first = stateAfterCounting(lastState, effects, after, input);
+        StateFields afterResponse = stateAfterResponse(lastState, effects, after, input);
         if (lowersMatchIndex(lastState, input, after)) {
-            // If it has committed, it first counted the response, with a matchIndex that it does not report.
+            // A leader that also commits must first have counted the response, with a matchIndex it never reported.
             boolean commits = ReportedState.of(after).commitIndex()
                     > ReportedState.of(lastState).commitIndex();
-            first = commits && first != null ? first.without("matchIndex") : lastState;
+            afterResponse = commits && afterResponse != null ? afterResponse.without("matchIndex") : lastState;
         }
-        if (first == null) {
+        if (afterResponse == null) {
             return List.of(whole);
         }
-        List<Part> parts = new ArrayList<>(List.of(new Part(List.of(), first, input)));
-        parts.addAll(splitAtMembershipChanges(first, new Part(effects, after, null)));
+        List<Part> parts = new ArrayList<>(List.of(new Part(List.of(), afterResponse, input)));
+        parts.addAll(splitAtMembershipChanges(afterResponse, new Part(effects, after, null)));
         return parts;
     }
 
     /**
-     * Splits a leader's effects before each configuration entry that it appends. The intermediate commit index is the
-     * lowest that explains its messages and, if it ever gets that far, permits the change.
+     * Splits a leader's effects before each configuration entry that it appends. The state in between gets the lowest
+     * commit index that covers the leaderCommit of the messages so far and permits the change. For the latter, it never
+     * exceeds the leader's final commit index.
      */
     private List<Part> splitAtMembershipChanges(StateFields lastState, Part whole) {
         List<Deed> effects = whole.effects();
@@ -84,15 +88,15 @@ final class StepSplitter {
         }
         List<Part> parts = new ArrayList<>();
         List<Entry> log = new ArrayList<>(disk.log());
-        long last = ReportedState.of(whole.after()).commitIndex();
-        long traced = ReportedState.of(lastState).commitIndex();
+        long finalCommit = ReportedState.of(whole.after()).commitIndex();
+        long previousCommit = ReportedState.of(lastState).commitIndex();
         long term = ReportedState.of(whole.after()).currentTerm();
-        int from = 0;
+        int start = 0;
         for (int k = 0; k < effects.size(); k++) {
             List<Deed> current = effects.subList(k, k + 1);
             if (changesVoters(current)) {
-                long commit = Math.max(traced, Math.min(last, requiredCommitIndex(log, term)));
-                int end = from;
+                long commit = Math.max(previousCommit, Math.min(finalCommit, requiredCommitIndex(log, term)));
+                int end = start;
                 for (; end < k; end++) {
                     ReportedMessage message = effects.get(end) instanceof Sent sent ? sent.description : null;
                     if (message != null && message.lastIndex() > log.size()) {
@@ -100,17 +104,17 @@ final class StepSplitter {
                     }
                     commit = Math.max(commit, message == null ? 0 : message.leaderCommit());
                 }
-                if (end > from || commit > traced) {
+                if (end > start || commit > previousCommit) {
                     StateFields between =
                             whole.after().without(TraceEvent.VOTERS).commitIndex(commit);
-                    parts.add(new Part(effects.subList(from, end), between, null));
+                    parts.add(new Part(effects.subList(start, end), between, null));
                 }
-                from = end;
-                traced = commit;
+                start = end;
+                previousCommit = commit;
             }
             log.addAll(appended(current));
         }
-        parts.add(new Part(effects.subList(from, effects.size()), whole.after(), null));
+        parts.add(new Part(effects.subList(start, effects.size()), whole.after(), null));
         return parts;
     }
 
@@ -135,7 +139,6 @@ final class StepSplitter {
     static boolean onlyStepsDown(StateFields lastState, List<Deed> effects, StateFields after) {
         ReportedState state = ReportedState.of(after);
         ReportedState before = ReportedState.of(lastState);
-
         boolean isSameTerm = state.currentTerm() == before.currentTerm();
         return state.follows()
                 && state.commitIndex() == before.commitIndex()
@@ -159,7 +162,7 @@ final class StepSplitter {
         }
         ReportedState before = ReportedState.of(lastState);
         boolean isNewTerm = before.currentTerm() != ReportedState.of(after).currentTerm();
-        if (input != null && !isNewTerm && !before.follows() && !mayEndRole(before, input)) {
+        if (input != null && !isNewTerm && !before.follows() && !mayCauseStepDown(before, input)) {
             return before.role();
         }
         for (Deed effect : effects) {
@@ -181,12 +184,12 @@ final class StepSplitter {
     }
 
     /** Whether the spec lets a leader or a candidate step down in its term when it handles this message. */
-    private static boolean mayEndRole(ReportedState state, ReportedMessage message) {
-        long own = state.currentTerm();
-        if (message.term() < own || !message.isResponse()) {
-            return message.term() >= own && !message.isOfElection();
+    private static boolean mayCauseStepDown(ReportedState state, ReportedMessage message) {
+        long term = state.currentTerm();
+        if (message.term() < term || !message.isResponse()) {
+            return message.term() >= term && !message.isOfElection();
         }
-        return message.isOfElection() ? !state.leads() : message.term() > own || (state.leads() && message.accepts());
+        return message.isOfElection() ? !state.leads() : message.term() > term || (state.leads() && message.accepts());
     }
 
     /** Whether a leader lowers matchIndex on a rejection or stale response. That is a separate spec step. */
@@ -198,40 +201,37 @@ final class StepSplitter {
     }
 
     /**
-     * The intermediate state of a leader that counts a response and then does more; otherwise null. It may go on to
-     * append entries, commit under a newly committed configuration, or lower a matchIndex.
+     * The state of a leader right after it counts a vote or acknowledgement, if it then does more; otherwise null. It
+     * may go on to append entries, commit under a newly committed configuration, or lower a matchIndex.
      */
-    private @Nullable StateFields stateAfterCounting(
+    private @Nullable StateFields stateAfterResponse(
             StateFields lastState, List<Deed> effects, StateFields after, ReportedMessage input) {
-        if (!input.isResponse()
-                || input.term() != ReportedState.of(lastState).currentTerm()
-                || !ReportedState.of(after).leads()) {
+        ReportedState oldState = ReportedState.of(lastState);
+        ReportedState newState = ReportedState.of(after);
+        if (!input.isResponse() || input.term() != oldState.currentTerm() || !newState.leads()) {
             return null;
         }
         List<Entry> appended = appended(effects);
         StateFields counted = after.without(TraceEvent.VOTERS);
-        long before = ReportedState.of(lastState).commitIndex();
-        if (!ReportedState.of(lastState).leads()) {
+        long oldCommit = oldState.commitIndex();
+        if (!oldState.leads()) {
+            // The spec lets a candidate win and append its no-op in one step.
             boolean isOneStep = appended.size() <= 1 && appended.stream().allMatch(Entry::isNoOp);
-            return isOneStep || input.term() != ReportedState.of(after).currentTerm()
-                    ? null
-                    : counted.commitIndex(before);
+            return isOneStep || input.term() != newState.currentTerm() ? null : counted.commitIndex(oldCommit);
         }
-        long commit = Math.min(ReportedState.of(after).commitIndex(), disk.log().size());
-        long first = firstCommit(before, commit);
-        Map<String, Long> matches = new LinkedHashMap<>(ReportedState.of(after).matchIndex());
-        if (commit > before) {
-            ReportedState.of(lastState)
-                    .matchIndex()
-                    .forEach((server, index) -> matches.merge(server, index, Math::max));
+        long newCommit = Math.min(newState.commitIndex(), disk.log().size());
+        long firstCommit = firstActivatingCommit(oldCommit, newCommit);
+        Map<String, Long> highestMatches = new LinkedHashMap<>(newState.matchIndex());
+        if (newCommit > oldCommit) {
+            oldState.matchIndex().forEach((server, index) -> highestMatches.merge(server, index, Math::max));
         }
-        boolean lowers = !matches.equals(ReportedState.of(after).matchIndex());
+        boolean lowersMatch = !highestMatches.equals(newState.matchIndex());
         // A commit after a newly appended membership change may depend on the new voters.
-        counted.commitIndex(first == commit && changesVoters(effects) ? before : first);
-        if (lowers) {
-            return counted.matchIndex(matches);
+        counted.commitIndex(firstCommit == newCommit && changesVoters(effects) ? oldCommit : firstCommit);
+        if (lowersMatch) {
+            return counted.matchIndex(highestMatches);
         }
-        boolean doesMore = first < commit || !appended.isEmpty();
+        boolean doesMore = firstCommit < newCommit || !appended.isEmpty();
         return doesMore ? counted : null;
     }
 
@@ -244,11 +244,11 @@ final class StepSplitter {
         return entries;
     }
 
-    /** The first index in the range whose commit activates a new configuration; {@code after} if there is none. */
-    private long firstCommit(long before, long after) {
-        return LongStream.range(before + 1, votersWaitForCommit ? after : 0)
+    /** The first newly committed index that activates a new configuration; {@code newCommit} if there is none. */
+    private long firstActivatingCommit(long oldCommit, long newCommit) {
+        return LongStream.range(oldCommit + 1, votersWaitForCommit ? newCommit : 0)
                 .filter(index -> disk.log().get((int) index - 1).voters() != null)
                 .findFirst()
-                .orElse(after);
+                .orElse(newCommit);
     }
 }

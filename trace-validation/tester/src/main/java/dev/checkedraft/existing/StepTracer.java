@@ -23,15 +23,17 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Groups a server's effects into spec steps and decides when to trace each. A step is buffered until it is durable or
- * externally visible, because a crash could otherwise still undo it.
+ * Groups a server's effects into spec steps, and decides when to add each step to the trace. A step is buffered until
+ * it is durable or externally visible, because a crash could otherwise still undo it.
  */
 final class StepTracer {
     private final StepEvents events;
-    /** A copy of the server's disk, which is changed step by step. */
+    /** A copy of the server's disk. It advances one spec step at a time, not one input at a time. */
     private final SimulatedDisk disk = new SimulatedDisk();
 
+    /** Whether steps are checked against Raft.tla instead of the more permissive AnyRaft.tla. */
     private final boolean isStrict;
+
     private final TracedStates states;
     private final StepSplitter splitter;
     private final ReceivedMessages received;
@@ -48,25 +50,20 @@ final class StepTracer {
     /** Whether the server is handling a message outside the spec, such as a PreVote. */
     private boolean handlesNonSpecMessage = false;
 
-    /**
-     * @param firstLog the server's log after its first start
-     * @param first its state then
-     */
     StepTracer(
             String name,
             TraceHeader header,
             SpecChecker specChecker,
             ReceivedMessages received,
-            List<Entry> firstLog,
-            StateFields first) {
-        disk.setInitialLog(firstLog);
+            List<Entry> initialLog,
+            StateFields initialState) {
+        disk.setInitialLog(initialLog);
         this.received = received;
         this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict());
         this.splitter = new StepSplitter(header.membership(), disk, specChecker.isStrict());
-        this.events = new StepEvents(name, header, specChecker, disk, states, first);
+        this.events = new StepEvents(name, header, specChecker, disk, states, initialState);
         this.isStrict = specChecker.isStrict();
-
-        this.lastState = first;
+        this.lastState = initialState;
     }
 
     void restarted(StateFields after) {
@@ -75,42 +72,44 @@ final class StepTracer {
     }
 
     /**
-     * Processes the effects of one input.
+     * Splits the effects of one input into steps, each of which ends at a {@link Stepped} or {@link Handles} effect.
      *
-     * @param input the message that it handled, in terms of the spec; null for other inputs
-     * @param crash where it crashed; null if it did not
+     * @param input the message that the server handled, in terms of the spec; null for other inputs
+     * @param crash the point among the effects at which the server crashes; null if it does not
      */
     void onEffects(
             List<Deed> effects, StateFields after, @Nullable ReportedMessage input, @Nullable CrashWithin crash) {
-        ReportedMessage handles = input;
+        ReportedMessage handled = input;
         int lastWrite = effects.size() - 1;
         while (lastWrite >= 0 && !(effects.get(lastWrite) instanceof Written)) {
             lastWrite--;
         }
-        int from = 0;
+        int stepStart = 0;
         for (int k = 0; k <= effects.size(); k++) {
             Deed effect = k == effects.size() ? new Stepped(after) : effects.get(k);
-            if (effect instanceof Handles next && k == from) {
-                handles = beginDeferred(next); // the input itself has no effect yet
-                from = k + 1;
+            if (effect instanceof Handles next && k == stepStart) {
+                handled = beginDeferred(next); // the input itself has no effect yet
+                stepStart = k + 1;
             } else if (effect instanceof Stepped || effect instanceof Handles) {
                 StateFields stepState = effect instanceof Stepped stepped ? stepped.state() : lastState;
-                List<Deed> step = effects.subList(from, k);
+                List<Deed> stepEffects = effects.subList(stepStart, k);
                 continuesLater = k < lastWrite || respondsAfterOtherMessage(effects.subList(k, effects.size()));
-                boolean waits = effect instanceof Stepped
-                        && handles != null
+                // If the server only steps down here and responds in the next step, the message belongs there.
+                boolean defersInput = effect instanceof Stepped
+                        && handled != null
                         && !isStrict
-                        && StepSplitter.onlyStepsDown(lastState, step, stepState)
-                        && respondsNext(effects.subList(Math.min(k + 1, effects.size()), effects.size()), handles);
-                ReportedMessage own = waits ? null : handles;
-                List<StepSplitter.Part> parts = splitter.split(lastState, new StepSplitter.Part(step, stepState, own));
+                        && StepSplitter.onlyStepsDown(lastState, stepEffects, stepState)
+                        && respondsNext(effects.subList(Math.min(k + 1, effects.size()), effects.size()), handled);
+                ReportedMessage stepInput = defersInput ? null : handled;
+                List<StepSplitter.Part> parts =
+                        splitter.split(lastState, new StepSplitter.Part(stepEffects, stepState, stepInput));
                 if (crash != null && (crash.deeds() <= k || k == effects.size())) {
-                    traceCrashedStep(parts, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept());
+                    traceCrashedStep(parts, Math.max(0, Math.min(crash.deeds(), k) - stepStart), crash.kept());
                     return;
                 }
-                parts.forEach(part -> step(part.effects(), part.after(), part.input()));
-                handles = effect instanceof Handles next ? beginDeferred(next) : waits ? handles : null;
-                from = k + 1;
+                parts.forEach(part -> bufferStep(part.effects(), part.after(), part.input()));
+                handled = effect instanceof Handles next ? beginDeferred(next) : defersInput ? handled : null;
+                stepStart = k + 1;
             }
         }
         handlesNonSpecMessage = false;
@@ -127,8 +126,8 @@ final class StepTracer {
     private boolean respondsNext(List<Deed> effects, ReportedMessage request) {
         return effects.stream()
                 .takeWhile(effect -> !(effect instanceof Stepped)
-                        && !(effect instanceof Written written && isAfter(written.term, request))
-                        && !(effect instanceof Handles other && !isSame(request, received.find(other))))
+                        && !(effect instanceof Written written && isLaterTerm(written.term, request))
+                        && !(effect instanceof Handles other && !isSame(request, received.descriptionOf(other))))
                 .anyMatch(effect -> effect instanceof Sent sent
                         && sent.description != null
                         && sent.description.isResponseTo(request));
@@ -139,44 +138,43 @@ final class StepTracer {
         return a == b;
     }
 
-    private boolean isAfter(@Nullable Long term, ReportedMessage request) {
+    private boolean isLaterTerm(@Nullable Long term, ReportedMessage request) {
         return term != null
                 && term > Math.max(request.term(), ReportedState.of(lastState).currentTerm());
     }
 
     void onReceive(Sent message) {
-
         handlesNonSpecMessage = message.description == null;
     }
 
     /** Starts handling a queued message. Its response then belongs to the next step, not to its delivery. */
     private @Nullable ReportedMessage beginDeferred(Handles handles) {
-        ReportedMessage message = received.find(handles);
+        ReportedMessage message = received.descriptionOf(handles);
         handlesNonSpecMessage = message == null;
         untraced.removeIf(step -> step.outcome().isIdle() && step.effects().isEmpty() && isSame(step.input(), message));
         return message;
     }
 
     /** Buffers a complete step, and traces all steps that have become durable or visible. */
-    private void step(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
+    private void bufferStep(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
         applyToDisk(effects);
-        List<Deed> own = withoutLateMessages(effects, after);
-        Step.Outcome outcome = classify(own, after, input);
+        List<Deed> ownEffects = reassignLateMessages(effects, after);
+        Step.Outcome outcome = classify(ownEffects, after, input);
         boolean hasVisibleEffect = effects.stream().anyMatch(StepTracer::isVisible);
         if (hasVisibleEffect) {
             traceUpToUnsyncedVote();
         }
-        if (own.size() == effects.size() && isIndependent(own, after, input)) {
-            events.traceWithoutChange(own, input);
+        if (ownEffects.size() == effects.size() && isIndependentOfPendingVote(ownEffects, after, input)) {
+            events.traceWithoutChange(ownEffects, input);
             return;
         }
-        untraced.add(new Step(own, states.of(lastState, after, input), input, outcome));
+        untraced.add(new Step(ownEffects, states.normalize(lastState, after, input), input, outcome));
         lastState = after;
         if (hasVisibleEffect) {
             traceVisibleSteps();
         }
         boolean tracesAll = (disk.isSynced() && !continuesLater) || hasVisibleEffect;
-        while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && !isPersistingVote()) {
+        while ((tracesAll ? !untraced.isEmpty() : hasUntracedDurableWrite()) && !isPersistingVote()) {
             traceNextStep();
         }
     }
@@ -193,27 +191,22 @@ final class StepTracer {
 
     private Step.Outcome classify(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
         boolean lacksEntries = input != null && !disk.hasEntries(input);
-        if (effects.stream().noneMatch(effect -> Step.isChange(effect) || isVisible(effect))
+        if (effects.stream().noneMatch(effect -> Step.isWriteOrLogChange(effect) || isVisible(effect))
                 && after.map().equals(lastState.map())) {
             return lacksEntries ? Step.Outcome.LACKS_ENTRIES : Step.Outcome.NONE;
         }
-        if (handlesNonSpecMessage
-                && input == null
-                && !isStrict
-                && !ReportedState.of(after).leads()
-                && ReportedState.of(after).currentTerm()
-                        == ReportedState.of(lastState).currentTerm()
-                && ReportedState.of(after)
-                        .role()
-                        .equals(ReportedState.of(lastState).role())
-                && ReportedState.of(after).commitIndex()
-                        > ReportedState.of(lastState).commitIndex()) {
+        ReportedState oldState = ReportedState.of(lastState);
+        ReportedState newState = ReportedState.of(after);
+        boolean onlyLearnsCommit = !newState.leads()
+                && newState.currentTerm() == oldState.currentTerm()
+                && newState.role().equals(oldState.role())
+                && newState.commitIndex() > oldState.commitIndex();
+        if (handlesNonSpecMessage && input == null && !isStrict && onlyLearnsCommit) {
             return Step.Outcome.LEARNS_COMMIT_INDEX;
         }
-        boolean lacksVote =
-                input != null && input.isOfElection() && ReportedState.of(after).hasNoVote();
+        boolean lacksVote = input != null && input.isOfElection() && newState.hasNoVote();
         List<Deed> rest =
-                effects.stream().filter(effect -> !Step.isRemoval(effect)).toList();
+                effects.stream().filter(effect -> !Step.isTruncation(effect)).toList();
         boolean isUnfinished = (lacksEntries || lacksVote) && StepSplitter.onlyStepsDown(lastState, rest, after);
         return isUnfinished ? Step.Outcome.UNFINISHED : Step.Outcome.CHANGED;
     }
@@ -232,12 +225,12 @@ final class StepTracer {
      * Whether a step only fsyncs, or sends messages that do not depend on a pending term or vote write, as another
      * thread may do. Such a step is traced before that write, which a crash may still lose.
      */
-    private boolean isIndependent(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
+    private boolean isIndependentOfPendingVote(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
         if (isStrict || !waitsOnlyForTermOrVote()) {
             return false;
         }
-        boolean keepsState =
-                after.map().equals(lastState.map()) && ReportedState.of(after).commitIndex() == events.tracedCommit();
+        boolean keepsState = after.map().equals(lastState.map())
+                && ReportedState.of(after).commitIndex() == events.tracedCommitIndex();
         boolean hasNoNewerInput = input == null || input.term() <= events.tracedTerm();
         return keepsState
                 && hasNoNewerInput
@@ -249,7 +242,7 @@ final class StepTracer {
     private boolean waitsOnlyForTermOrVote() {
         return !untraced.isEmpty()
                 && isPersistingVote()
-                && events.hasOtherVote(untraced.element().after())
+                && events.changesTermOrVote(untraced.element().after())
                 && untraced.stream().flatMap(step -> step.effects().stream()).noneMatch(Step::changesLog);
     }
 
@@ -262,7 +255,7 @@ final class StepTracer {
 
     private void applyToDisk(List<Deed> effects) {
         for (Deed effect : effects) {
-            if (!disk.fits(effect)) {
+            if (!disk.leavesNoGap(effect)) {
                 throw RunAborted.misbehaved("wrote log entries after a gap: its log has only "
                         + disk.log().size() + " entries");
             }
@@ -270,23 +263,22 @@ final class StepTracer {
         }
     }
 
-    /** Whether a buffered step has a durable write. */
-    private boolean hasUntracedOnDisk() {
+    private boolean hasUntracedDurableWrite() {
         return untraced.stream().flatMap(step -> step.writes().stream()).anyMatch(disk::isDurable);
     }
 
-    /** Moves messages that were held back for an fsync to the buffered steps that caused them. */
-    private List<Deed> withoutLateMessages(List<Deed> effects, StateFields after) {
+    /** Moves messages that were held back for an fsync to the buffered steps that caused them. Returns the rest. */
+    private List<Deed> reassignLateMessages(List<Deed> effects, StateFields after) {
         List<Deed> rest = new ArrayList<>();
         for (Deed effect : effects) {
             ReportedMessage message = effect instanceof Sent sent ? sent.description : null;
             Step cause = null;
             if (message != null
                     && (message.isResponse() || !ReportedState.of(after).maySend(message))) {
-                boolean isFirst = message.isOfElection() || message.isResponse();
+                boolean takesEarliest = message.isOfElection() || message.isResponse();
                 for (Step step : untraced) {
-                    // A leader's message may need all entries that it has proposed.
-                    cause = step.causes(message) && (cause == null || !isFirst) ? step : cause;
+                    // An AppendEntries goes to the latest possible step, since it may carry all entries so far.
+                    cause = step.mayHaveCaused(message) && (cause == null || !takesEarliest) ? step : cause;
                 }
             }
             (cause == null ? rest : cause.effects()).add(effect);
@@ -311,8 +303,7 @@ final class StepTracer {
         }
     }
 
-    /** Traces all steps so far. */
-    void traceSteps() {
+    void traceAllSteps() {
         while (!untraced.isEmpty()) {
             traceNextStep();
         }
@@ -327,56 +318,57 @@ final class StepTracer {
     /**
      * Traces a step in which the server crashed.
      *
-     * @param parts the steps of the spec that it consists of
-     * @param completedEffects how many effects it completed before the crash
-     * @param kept how many unsynced writes are not lost
+     * @param parts the spec steps that the interrupted step consists of
+     * @param completedEffects how many effects the server completed before the crash
+     * @param survivingWrites how many unsynced writes survive, oldest first
      */
-    private void traceCrashedStep(List<StepSplitter.Part> parts, int completedEffects, int kept) {
+    private void traceCrashedStep(List<StepSplitter.Part> parts, int completedEffects, int survivingWrites) {
         int partIndex = 0;
-        int end = completedEffects;
-        int unfinished = parts.stream().mapToInt(part -> part.effects().size()).sum();
+        int completedLeft = completedEffects;
+        int effectsLeft = parts.stream().mapToInt(part -> part.effects().size()).sum();
+        // Buffer the parts that the server completed. The rest of this method traces the part that was interrupted.
         for (; partIndex < parts.size() - 1; partIndex++) {
             StepSplitter.Part part = parts.get(partIndex);
             int size = part.effects().size();
-            if (size == 0 && unfinished > 0) {
+            if (size == 0 && effectsLeft > 0) {
                 // This step survives only if a later effect does.
-                StateFields traced = states.of(lastState, part.after(), part.input());
+                StateFields traced = states.normalize(lastState, part.after(), part.input());
                 untraced.add(new Step(new ArrayList<>(), traced, part.input(), Step.Outcome.CHANGED));
                 lastState = part.after();
-            } else if (size < end) {
-                step(part.effects(), part.after(), part.input());
+            } else if (size < completedLeft) {
+                bufferStep(part.effects(), part.after(), part.input());
             } else {
                 break;
             }
-            end -= size;
-            unfinished -= size;
+            completedLeft -= size;
+            effectsLeft -= size;
         }
         List<Deed> effects = parts.get(partIndex).effects();
         StateFields after = parts.get(partIndex).after();
         ReportedMessage input = parts.get(partIndex).input();
-        applyToDisk(effects.subList(0, end));
-        StateFields tracedAfter = states.of(lastState, after, input);
-        disk.syncOldest(kept);
-        List<Deed> completed = withoutLateMessages(effects.subList(0, end), after);
+        applyToDisk(effects.subList(0, completedLeft));
+        StateFields tracedAfter = states.normalize(lastState, after, input);
+        disk.syncOldest(survivingWrites);
+        List<Deed> completed = reassignLateMessages(effects.subList(0, completedLeft), after);
         // A read confirmation may be sent in a message outside the spec.
-        boolean hasConfirmed = completed.stream()
+        boolean sentConfirmation = completed.stream()
                 .dropWhile(effect -> !(effect instanceof Told))
                 .anyMatch(Sent.class::isInstance);
-        boolean isObservable = hasConfirmed || completed.stream().anyMatch(this::survivesCrash);
+        boolean isObservable = sentConfirmation || completed.stream().anyMatch(this::makesStepObservable);
         traceVisibleSteps();
         if (completed.stream().anyMatch(StepTracer::isVisible)) {
-            traceSteps();
+            traceAllSteps();
         }
-        List<Deed> last = new ArrayList<>(completed);
-        last.addAll(effects.subList(end, effects.size()));
-        untraced.add(new Step(last, tracedAfter, input, Step.Outcome.CHANGED));
+        List<Deed> lastEffects = new ArrayList<>(completed);
+        lastEffects.addAll(effects.subList(completedLeft, effects.size()));
+        untraced.add(new Step(lastEffects, tracedAfter, input, Step.Outcome.CHANGED));
         // The last step survives if it is observable. Otherwise, the steps up to the last durable write do.
-        while (!untraced.isEmpty() && (isObservable || hasUntracedOnDisk())) {
+        while (!untraced.isEmpty() && (isObservable || hasUntracedDurableWrite())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();
             List<Written> writes = step.writes();
             boolean isDurable = writes.stream().allMatch(disk::isDurable);
-            if ((isObservable && isLast) || isDurable || hasUntracedOnDisk()) {
+            if ((isObservable && isLast) || isDurable || hasUntracedDurableWrite()) {
                 events.trace(step, isLast ? completed.size() : step.effects().size(), isDurable && !writes.isEmpty());
                 events.traceReads(isLast ? completed : step.effects(), lastState);
             } else {
@@ -387,9 +379,9 @@ final class StepTracer {
     }
 
     /** Whether an effect makes its whole step observable: a sent message, or a higher durable commit index. */
-    private boolean survivesCrash(Deed effect) {
+    private boolean makesStepObservable(Deed effect) {
         return effect instanceof Written written
-                ? written.commitIndex > events.tracedCommit() && disk.isDurable(written)
+                ? written.commitIndex > events.tracedCommitIndex() && disk.isDurable(written)
                 : effect instanceof Sent sent && sent.description != null;
     }
 
@@ -397,10 +389,9 @@ final class StepTracer {
     private boolean hasUntracedCommit() {
         return untraced.stream()
                 .anyMatch(step -> ReportedState.of(step.after()).leads()
-                        && ReportedState.of(step.after()).commitIndex() > events.tracedCommit());
+                        && ReportedState.of(step.after()).commitIndex() > events.tracedCommitIndex());
     }
 
-    /** Traces a crash between two inputs. */
     void crashBetweenInputs() {
         while (hasUntracedCommit()) {
             traceNextStep();
@@ -410,7 +401,7 @@ final class StepTracer {
 
     /** Traces a crash. Buffered steps are lost, except for their durable writes. */
     void crash() {
-        if (hasUntracedOnDisk()) {
+        if (hasUntracedDurableWrite()) {
             events.traceDurableWrites(untraced.element());
         }
         events.crash();

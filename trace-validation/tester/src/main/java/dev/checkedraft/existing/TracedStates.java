@@ -24,6 +24,7 @@ final class TracedStates {
     /** Whether a membership change takes effect only once it is committed. */
     private final boolean votersWaitForCommit;
 
+    /** Whether steps are checked against Raft.tla instead of the more permissive AnyRaft.tla. */
     private final boolean isStrict;
 
     /**
@@ -39,7 +40,7 @@ final class TracedStates {
      * Votes that no candidate requested, as when a server records its leader in votedFor. They only prevent other
      * votes, so the trace omits them. The spec still checks each granted vote.
      */
-    private final Set<Vote> unrequested = new HashSet<>();
+    private final Set<Vote> unrequestedVotes = new HashSet<>();
 
     TracedStates(String name, @Nullable Membership membership, SimulatedDisk disk, boolean isStrict) {
         this.isStrict = isStrict;
@@ -49,7 +50,7 @@ final class TracedStates {
         votersWaitForCommit = membership != null && !membership.onAppend();
     }
 
-    /** @param committed the server's commit index before its crash */
+    /** Records a restart in this state. {@code committed} is the server's commit index before its crash. */
     void restarted(StateFields state, long committed) {
         Voters voters = votersWaitForCommit ? ReportedState.of(state).voters() : null;
         List<Entry> log = disk.log();
@@ -71,7 +72,7 @@ final class TracedStates {
     }
 
     boolean isUnrequested(long term, @Nullable String vote) {
-        return vote != null && unrequested.contains(new Vote(term, vote));
+        return vote != null && unrequestedVotes.contains(new Vote(term, vote));
     }
 
     private static @Nullable Vote vote(StateFields state) {
@@ -86,21 +87,21 @@ final class TracedStates {
         if (vote == null) {
             return state;
         }
-        boolean isOtherMessage = input != null && (input.isResponse() || !input.isOfElection());
-        if (isOtherMessage && !isStrict && !vote.server.equals(name) && !Objects.equals(vote, vote(before))) {
-            unrequested.add(vote);
+        boolean isNotVoteRequest = input != null && (input.isResponse() || !input.isOfElection());
+        if (isNotVoteRequest && !isStrict && !vote.server.equals(name) && !Objects.equals(vote, vote(before))) {
+            unrequestedVotes.add(vote);
         }
-        return unrequested.contains(vote) ? state.without("votedFor") : state;
+        return unrequestedVotes.contains(vote) ? state.without("votedFor") : state;
     }
 
     /**
-     * The fields of a state that go into the trace: voters only if they change in this run, otherwise matchIndex. The
-     * trace format cannot express that a leader drops the matchIndex of a removed server. The validator then derives
-     * matchIndex from acknowledgements, so it is only traced where a rejection raises it.
+     * Converts a reported state to the state for the trace. Runs without membership changes omit the voters. Runs with
+     * them omit matchIndex, because the trace format cannot express that a leader drops the matchIndex of a removed
+     * server. The validator then derives it from acknowledgements, so it is only traced where a rejection raises it.
      *
      * @param input the message that the server handled since {@code before}; null if none
      */
-    StateFields of(StateFields before, StateFields reported, @Nullable ReportedMessage input) {
+    StateFields normalize(StateFields before, StateFields reported, @Nullable ReportedMessage input) {
         StateFields state = withoutUnrequestedVote(before, reported, input);
         if (isPersistingOwnVote(reported)) {
             state = state.without("votedFor").votedFor(name);
@@ -113,12 +114,12 @@ final class TracedStates {
         } else if (hasUnusedVoters(before, reported) || mayBePersistingVoters(before, reported)) {
             state = state.without(TraceEvent.VOTERS);
         }
-        boolean countsRejection = input != null
+        boolean rejectionRaisesMatch = input != null
                 && input.refuses()
                 && !input.isOfElection()
                 && ReportedState.of(reported).matchOfSender(input)
                         > ReportedState.of(before).matchOfSender(input);
-        return countsRejection ? state : state.without("matchIndex");
+        return rejectionRaisesMatch ? state : state.without("matchIndex");
     }
 
     /** Whether a candidate is between persisting its term and persisting its own vote. */

@@ -15,29 +15,30 @@ final class WriteBoundaries {
     private WriteBoundaries() {}
 
     /**
-     * There is a point after each write, where all writes so far survive. There is another after an fsync that leaves
-     * other files unsynced, and after the first message that overtakes a write. There, no unsynced write survives.
+     * Lists the crash points among an input's effects. After each write, there is one at which all writes so far
+     * survive. At two other kinds of point, no unsynced write survives: after an fsync that leaves other files
+     * unsynced, and after the first message that is sent while the last write is unsynced.
      *
      * @param unsynced the number of unsynced writes after each effect
      */
-    static List<CrashPoint> of(Input input, List<Deed> effects, int[] unsynced) {
+    static List<CrashPoint> crashPoints(Input input, List<Deed> effects, int[] unsynced) {
         String shape = effects.stream().map(WriteBoundaries::shape).collect(Collectors.joining());
         List<CrashPoint> points = new ArrayList<>();
         boolean hasJustWritten = false;
         for (int k = 0; k < effects.size(); k++) {
             Deed effect = effects.get(k);
             boolean writes = effect instanceof Written;
-            if (unsynced[k] > 0
-                    && (writes || effect instanceof Synced || (hasJustWritten && effect instanceof Deeds.Sent))) {
-                points.add(
-                        new CrashPoint(shape + points.size(), new CrashWithin(input, k + 1, writes ? unsynced[k] : 0)));
+            boolean sendsAfterWrite = hasJustWritten && effect instanceof Deeds.Sent;
+            if (unsynced[k] > 0 && (writes || effect instanceof Synced || sendsAfterWrite)) {
+                int survivingWrites = writes ? unsynced[k] : 0;
+                points.add(new CrashPoint(shape + points.size(), new CrashWithin(input, k + 1, survivingWrites)));
                 hasJustWritten = writes;
             }
         }
         return points;
     }
 
-    /** Numbered files, such as log segments, have the same shape. */
+    /** Summarizes a write or fsync, to group similar crash points. Numbered files, such as log segments, look alike. */
     private static String shape(Deed effect) {
         if (effect instanceof Written written) {
             return String.valueOf(written.file).replaceAll("[0-9]", "")

@@ -19,12 +19,11 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Compares applied values with the committed log, as reconstructed from the reported writes. This finds bugs that all
  * replicas share.
  *
- * <p>A value that matches the server's own log passes; the commit rule checks that the entry is committed. A mismatch
- * there proves nothing, because a server may apply an entry before persisting it. The value is then compared with the
- * cluster's most up-to-date log, which has every committed entry (section 5.4.1).
+ * <p>A value that matches the server's own log passes; {@link RunRules} checks that the entry is committed. A mismatch
+ * with that log proves nothing, because a server may apply an entry before persisting it. The value is then compared
+ * with the cluster's most up-to-date log, which has every committed entry (section 5.4.1 of the Raft paper).
  */
 public final class CommittedLog {
-    /** The result of a comparison. */
     sealed interface Comparison {}
 
     record Matches() implements Comparison {}
@@ -54,14 +53,14 @@ public final class CommittedLog {
     private final Map<Long, String> matched = new HashMap<>();
 
     /**
-     * The log index minus the applied index, keyed by the applied index from which it holds. It is nonzero if the
+     * The log index minus the applied index, keyed by the first applied index with that offset. It is nonzero if the
      * adapter numbers the applied values itself, because its state machine sees no indexes or internal entries.
      */
     private final NavigableMap<Long, Long> offsets = new TreeMap<>();
 
     private final ValueEncoding encoding = new ValueEncoding();
 
-    /** Whether the adapter has omitted a value from a reported entry. An apparent no-op may then have one too. */
+    /** Whether the adapter has omitted a value from a reported entry. An apparent no-op may then hold a value too. */
     private boolean hidesValues = false;
 
     public void start(List<? extends NodeView> started) {
@@ -77,7 +76,7 @@ public final class CommittedLog {
         proposed.add(value);
     }
 
-    /** @param applied null if the node skipped the index */
+    /** Compares what a node applied at an index with the log. {@code applied} is null if the node skipped the index. */
     Comparison compare(int node, long index, @Nullable String applied) {
         String value = applied == null ? Entry.NO_OP : applied;
         if (value.equals(matched.get(index))) {
@@ -88,7 +87,7 @@ public final class CommittedLog {
             if (hidesValues && result instanceof Matches) {
                 return NOT_PROPOSED;
             }
-            // An adapter that counts its values leaves no gaps, so a gap is always at an index of the log.
+            // A no-op's index may not be a log index. A skipped index is: adapters that number values leave no gaps.
             return result instanceof Differs && applied != null && !encoding.isAligned() ? ENCODED : result;
         }
         if (proposed.contains(value)) {
@@ -107,7 +106,7 @@ public final class CommittedLog {
         return result instanceof Matches ? NOT_PROPOSED : result;
     }
 
-    /** Removes and returns an earlier mismatch that no encoding can explain any more; null if there is none. */
+    /** Removes and returns an earlier mismatch that no {@link ValueEncoding} can explain; null if there is none. */
     @Nullable
     Mismatch takeReplacement() {
         return encoding.takeReplacement();
@@ -129,10 +128,10 @@ public final class CommittedLog {
 
     private Comparison compareWithLogs(NodeView node, long index, String value) {
         long logIndex = logIndex(index);
-        NodeView newest = nodes.stream().max(UP_TO_DATE).orElse(node);
-        NodeView holder = valueHolder(newest, logIndex);
+        NodeView mostUpToDate = nodes.stream().max(UP_TO_DATE).orElse(node);
+        NodeView holder = valueHolder(mostUpToDate, logIndex);
         Entry committed = entry(holder, logIndex);
-        if (value.isEmpty() && committed != null && isInternal(committed) && hasProposedPart(committed.value())) {
+        if (value.isEmpty() && committed != null && isInternal(committed) && containsProposedValue(committed.value())) {
             return IN_BATCH;
         }
         if (matches(entry(node, logIndex), value) || matches(committed, value)) {
@@ -150,7 +149,7 @@ public final class CommittedLog {
             }
         }
         // A leader of a later term may have replaced the entry, in writes that are not described yet.
-        if (committed == null || lastTerm(newest) < node.reportedTerm()) {
+        if (committed == null || lastTerm(mostUpToDate) < node.reportedTerm()) {
             return NOT_DESCRIBED;
         }
         if (!isInternal(committed)) {
@@ -164,11 +163,11 @@ public final class CommittedLog {
         return isComparable ? new Differs(committed.value()) : NOT_PROPOSED;
     }
 
-    private boolean hasProposedPart(String text) {
+    private boolean containsProposedValue(String text) {
         return !text.isEmpty() && proposed.stream().anyMatch(text::contains);
     }
 
-    /** An entry may be a batch of values, or be described in a shortened form. */
+    /** Whether an entry's text may stand for a value: the entry may be a batch, or be described in shortened form. */
     private static boolean mayEncode(String text, String value) {
         return !text.isEmpty() && (text.contains(value) || value.contains(text));
     }
@@ -195,7 +194,7 @@ public final class CommittedLog {
         return index;
     }
 
-    /** The node itself; for a witness, which stores only terms, another node with the same entry if there is one. */
+    /** The node whose log shows the value at an index: this one or, for a witness, any other with the same entry. */
     private NodeView valueHolder(NodeView node, long index) {
         if (node.isWitness() && hasEntry(node, index)) {
             long term = node.log().get((int) index - 1).term();

@@ -27,12 +27,12 @@ public interface NodeView {
         return 0;
     }
 
-    /** Whether an undescribed message to this candidate could carry the node's vote. */
+    /** Whether a message to this candidate that the adapter has not described could carry the node's vote. */
     default boolean mayHaveVotedFor(String candidate) {
         return false;
     }
 
-    /** Whether the node stores only the terms of entries, and applies nothing. */
+    /** Whether the node is a witness, which stores only the terms of entries and applies nothing. */
     default boolean isWitness() {
         return false;
     }

@@ -29,25 +29,23 @@ public final class ReportedStateCheck {
     private record Commit(String node, Position position) {}
 
     private static final class Server {
-        /** From its last reported state. */
+        // From the server's last reported state.
         boolean leads = false;
-
         boolean reportsRole = false;
-
         long commitIndex = 0;
 
-        /** Its committed entries were compared up to here. */
-        int compared = 0;
+        /** The server's committed entries up to this index have been compared with those of the other servers. */
+        int checkedUpTo = 0;
 
-        boolean hasLog = true;
+        boolean isLogReliable = true;
 
-        /** The term of its last campaign, until it hears from a leader of that term. */
-        long candidacy = ReportedMessage.UNKNOWN;
+        /** The term of the server's last campaign, until it hears from a leader of that term. */
+        long campaignTerm = ReportedMessage.UNKNOWN;
 
-        /** Received requests whose entries may be in memory but not yet in a reported write. */
-        final Set<ReportedMessage> pending = new HashSet<>();
+        /** Received AppendEntries whose entries may be in memory but not yet in a reported write. */
+        final Set<ReportedMessage> unwrittenRequests = new HashSet<>();
 
-        // Whether it has sent a request or a response since its last reported state.
+        // Whether the server has sent a request or a response since its last reported state.
         boolean hasRequested = false;
         boolean hasAnswered = false;
     }
@@ -68,9 +66,9 @@ public final class ReportedStateCheck {
         Server server = server(node);
         if (message.isFromLeader()) {
             if (message.hasEntries() && message.term() >= node.reportedTerm()) {
-                server.pending.add(message);
+                server.unwrittenRequests.add(message);
             }
-            server.candidacy = message.term() == server.candidacy ? ReportedMessage.UNKNOWN : server.candidacy;
+            server.campaignTerm = message.term() == server.campaignTerm ? ReportedMessage.UNKNOWN : server.campaignTerm;
         }
     }
 
@@ -80,16 +78,16 @@ public final class ReportedStateCheck {
         if (message == null) {
             return;
         } else if (message.isOfElection() && !message.isResponse()) {
-            server.candidacy = message.term();
+            server.campaignTerm = message.term();
         } else if (message.isFromLeader()) {
             // If roles are not reported, an empty heartbeat may be the only evidence of leadership.
-            if (message.term() == server.candidacy && !server.reportsRole) {
+            if (message.term() == server.campaignTerm && !server.reportsRole) {
                 checkLeader(node, message.term());
             }
         } else if (handled != null && handled.isFromLeader() && message.isResponseTo(handled)) {
             // A snapshot may be acknowledged before it is loaded.
             if (message.refuses() || (message.matchIndex() >= handled.lastIndex() && !handled.isSnapshot())) {
-                server.pending.remove(handled);
+                server.unwrittenRequests.remove(handled);
                 server.hasAnswered = true;
             }
         }
@@ -98,25 +96,25 @@ public final class ReportedStateCheck {
     public void onState(NodeView node, ReportedState state) {
         Server server = server(node);
         server.reportsRole = !state.role().isEmpty() && state.currentTerm() != ReportedMessage.UNKNOWN;
-        // A leader that has entered a newer term may respond, and step down before it does anything else.
+        // A deposed leader may briefly report its old role with the new term, so ignore it until it sends a request.
         if (server.reportsRole && state.leads() && (!server.leads || server.hasRequested)) {
             checkLeader(node, state.currentTerm());
         }
         List<Entry> log = node.log();
-        int last = (int) Math.max(0, Math.min(state.commitIndex(), log.size()));
-        server.compared = Math.min(server.compared, Math.max(0, last - 1));
-        server.pending.removeIf(request -> request.lastIndex() <= node.snapshotEnd()
+        int lastCommitted = (int) Math.max(0, Math.min(state.commitIndex(), log.size()));
+        server.checkedUpTo = Math.min(server.checkedUpTo, Math.max(0, lastCommitted - 1));
+        server.unwrittenRequests.removeIf(request -> request.lastIndex() <= node.snapshotEnd()
                 || RunRules.holds(log, new Position(request.lastTerm(), request.lastIndex())));
-        // The in-memory log may be ahead of the reported writes, unless one of these conditions holds.
-        boolean isLogCurrent =
-                (server.hasAnswered && server.pending.isEmpty() && state.commitIndex() > server.commitIndex)
-                        || (Position.in(log, last).term() == state.currentTerm()
-                                && server.pending.stream().noneMatch(ReportedMessage::isSnapshot));
-        if (server.hasLog && isLogCurrent) {
-            for (int index = Math.max(server.compared, node.snapshotEnd()) + 1; index <= last; index++) {
+        // The commit index may refer to an in-memory log that is ahead of the reported writes, except in two cases.
+        boolean commitsAfterAllWrites =
+                server.hasAnswered && server.unwrittenRequests.isEmpty() && state.commitIndex() > server.commitIndex;
+        boolean commitsCurrentTerm = Position.in(log, lastCommitted).term() == state.currentTerm()
+                && server.unwrittenRequests.stream().noneMatch(ReportedMessage::isSnapshot);
+        if (server.isLogReliable && (commitsAfterAllWrites || commitsCurrentTerm)) {
+            for (int index = Math.max(server.checkedUpTo, node.snapshotEnd()) + 1; index <= lastCommitted; index++) {
                 checkCommit(node, index);
             }
-            server.compared = last;
+            server.checkedUpTo = lastCommitted;
         }
         server.leads = state.leads();
         server.commitIndex = state.commitIndex();
@@ -126,13 +124,13 @@ public final class ReportedStateCheck {
 
     /** Stops using a node's log, because its reported writes are inconsistent. */
     public void forgetLog(NodeView node) {
-        server(node).hasLog = false;
+        server(node).isLogReliable = false;
     }
 
     public void onCrash(NodeView node) {
-        boolean hasLog = server(node).hasLog;
+        boolean isLogReliable = server(node).isLogReliable;
         servers.remove(node.name());
-        server(node).hasLog = hasLog;
+        server(node).isLogReliable = isLogReliable;
     }
 
     private void checkLeader(NodeView node, long term) {

@@ -25,8 +25,10 @@ import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks the five safety rules of RaftMessages.tla online, by passing each vote, acknowledgement and commit to a
- * {@link RuleMonitor} as it happens.
+ * Checks the five safety rules of RaftMessages.tla (docs/RULES.md) during a run. A {@link RuleTranslator} turns each
+ * sent message into {@link Promises}, such as votes and acknowledgements. This class receives them, adds what the
+ * nodes' logs show, and passes them to a {@link RuleMonitor}. A term's <i>base</i> is the end of the log with which its
+ * leader was elected.
  */
 public final class RunRules implements Promises {
     private final List<Server> servers;
@@ -39,9 +41,9 @@ public final class RunRules implements Promises {
 
     private final Consumer<String> contradictions;
 
-    private final Map<Position, String> values = new HashMap<>();
+    private final Map<Position, String> sentValues = new HashMap<>();
     /** The terms that have entries but whose leader has sent no described message. */
-    private final Set<Long> unseenLeaders = new HashSet<>();
+    private final Set<Long> termsWithUnseenLeader = new HashSet<>();
 
     private boolean hasDescribedWrites = false;
     /** The end of the initial log prefix that all voters share. */
@@ -52,12 +54,12 @@ public final class RunRules implements Promises {
         final NodeView node;
         final int initialLength;
         /** The highest index received in an AppendEntries, by term. */
-        final Map<Long, Long> received = new HashMap<>();
+        final Map<Long, Long> receivedUpTo = new HashMap<>();
         /** The terms seen from each sender. Used only if nodes report no states. */
         final Map<String, Set<Long>> termsHeard = new HashMap<>();
-        /** The senders of undescribed messages. Used only if nodes report no states. */
+        /** The senders of messages that the adapter has not described. Used only if nodes report no states. */
         final Set<String> undescribedSenders = new TreeSet<>();
-        /** The configuration with which it campaigned, by term. */
+        /** The configuration with which the node campaigned, by term. */
         final Map<Long, Voters> voters = new HashMap<>();
 
         long highestTerm = UNKNOWN;
@@ -149,7 +151,7 @@ public final class RunRules implements Promises {
                 .filter(server -> server.node.voters().include(server.name()))
                 .toList();
         for (Server server : servers) {
-            learnTermStarts(server);
+            learnBases(server);
             List<Entry> log = server.log();
             for (int index = 1; index <= log.size(); index++) {
                 Position position = Position.in(log, index);
@@ -161,13 +163,13 @@ public final class RunRules implements Promises {
                 }
             }
         }
-        unseenLeaders.clear();
+        termsWithUnseenLeader.clear();
     }
 
     /** The coverage so far, given the terms in which a node has reported being leader. */
-    public Checked checked(Set<Long> claimed) {
-        Set<Long> unseen = new HashSet<>(unseenLeaders);
-        claimed.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
+    public Checked checked(Set<Long> claimedTerms) {
+        Set<Long> unseen = new HashSet<>(termsWithUnseenLeader);
+        claimedTerms.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
         Checked all = new Checked();
         all.add(monitor.checked());
         all.count(Checked.Subject.ELECTIONS, unseen.size(), UncheckedReasons.NO_LEADER_MESSAGE);
@@ -194,7 +196,7 @@ public final class RunRules implements Promises {
         }
         if (message.isFromLeader()) {
             server.highestTerm = Math.max(server.highestTerm, message.term());
-            server.received.merge(message.term(), message.lastIndex(), Math::max);
+            server.receivedUpTo.merge(message.term(), message.lastIndex(), Math::max);
         }
     }
 
@@ -251,12 +253,12 @@ public final class RunRules implements Promises {
 
     // Callbacks from the RuleTranslator -------------------------------------------------------------------------------
 
-    /** Infers from a server's log where terms start. A leader may send no message, as a sole voter does. */
-    private void learnTermStarts(Server server) {
-        learnTermStarts(server, server.log().size());
+    /** Infers each term's base from a server's log, since a leader may send no message, as a sole voter does. */
+    private void learnBases(Server server) {
+        learnBases(server, server.log().size());
     }
 
-    private void learnTermStarts(Server server, int upTo) {
+    private void learnBases(Server server, int upTo) {
         List<Entry> log = server.log();
         Position lastBase =
                 upTo == 0 ? Position.EMPTY : monitor.base(log.get(upTo - 1).term());
@@ -265,7 +267,7 @@ public final class RunRules implements Promises {
             long term = log.get(index - 1).term();
             if (term != before.term()) {
                 if (monitor.base(term) == null) {
-                    unseenLeaders.add(term);
+                    termsWithUnseenLeader.add(term);
                 }
                 // Entries that are only known from a snapshot do not show where a term begins.
                 boolean isExactStart = index > server.node.snapshotEnd();
@@ -296,7 +298,7 @@ public final class RunRules implements Promises {
         if (changesVoters) {
             server.voters.computeIfAbsent(term, first -> server.node.voters());
         }
-        learnTermStarts(server);
+        learnBases(server);
         // Some implementations bootstrap with committed entries in the term of their first election.
         if (last.term() != term || last.index() > commonPrefixEnd.index()) {
             monitor.ask(candidate, term, last);
@@ -316,14 +318,15 @@ public final class RunRules implements Promises {
     @Override
     public void lead(String leader, long term, @Nullable ReportedMessage request) {
         Server server = server(leader);
-        Position known = monitor.base(term);
-        if (monitor.leads(leader, term) && known != null && known.isKnown()) {
+        Position knownBase = monitor.base(term);
+        if (monitor.leads(leader, term) && knownBase != null && knownBase.isKnown()) {
             return;
         }
         Position base = monitor.advertised(leader, term);
         boolean hasCampaigned = base != null;
-        base = base != null ? base : inferTermStart(server, term, request);
+        base = base != null ? base : inferBase(server, term, request);
         Voters voters = server.voters.get(term);
+        // The monitor counts no quorums if membership can change, so record here that the leader needed its own vote.
         if (voters != null
                 && !monitor.hasLeader(term)
                 && voters.include(leader)
@@ -333,19 +336,19 @@ public final class RunRules implements Promises {
         monitor.lead(leader, term, base, hasCampaigned ? List.of() : List.copyOf(server.undescribedSenders));
         if (monitor.leads(leader, term)) {
             monitor.learn(term, base);
-            unseenLeaders.remove(term);
+            termsWithUnseenLeader.remove(term);
         }
     }
 
-    /** The position after which a term's entries begin, according to its leader's request or log. */
-    private Position inferTermStart(Server server, long term, @Nullable ReportedMessage request) {
+    /** A term's base, after which its own entries begin, according to its leader's request or log. */
+    private Position inferBase(Server server, long term, @Nullable ReportedMessage request) {
         List<Entry> log = server.log();
         int first = (int) server.lastIndexOf(term);
         while (first > 1 && log.get(first - 2).term() == term) {
             first--;
         }
         if (first > 1) {
-            learnTermStarts(server, first - 1);
+            learnBases(server, first - 1);
         }
         if (request != null) {
             Position before = Position.of(request.logTerm(), request.logIndex());
@@ -375,12 +378,13 @@ public final class RunRules implements Promises {
             monitor.send(term, new Position(request.lastTerm(), request.lastIndex()));
         }
         long index = request.logIndex();
-        for (Entry entry : request.entries().subList(0, (int)
-                Math.max(0, Math.min(request.entries().size(), upTo - index)))) {
+        int count = (int) Math.max(0, Math.min(request.entries().size(), upTo - index));
+        for (Entry entry : request.entries().subList(0, count)) {
             Position position = new Position(entry.term(), ++index);
             monitor.send(term, position);
             // A witness gets entries without their values.
-            if (!entry.isNoOp() && !entry.value().equals(values.computeIfAbsent(position, first -> entry.value()))) {
+            if (!entry.isNoOp()
+                    && !entry.value().equals(sentValues.computeIfAbsent(position, first -> entry.value()))) {
                 monitor.sendOtherValue(term, position);
             }
         }
@@ -390,7 +394,7 @@ public final class RunRules implements Promises {
     @Override
     public void mayAcknowledge(String name, long term, long index) {
         Server server = server(name);
-        long limit = Math.max(server.received.getOrDefault(term, 0L), server.lastIndexOf(term));
+        long limit = Math.max(server.receivedUpTo.getOrDefault(term, 0L), server.lastIndexOf(term));
         monitor.mayAcknowledge(name, term, Math.min(index, limit));
     }
 
@@ -419,16 +423,15 @@ public final class RunRules implements Promises {
     public void commit(String name, long logTerm, long index, boolean isCertain) {
         Server server = server(name);
         if (servers.size() == 1) {
-            lead(name, logTerm, null); // it sends no message that would show this
+            lead(name, logTerm, null); // a single node sends no message that would show its leadership
         }
-        learnTermStarts(server);
+        learnBases(server);
         Position position = new Position(logTerm, index);
-        monitor.commit(
-                name,
-                position,
-                !isOldAndFullyReplicated(position, server.term() == UNKNOWN ? Long.MAX_VALUE : server.term()));
+        long currentTerm = server.term() == UNKNOWN ? Long.MAX_VALUE : server.term();
+        monitor.commit(name, position, !isOldAndFullyReplicated(position, currentTerm));
     }
 
+    /** An entry of an earlier term is committed without a quorum in its own term if all servers have it (5.4.2). */
     private boolean isOldAndFullyReplicated(Position position, long currentTerm) {
         return position.term() < currentTerm
                 && servers.stream().allMatch(server -> !server.hasLog || holds(server.log(), position));

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tracks how much of the log each node may have obtained from snapshots. Within these bounds, a state machine can skip
- * entries without losing them.
+ * Tracks how much of the log each node may have obtained from snapshots. {@link StateMachineCheck} lets a state machine
+ * skip entries within these bounds. A snapshot is <i>offered</i> once it is delivered, whether or not it is installed.
  */
 public final class SnapshotBounds {
     /** @param committed the commit index before the installation; entries up to there may still be applied first */
     private record Installed(long index, long committed) {}
 
-    /** The last indexes of one node's snapshots, by the kind of evidence for them. */
+    /** The last indexes of the snapshots that one node may have, by the kind of evidence for them. */
     static final class Node {
         /** From the node's initial log and reported writes. */
         long persisted = 0;
-        /** From undescribed messages, any of which could be a snapshot. */
+        /** From messages that the adapter has not described, any of which could be a snapshot. */
         long hidden = 0;
         /** From all messages, including rejected ones. */
         private long received = 0;
@@ -28,7 +28,7 @@ public final class SnapshotBounds {
         /** Installed snapshots that the state machine may not have loaded yet. */
         private final Deque<Installed> pending = new ArrayDeque<>();
 
-        /** The highest last index below this one among the offered snapshots; 0 if there is none. */
+        /** The last index of the longest offered snapshot that ends before {@code index}; 0 if there is none. */
         long offeredBefore(long index) {
             return offered.stream().filter(end -> end < index).reduce(0L, Math::max);
         }
@@ -98,18 +98,18 @@ public final class SnapshotBounds {
     }
 
     /**
-     * Consumes the snapshots that a state machine must have loaded before applying {@code next}, and returns its applied
-     * index after them. If it was ahead of a snapshot, it may either keep its state or roll back and reapply.
+     * Consumes the snapshots that a state machine must have loaded before applying {@code nextIndex}, and returns its
+     * applied index after them. If it was ahead of a snapshot, it may either keep its state or roll back and reapply.
      */
-    long loadPending(int node, long lastApplied, long next) {
+    long loadPending(int node, long lastApplied, long nextIndex) {
         long applied = lastApplied;
         Deque<Installed> pending = of(node).pending;
         while (!pending.isEmpty()) {
             Installed snapshot = pending.element();
-            if (applied < next && next <= Math.min(snapshot.index, snapshot.committed)) {
+            if (applied < nextIndex && nextIndex <= Math.min(snapshot.index, snapshot.committed)) {
                 break;
             }
-            applied = next <= applied ? snapshot.index : Math.max(applied, snapshot.index);
+            applied = nextIndex <= applied ? snapshot.index : Math.max(applied, snapshot.index);
             pending.remove();
         }
         return applied;

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks that all state machines apply the values of the committed log, in its order, and that reads see them. */
+/** Checks that all state machines apply the committed log's values in order, and that reads are not stale. */
 public final class StateMachineCheck {
     /** The finding for an applied value that differs from another node's, or from the log's. */
     public static final String DIFFERENT_VALUES = "DifferentValues";
@@ -52,17 +52,16 @@ public final class StateMachineCheck {
     private final Map<Long, FirstApplied> applied = new HashMap<>();
 
     /** For each node, the last index that it has applied since it started; 0 if none. */
-    private final long[] last;
-    /** For each node, the highest index applied or installed in any incarnation. */
-    private final long[] highest;
+    private final long[] lastApplied;
+    /** For each node, the highest index applied or installed from a snapshot, across all restarts. */
+    private final long[] highestEverApplied;
     /** For each node, the highest index at which it has applied a client's value since it started; 0 if none. */
-    private final long[] highestValue;
+    private final long[] highestValueIndex;
 
-    /** The last index at which any node has applied a client's value. */
-    private long lastValue = 0;
+    private long lastValueIndex = 0;
 
-    /** The node that received a read, and {@link #lastValue} at that time. */
-    private record Read(int node, long needed) {}
+    /** A read: the node that received it, and the index that it must reflect, {@link #lastValueIndex} at its start. */
+    private record Read(int node, long requiredIndex) {}
 
     private final Map<String, Read> reads = new HashMap<>();
 
@@ -73,9 +72,9 @@ public final class StateMachineCheck {
 
     public StateMachineCheck(int nodes, boolean hasSnapshots) {
         snapshots = new SnapshotBounds(hasSnapshots);
-        highest = new long[nodes + 1];
-        last = new long[nodes + 1];
-        highestValue = new long[nodes + 1];
+        highestEverApplied = new long[nodes + 1];
+        lastApplied = new long[nodes + 1];
+        highestValueIndex = new long[nodes + 1];
     }
 
     public Checked checked() {
@@ -84,46 +83,45 @@ public final class StateMachineCheck {
 
     /** Records a value that a durable state machine may have applied just before a crash. */
     public void mayHaveApplied(int node, long index) {
-        highest[node] = Math.max(highest[node], index);
+        highestEverApplied[node] = Math.max(highestEverApplied[node], index);
     }
 
     /** An upper bound on the last index of any snapshot that a node could send now. */
     public long maxSnapshotIndex(int node) {
         SnapshotBounds.Node bounds = snapshots.of(node);
-        long known = Math.max(highest[node], bounds.persisted);
+        long known = Math.max(highestEverApplied[node], bounds.persisted);
         return Math.max(known, Math.max(bounds.offeredBefore(Long.MAX_VALUE), bounds.hidden));
     }
 
     /** The last index at which any node has applied a client's value; 0 if there is none. */
     public long lastValueIndex() {
-        return lastValue;
+        return lastValueIndex;
     }
 
     /** Whether this is the last value that any node has applied. */
     public boolean isLastValue(String value) {
-        FirstApplied first = applied.get(lastValue);
+        FirstApplied first = applied.get(lastValueIndex);
         return first != null && value.equals(first.value);
     }
 
-    /** The last index that a node has applied since it started; 0 if none. */
     public long lastApplied(int node) {
-        return last[node];
+        return lastApplied[node];
     }
 
     public void restarted(int node) {
-        last[node] = 0;
-        highestValue[node] = 0;
+        lastApplied[node] = 0;
+        highestValueIndex[node] = 0;
         snapshots.onRestart(node);
     }
 
     /** Records that a node's state machine starts with exactly the values up to this index. */
     public void startsWith(int node, long index) {
-        highest[node] = index;
+        highestEverApplied[node] = index;
     }
 
     /** Records an installed snapshot. The state machine may first apply the entries up to {@code committedBefore}. */
     public void onSnapshotInstall(int node, long index, long committedBefore) {
-        highest[node] = Math.max(highest[node], index);
+        highestEverApplied[node] = Math.max(highestEverApplied[node], index);
         snapshots.onInstall(node, index, committedBefore);
     }
 
@@ -149,33 +147,35 @@ public final class StateMachineCheck {
 
     /** Returns what was previously recorded at this index; null if nothing was. */
     private @Nullable FirstApplied recordApplied(int node, long index, @Nullable String value) {
-        last[node] = index;
-        highest[node] = Math.max(highest[node], index);
+        lastApplied[node] = index;
+        highestEverApplied[node] = Math.max(highestEverApplied[node], index);
         FirstApplied current = new FirstApplied(value, node);
         FirstApplied first = applied.putIfAbsent(index, current);
         if (!current.isNoOp()) {
-            highestValue[node] = Math.max(highestValue[node], index);
+            highestValueIndex[node] = Math.max(highestValueIndex[node], index);
             if (first == null || first.value == null) {
                 applied.put(index, current);
-                lastValue = Math.max(lastValue, index);
+                lastValueIndex = Math.max(lastValueIndex, index);
             }
         }
         return first;
     }
 
-    /** The three checks of one applied value. It must be created before the value is recorded. */
+    /** Checks one applied value for agreement, gaps and a match with the log. Create it before recording the value. */
     private final class ApplyCheck {
         private final int node;
         private final long index;
         private final @Nullable String value;
-        /** The node's previous applied index in this incarnation; 0 if there is none. */
+        /** The node's previous applied index since it started; 0 if there is none. */
         private final long previous;
         /** The expected index. After a restart, a durable state machine continues where it stopped. */
         private final long expected;
         /** The node may have restored the values up to here from its own snapshot. */
-        private final long restorable;
+        private final long restorableUpTo;
 
+        /** A conflict with what nodes have applied, as opposed to a conflict with the committed log. */
         private @Nullable Problem replicaProblem = null;
+
         private @Nullable Problem logProblem = null;
         private String uncheckedReason = Checked.FULLY;
 
@@ -183,9 +183,9 @@ public final class StateMachineCheck {
             this.node = node;
             this.index = index;
             this.value = value;
-            previous = snapshots.loadPending(node, last[node], index);
-            expected = (previous > 0 ? previous : highest[node]) + 1;
-            restorable = highestValue[node] == 0 ? highest[node] : highestValue[node];
+            previous = snapshots.loadPending(node, lastApplied[node], index);
+            expected = (previous > 0 ? previous : highestEverApplied[node]) + 1;
+            restorableUpTo = highestValueIndex[node] == 0 ? highestEverApplied[node] : highestValueIndex[node];
         }
 
         boolean hasLoss() {
@@ -214,14 +214,16 @@ public final class StateMachineCheck {
             if (index - MAX_SKIPPED > Math.max(expected, Math.max(bounds.persisted, offered) + 1)) {
                 uncheckedReason = UncheckedReasons.FAR_ADVANCE;
             }
-            long local = Math.max(bounds.persisted, restorable);
-            long covered = Math.max(local, Math.max(offered, snapshots.areEnabled() ? bounds.hidden : 0));
+            // The node may have the values up to here from its own disk, and up to coveredUpTo from a received
+            // snapshot.
+            long locallyCovered = Math.max(bounds.persisted, restorableUpTo);
+            long coveredUpTo = Math.max(locallyCovered, Math.max(offered, snapshots.areEnabled() ? bounds.hidden : 0));
             for (long skipped = Math.max(expected, index - MAX_SKIPPED); skipped < index && !hasLoss(); skipped++) {
-                boolean isCovered = skipped <= covered;
+                boolean isCovered = skipped <= coveredUpTo;
                 FirstApplied missed =
                         isCovered ? applied.get(skipped) : applied.putIfAbsent(skipped, new FirstApplied(null, node));
                 if (missed != null && !missed.isNoOp()) {
-                    if (isCovered && skipped > local) {
+                    if (isCovered && skipped > locallyCovered) {
                         uncheckedReason = skipped <= offered
                                 ? UncheckedReasons.OFFERED_SNAPSHOT
                                 : UncheckedReasons.HIDDEN_SNAPSHOT;
@@ -257,24 +259,24 @@ public final class StateMachineCheck {
                 uncheckedReason = unknown.reason();
             }
             if (logProblem == null && value != null) {
-                logProblem = replacement(index, value);
+                logProblem = checkReplacement(index, value);
             }
         }
     }
 
     /** Checks whether this value or an earlier one has turned out to be wrong, not merely encoded. */
-    private @Nullable Problem replacement(long index, String value) {
-        Mismatch wrong = committedLog.takeReplacement();
-        if (wrong == null) {
+    private @Nullable Problem checkReplacement(long index, String value) {
+        Mismatch mismatch = committedLog.takeReplacement();
+        if (mismatch == null) {
             return null;
         }
-        String earlier = wrong.index() == index
+        String earlier = mismatch.index() == index
                 ? ""
-                : "but " + NodeIds.name(wrong.node()) + " had applied " + text(wrong.applied()) + " at index "
-                        + wrong.index() + ", ";
-        String rule = wrong.committed().isEmpty() ? "a no-op as \"\", or omit it" : "values exactly as proposed";
-        String why = earlier + "where the committed log has " + text(wrong.committed())
-                + committedLog.describeOffset(wrong.index()) + "; an adapter must report " + rule;
+                : "but " + NodeIds.name(mismatch.node()) + " had applied " + text(mismatch.applied()) + " at index "
+                        + mismatch.index() + ", ";
+        String rule = mismatch.committed().isEmpty() ? "a no-op as \"\", or omit it" : "values exactly as proposed";
+        String why = earlier + "where the committed log has " + text(mismatch.committed())
+                + committedLog.describeOffset(mismatch.index()) + "; an adapter must report " + rule;
         return problem(index, value, why, DIFFERENT_VALUES);
     }
 
@@ -288,7 +290,7 @@ public final class StateMachineCheck {
     }
 
     public void onReadStart(String read, int node) {
-        reads.put(read, new Read(node, lastValue));
+        reads.put(read, new Read(node, lastValueIndex));
     }
 
     /** Whether the client sent the read to this node, as opposed to a node that forwarded it. */
@@ -298,7 +300,7 @@ public final class StateMachineCheck {
 
     /** Whether the entries up to an index include all values applied before the read began. */
     public boolean covers(String read, long index) {
-        return index >= reads.getOrDefault(read, NO_READ).needed;
+        return index >= reads.getOrDefault(read, NO_READ).requiredIndex;
     }
 
     /**
@@ -308,34 +310,35 @@ public final class StateMachineCheck {
      */
     public @Nullable String missedValue(String read, int node, long index) {
         SnapshotBounds.Node bounds = snapshots.of(node);
-        long visible = Math.max(Math.max(index, bounds.persisted), Math.max(last[node], highestValue[node]));
-        long needed = reads.getOrDefault(read, NO_READ).needed;
-        FirstApplied missed = visible >= needed ? null : applied.get(needed);
+        long visible =
+                Math.max(Math.max(index, bounds.persisted), Math.max(lastApplied[node], highestValueIndex[node]));
+        long requiredIndex = reads.getOrDefault(read, NO_READ).requiredIndex;
+        FirstApplied missed = visible >= requiredIndex ? null : applied.get(requiredIndex);
         String uncheckedReason = reads.containsKey(read) ? Checked.FULLY : UncheckedReasons.UNREQUESTED_READ;
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
-        boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
-        boolean isOffered = needed <= bounds.offeredBefore(Long.MAX_VALUE);
-        boolean mayHaveIt =
-                missed != null && (mayHaveKept || isOffered || (snapshots.areUnreported() && needed <= bounds.hidden));
-        if (mayHaveIt) {
+        boolean mayHaveKept = highestEverApplied[node] >= requiredIndex && highestValueIndex[node] == 0;
+        boolean isOffered = requiredIndex <= bounds.offeredBefore(Long.MAX_VALUE);
+        boolean mayHaveValue = missed != null
+                && (mayHaveKept || isOffered || (snapshots.areUnreported() && requiredIndex <= bounds.hidden));
+        if (mayHaveValue) {
             uncheckedReason = mayHaveKept
                     ? UncheckedReasons.KEPT_VALUES
                     : isOffered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
         }
         checked.count(Subject.READS, 1, uncheckedReason);
-        return missed == null || mayHaveIt
+        return missed == null || mayHaveValue
                 ? null
-                : text(missed.value) + " at index " + needed + ", which " + NodeIds.name(missed.node)
+                : text(missed.value) + " at index " + requiredIndex + ", which " + NodeIds.name(missed.node)
                         + " had applied before the read arrived";
     }
 
     /** Whether a log has the last applied value, or a snapshot placeholder at its index. */
     public boolean hasLastValue(List<Entry> log) {
-        FirstApplied first = applied.get(lastValue);
-        if (first == null || log.size() < lastValue) {
+        FirstApplied first = applied.get(lastValueIndex);
+        if (first == null || log.size() < lastValueIndex) {
             return first == null;
         }
-        String own = log.get((int) lastValue - 1).value();
+        String own = log.get((int) lastValueIndex - 1).value();
         return own.equals(first.value) || (own.isEmpty() && snapshots.areEnabled());
     }
 }

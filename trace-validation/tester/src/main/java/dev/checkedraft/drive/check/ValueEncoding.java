@@ -9,8 +9,9 @@ import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Distinguishes replaced values from encoded ones. An adapter may report {@code k=v1} or a hash for the entry {@code v1}, so a
- * mismatch alone proves nothing. It counts as a replacement once the run shows that no encoding explains it:
+ * Decides whether an applied text that differs from the committed value is a wrong value (a <i>replacement</i>) or only
+ * an encoding. An adapter may report {@code k=v1} or a hash for the value {@code v1}, so a mismatch alone proves
+ * nothing. It counts as a replacement once the run shows, in one of these ways, that no encoding explains it:
  *
  * <ul>
  *   <li>another value is applied verbatim. If the text is a padded or shortened form of its value, that other value must
@@ -23,6 +24,7 @@ final class ValueEncoding {
     /** An applied text that no client proposed, at an index where the log has a client value or a no-op. */
     record Mismatch(int node, long index, String applied, String committed) {}
 
+    /** The text that an encoding puts around a value, such as the prefix {@code k=}. */
     private record Wrapper(String prefix, String suffix) {}
 
     private static final Pattern DIGIT = Pattern.compile("\\d");
@@ -38,19 +40,20 @@ final class ValueEncoding {
     /** The texts applied at indexes without a known client value. */
     private final Set<String> unmatched = new HashSet<>();
 
-    private final Set<String> verbatimShapes = new HashSet<>();
-    private @Nullable Wrapper wrapper = null;
+    private final Set<String> verbatimPatterns = new HashSet<>();
+    /** The first wrapper that was seen around two different values; null if there is none yet. */
+    private @Nullable Wrapper confirmedWrapper = null;
 
     void appliedVerbatim(String value) {
-        verbatimShapes.add(shape(value));
+        verbatimPatterns.add(maskDigits(value));
     }
 
-    private static String shape(String value) {
+    private static String maskDigits(String value) {
         return DIGIT.matcher(value).replaceAll("0");
     }
 
     boolean isVerbatim() {
-        return !verbatimShapes.isEmpty();
+        return !verbatimPatterns.isEmpty();
     }
 
     void add(Mismatch mismatch) {
@@ -65,9 +68,10 @@ final class ValueEncoding {
     private void learn(String text, String value) {
         valueByText.putIfAbsent(text, value);
         int start = text.indexOf(value);
-        if (start >= 0 && wrapper == null) {
+        if (start >= 0 && confirmedWrapper == null) {
             Wrapper used = new Wrapper(text.substring(0, start), text.substring(start + value.length()));
-            wrapper = valueByWrapper.computeIfAbsent(used, first -> value).equals(value) ? null : used;
+            confirmedWrapper =
+                    valueByWrapper.computeIfAbsent(used, first -> value).equals(value) ? null : used;
         }
     }
 
@@ -80,7 +84,7 @@ final class ValueEncoding {
 
     /** Whether applied indexes are known to be log indexes. An adapter may number its values itself instead. */
     boolean isAligned() {
-        Wrapper used = wrapper;
+        Wrapper used = confirmedWrapper;
         return isVerbatim()
                 || unmatched.isEmpty()
                 || (used != null && unmatched.equals(Set.of(used.prefix + used.suffix)));
@@ -105,12 +109,13 @@ final class ValueEncoding {
         if (value.isEmpty()) {
             return isVerbatim() && !text.isBlank();
         }
+        // The three cases of the class comment, starting with the same text for two different values.
         if (!value.equals(valueByText.get(text))) {
             return true;
         }
         if (text.contains(value) || value.contains(text)) {
-            return verbatimShapes.contains(shape(value));
+            return verbatimPatterns.contains(maskDigits(value));
         }
-        return isVerbatim() || wrapper != null;
+        return isVerbatim() || confirmedWrapper != null;
     }
 }

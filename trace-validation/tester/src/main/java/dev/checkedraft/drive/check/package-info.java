@@ -1,5 +1,5 @@
 /**
- * The safety checks of a run: message rules, reported states, applied values and reads.
+ * The safety checks of a run: the five rules of docs/RULES.md, reported states, applied values and reads.
  *
  * <p>Internal: see API.md.
  */

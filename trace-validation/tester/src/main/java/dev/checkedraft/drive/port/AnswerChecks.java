@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks that each answer of a port is a valid response to its input. Trace validation checks the contents. */
+/** Checks that a port's answer has the action and messages that its input calls for. The spec checks their values. */
 final class AnswerChecks {
     private final ClusterRun run;
     private final String name;
@@ -45,13 +45,13 @@ final class AnswerChecks {
     /**
      * Checks the answer to {@code start}.
      *
-     * @param with the options that were asked for
+     * @param requested the optional features that were requested
      * @param protocol the version that the node has spoken so far
      */
-    void checkStart(Answer answer, List<String> with, int protocol) {
+    void checkStart(Answer answer, List<String> requested, int protocol) {
         String error = answer.error();
-        String why = error == null ? "" : ": " + JsonFields.shorten(error);
-        List<String> missing = new ArrayList<>(with);
+        String errorSuffix = error == null ? "" : ": " + JsonFields.shorten(error);
+        List<String> missing = new ArrayList<>(requested);
         missing.removeAll(Extra.names(answer.with()));
         Action action = answer.action();
         if (!missing.isEmpty()) {
@@ -59,14 +59,14 @@ final class AnswerChecks {
                     Failure.Kind.UNDECIDED,
                     "does not support " + String.join(", ", missing)
                             + ": its start response does not list it in \"with\""
-                            + (error == null ? "" : "; it refused to start" + why));
+                            + (error == null ? "" : "; it refused to start" + errorSuffix));
         } else if (error != null && state.currentTerm() > Answer.GREATEST_IN_1 && protocol < 2) {
             throw new RunAborted(
                     Failure.Kind.UNDECIDED,
                     "refused to start in term " + state.currentTerm()
-                            + ", which only implementations of protocol version 2 must support" + why);
+                            + ", which only implementations of protocol version 2 must support" + errorSuffix);
         } else if (error != null) {
-            throw misbehaved("refused to start" + why);
+            throw misbehaved("refused to start" + errorSuffix);
         } else if (action != null && action != Action.RESTART) {
             throw misbehaved("answered start with the action " + action.label() + "; only Restart or none is allowed");
         } else if (hasEffects(answer)) {
@@ -92,21 +92,21 @@ final class AnswerChecks {
         checkNoEffects(exchange.answer(), "rejected an input");
     }
 
-    /** Checks that an answer has no effects. {@code what} follows the node's name in the error message. */
-    void checkNoEffects(Answer answer, String what) {
+    /** Checks that an answer has no effects. {@code event}, such as "rejected an input", is for the error message. */
+    void checkNoEffects(Answer answer, String event) {
         if (state.isChangedBy(answer.persist())) {
-            throw misbehaved(what + ", but persisted something");
+            throw misbehaved(event + ", but persisted something");
         } else if (answer.error() != null && (hasEffects(answer) || answer.action() != null)) {
-            throw misbehaved(what + ", but its answer also has \"action\", \"send\" or \"apply\"");
+            throw misbehaved(event + ", but its answer also has \"action\", \"send\" or \"apply\"");
         }
-        state.checkUnchanged(answer, what);
+        state.checkUnchanged(answer, event);
     }
 
     /** Checks the answer to an input that was not rejected, and returns the node's action; null if it took none. */
     @Nullable
     Action checkAction(Exchange exchange) {
         Answer answer = exchange.answer();
-        Action action = action(exchange);
+        Action action = resolveAction(exchange);
         for (PortMessage message : exchange.optionMessages()) {
             OptionMessages kind = OptionMessages.named(message.type());
             if (kind != null && !run.hasOption(kind.extra())) {
@@ -124,7 +124,8 @@ final class AnswerChecks {
         return action;
     }
 
-    private @Nullable Action action(Exchange exchange) {
+    /** The action that an answer names, if its input allows that. If the answer names none, the action is inferred. */
+    private @Nullable Action resolveAction(Exchange exchange) {
         Input input = exchange.input();
         MessageKind received = exchange.kind();
         Action expected = Action.START_ELECTION;
@@ -135,14 +136,14 @@ final class AnswerChecks {
         } else if (input instanceof Heartbeat || input instanceof ForPorts) {
             expected = null;
         }
-        boolean mayWait =
-                exchange.isTick() || (received == null && !exchange.received().isNone());
+        boolean isOptionMessage = received == null && !exchange.received().isNone();
+        boolean mayHaveNoAction = exchange.isTick() || isOptionMessage;
         Action action = exchange.answer().action();
         if (!exchange.answer().saysAction()) {
-            return mayWait && !startsElection(exchange.answer()) ? null : expected;
+            return mayHaveNoAction && !startsElection(exchange.answer()) ? null : expected;
         }
-        boolean mayDoNothing = mayWait || (input instanceof Timeout && !state.isKnownNotToLead());
-        boolean mayStepDown = exchange.isTick() && run.hasOption(Extra.CHECK_QUORUM);
+        boolean mayDoNothing = mayHaveNoAction || (input instanceof Timeout && !state.isKnownNotToLead());
+        boolean mayStepDown = exchange.isTick() && run.hasOption(Extra.CHECK_QUORUM); // a Restart in the spec
         if (action == expected || (action == null && mayDoNothing) || (action == Action.RESTART && mayStepDown)) {
             return action;
         }
@@ -178,12 +179,12 @@ final class AnswerChecks {
     @Nullable
     PortMessage checkSent(Exchange exchange, @Nullable Action action) {
         MessageKind expected = action == null ? null : action.sends();
-        String performed = action == null ? "nothing" : action.label();
-        List<String> recipients = new ArrayList<>(
+        String actionName = action == null ? "nothing" : action.label();
+        List<String> required = new ArrayList<>(
                 exchange.kind() == null ? NodeIds.names(run.setup().nodes()) : List.of(exchange.from()));
-        recipients.remove(name);
-        List<Object> receivers = new ArrayList<>();
-        PortMessage common = null;
+        required.remove(name);
+        List<Object> sentTo = new ArrayList<>();
+        PortMessage sharedFields = null;
         for (PortMessage message : exchange.messages()) {
             MessageKind kind = message.kind();
             String to = message.to();
@@ -191,35 +192,35 @@ final class AnswerChecks {
                 throw misbehaved("sent a " + kind.label() + " whose \"from\" is " + message.from());
             } else if (to.equals(name)) {
                 throw misbehaved("sent a " + kind.label() + " to itself");
-            } else if (kind == expected && recipients.contains(to) && !receivers.contains(to)) {
-                receivers.add(to);
+            } else if (kind == expected && required.contains(to) && !sentTo.contains(to)) {
+                sentTo.add(to);
                 PortMessage contents = message.contents();
-                if (common != null && !common.equals(contents)) {
-                    throw misbehaved("sent " + kind.label() + "s with different contents: " + common.text() + " and "
-                            + contents.text());
+                if (sharedFields != null && !sharedFields.equals(contents)) {
+                    throw misbehaved("sent " + kind.label() + "s with different contents: " + sharedFields.text()
+                            + " and " + contents.text());
                 }
-                common = contents;
+                sharedFields = contents;
             } else if (kind != MessageKind.APPEND_ENTRIES && !sentBefore.contains(message)) {
                 throw misbehaved(
-                        kind == expected && receivers.contains(to)
-                                ? "performed " + performed + " and sent a " + kind.label() + " twice to " + to
-                                        + missingReceivers(recipients, kind, exchange.answer())
+                        kind == expected && sentTo.contains(to)
+                                ? "performed " + actionName + " and sent a " + kind.label() + " twice to " + to
+                                        + missingReceivers(required, kind, exchange.answer())
                                 : "sent a " + kind.label() + " to " + to
                                         + (action == null
                                                 ? ", but took no action"
-                                                : ", which " + performed + " does not send to that server"));
+                                                : ", which " + actionName + " does not send to that server"));
             }
         }
-        if (expected != null && receivers.size() < recipients.size()) {
-            throw misbehaved("performed " + performed + " and sent " + receivers.size() + " " + expected.label()
-                    + ", not " + recipients.size() + missingReceivers(recipients, expected, exchange.answer()));
+        if (expected != null && sentTo.size() < required.size()) {
+            throw misbehaved("performed " + actionName + " and sent " + sentTo.size() + " " + expected.label()
+                    + ", not " + required.size() + missingReceivers(required, expected, exchange.answer()));
         }
-        return common;
+        return sharedFields;
     }
 
     /** Lists the servers that should have been sent a message of this kind, but were not. */
-    private static String missingReceivers(List<String> recipients, MessageKind kind, Answer answer) {
-        List<String> missing = new ArrayList<>(recipients);
+    private static String missingReceivers(List<String> required, MessageKind kind, Answer answer) {
+        List<String> missing = new ArrayList<>(required);
         PortMessage.all(answer.messages()).stream()
                 .filter(message -> message.kind() == kind)
                 .forEach(message -> missing.remove(message.to()));

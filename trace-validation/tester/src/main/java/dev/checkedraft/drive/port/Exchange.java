@@ -15,10 +15,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * One input to a port's node, and its answer.
  *
- * @param input the scheduled input. Optional-feature messages are not in schedules, and are represented as an election
- *     timeout, since they too can start an election
+ * @param input the scheduled input. A message of an optional feature, such as a PreVote, is not in the schedule. It is
+ *     represented as an election timeout, since it too can start an election
  * @param received the delivered message; empty if there is none
- * @param voters the configuration to append; null if there is none
+ * @param voters the configuration that a membership change requests; null for other inputs
  * @param step the step ID, which is also the ID of a read
  */
 record Exchange(Input input, PortMessage received, @Nullable Voters voters, int step, Answer answer) {
@@ -33,7 +33,7 @@ record Exchange(Input input, PortMessage received, @Nullable Voters voters, int 
         return input instanceof Deliver ? received.kind() : null;
     }
 
-    boolean is(OptionMessages kind) {
+    boolean receives(OptionMessages kind) {
         return received.is(kind);
     }
 
@@ -43,7 +43,7 @@ record Exchange(Input input, PortMessage received, @Nullable Voters voters, int 
     }
 
     /** A numeric field of the received message; -1 if it is absent. */
-    long number(String field) {
+    long receivedNumber(String field) {
         return received.number(field);
     }
 

@@ -23,13 +23,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that the optional features of a port work, for one incarnation of a node. The spec does not cover them, since it
- * allows every step that they can lead to. Each check only needs what one node can see, so that it holds in every
- * schedule. Times are in ticks of the node's own clock.
+ * Checks that the optional features ("options") of a port work, for one node between two restarts. The spec does not
+ * cover them, since it allows every step that they can lead to. Each check only needs what one node can see, so that it
+ * holds in every schedule. Times are in ticks of the node's own clock.
  *
  * <ul>
- *   <li>PreVote: a node starts an election only once a quorum would vote for it, and no node would while it hears
- *       from a leader. So a node that was partitioned deposes no leader when it returns.
+ *   <li>PreVote: a node starts an election only once a quorum would vote for it, and no node grants a PreVote while it
+ *       hears from a leader. So a node that was partitioned deposes no leader when it returns.
  *   <li>CheckQuorum: a leader steps down if and only if it hears from no quorum.
  *   <li>Transfer: leadership goes to the given node, once it has all entries.
  *   <li>Reads: a read is answered once a quorum has confirmed, after it arrived, that there is no newer term.
@@ -45,7 +45,7 @@ final class OptionChecks {
     private final String name;
 
     /** Whether the node's state has become ambiguous, so that nothing more can be checked. */
-    private boolean isUnknown = false;
+    private boolean isStopped = false;
 
     private long clock = 0;
 
@@ -53,9 +53,9 @@ final class OptionChecks {
     private String leader = "";
 
     private long leaderTerm = 0;
-    private long leaderHeard = NEVER;
+    private long leaderHeardAt = NEVER;
     /** When the node last heard from a leader or granted a vote, in any term. */
-    private long timerReset = NEVER;
+    private long timerResetAt = NEVER;
 
     /** The nodes that have granted a PreVote for {@code preVoteTerm}. */
     private final Set<String> preVotes = new HashSet<>();
@@ -65,15 +65,15 @@ final class OptionChecks {
     /** For a leader: when its leadership began. */
     private long leaderSince = 0;
     /** For a leader: when each node last answered an AppendEntries. */
-    private final Map<String, Long> appendAnswered = new HashMap<>();
-    /** When each node last answered anything. */
-    private final Map<String, Long> answered = new HashMap<>();
+    private final Map<String, Long> lastAppendResponse = new HashMap<>();
+    /** When each node last sent this node a response of any kind. */
+    private final Map<String, Long> lastResponse = new HashMap<>();
 
     /** The node to transfer leadership to, the term and time of the request, and whether a TimeoutNow was sent. */
     private String successor = "";
 
     private long transferTerm = 0;
-    private long transferRequested = 0;
+    private long transferStart = 0;
     private boolean isTimeoutNowSent = false;
 
     OptionChecks(ClusterRun run, int node) {
@@ -83,7 +83,7 @@ final class OptionChecks {
         this.reads = new ReadChecks(name);
     }
 
-    /** Creates the failure for a broken feature. The text follows the node's name. */
+    /** Creates the failure for a broken feature. The text completes a sentence that begins with the node's name. */
     static RunAborted violation(String text) {
         return new RunAborted(Failure.Kind.PROMISE, text);
     }
@@ -101,16 +101,16 @@ final class OptionChecks {
 
     /** Stops checking, because the node's spec state is ambiguous. */
     void stopChecking() {
-        isUnknown = true;
+        isStopped = true;
     }
 
-    /** Checks the node after an input. A leader that must accept proposals may reject them during a transfer. */
-    void check(Exchange exchange, ServerView before, ServerView now, boolean mustAcceptProposals) {
-        if (isUnknown) {
+    /** Checks an answer, given the node's spec states. Any leader may reject proposals during a leadership transfer. */
+    void check(Exchange exchange, ServerView before, ServerView after, boolean mustAcceptProposals) {
+        if (isStopped) {
             return;
         }
         boolean mayBeTransferring =
-                transferTerm == before.currentTerm() && clock - transferRequested <= 2L * setup.maxElectionTimeout();
+                transferTerm == before.currentTerm() && clock - transferStart <= 2L * setup.maxElectionTimeout();
         if (mustAcceptProposals
                 && exchange.isRejected()
                 && exchange.input() instanceof Propose
@@ -121,28 +121,28 @@ final class OptionChecks {
         } else if (!run.hasOptions() && !run.hasOption(Extra.MEMBERS)) {
             return;
         }
-        record(exchange, now);
+        recordTimes(exchange, after);
         for (PortMessage message : exchange.optionMessages()) {
             if (!name.equals(message.from()) || name.equals(message.to())) {
                 throw violation("sent a " + message.type() + " from " + message.from() + " to " + message.to());
             }
         }
         checkMembers(exchange, before);
-        if (exchange.is(OptionMessages.PRE_VOTE)) {
+        if (exchange.receives(OptionMessages.PRE_VOTE)) {
             checkPreVoteResponse(exchange, before);
         } else {
-            checkPreVotes(exchange, before, now);
+            checkPreVotes(exchange, before, after);
         }
-        checkQuorum(exchange, before, now);
-        checkTransfer(exchange, before, now);
-        if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
-            checkTimeoutNow(exchange, before, now);
+        checkQuorum(exchange, before, after);
+        checkTransfer(exchange, before, after);
+        if (exchange.receives(OptionMessages.TIMEOUT_NOW)) {
+            checkTimeoutNow(exchange, before, after);
         }
         if (exchange.input() instanceof Read && exchange.isRejected() == before.leads()) {
             throw violation(
                     before.leads() ? "is leader, but rejects a read" : "accepts a read, although it is not the leader");
         }
-        reads.checkConfirmations(exchange, before.currentTerm(), voters(now));
+        reads.checkConfirmations(exchange, before.currentTerm(), voters(after));
         exchange.answer().reads().forEach(read -> run.counts.used(Extra.READS));
         if (exchange.received().snapshot() != null
                 && exchange.answer().persist().snapshot() != null) {
@@ -154,21 +154,21 @@ final class OptionChecks {
         return view.voters(setup.firstVoters());
     }
 
-    private void record(Exchange exchange, ServerView now) {
+    private void recordTimes(Exchange exchange, ServerView after) {
         clock += exchange.isTick() ? 1 : 0;
-        timerReset = exchange.answer().grantsVote() ? clock : timerReset;
+        timerResetAt = exchange.answer().grantsVote() ? clock : timerResetAt;
         if (exchange.received().type().endsWith("Response")) {
-            answered.put(exchange.from(), clock);
+            lastResponse.put(exchange.from(), clock);
         }
-        boolean isCurrentTerm = exchange.number("term") == now.currentTerm();
+        boolean isCurrentTerm = exchange.receivedNumber("term") == after.currentTerm();
         if (isCurrentTerm && exchange.kind() == MessageKind.APPEND_ENTRIES) {
             leader = exchange.from();
-            leaderTerm = now.currentTerm();
-            leaderHeard = clock;
-            timerReset = clock;
+            leaderTerm = after.currentTerm();
+            leaderHeardAt = clock;
+            timerResetAt = clock;
             preVotes.clear();
         } else if (isCurrentTerm && exchange.kind() == MessageKind.APPEND_ENTRIES_RESPONSE) {
-            appendAnswered.put(exchange.from(), clock);
+            lastAppendResponse.put(exchange.from(), clock);
         }
     }
 
@@ -188,45 +188,45 @@ final class OptionChecks {
     // PreVote ---------------------------------------------------------------------------------------------------------
 
     /** Checks the PreVotes that the node sends, and that it starts an election only with the support of a quorum. */
-    private void checkPreVotes(Exchange exchange, ServerView before, ServerView now) {
+    private void checkPreVotes(Exchange exchange, ServerView before, ServerView after) {
         if (!exchange.sent(OptionMessages.PRE_VOTE_RESPONSE).isEmpty()) {
             throw violation("sent a PreVoteResponse without a PreVote");
         }
-        exchange.sent(OptionMessages.PRE_VOTE).forEach(request -> checkPreVoteRequest(request, exchange, now));
-        boolean isResponse = exchange.is(OptionMessages.PRE_VOTE_RESPONSE);
+        exchange.sent(OptionMessages.PRE_VOTE).forEach(request -> checkPreVoteRequest(request, exchange, after));
+        boolean isResponse = exchange.receives(OptionMessages.PRE_VOTE_RESPONSE);
         if (isResponse && exchange.received().grantsVote()) {
-            if (exchange.number("term") != preVoteTerm) {
+            if (exchange.receivedNumber("term") != preVoteTerm) {
                 preVotes.clear();
-                preVoteTerm = exchange.number("term");
+                preVoteTerm = exchange.receivedNumber("term");
             }
             preVotes.add(exchange.from());
         }
-        if (now.currentTerm() > before.currentTerm()
+        if (after.currentTerm() > before.currentTerm()
                 && (exchange.isTick() || isResponse)
                 && run.hasOption(Extra.PRE_VOTE)) {
-            Set<String> supporters = new TreeSet<>(preVoteTerm == now.currentTerm() ? preVotes : Set.of());
+            Set<String> supporters = new TreeSet<>(preVoteTerm == after.currentTerm() ? preVotes : Set.of());
             supporters.add(name);
             run.counts.used(Extra.PRE_VOTE);
             if (!voters(before).isQuorum(supporters)) {
-                throw violation("starts an election in term " + now.currentTerm() + " with PreVotes only from "
+                throw violation("starts an election in term " + after.currentTerm() + " with PreVotes only from "
                         + String.join(", ", supporters) + ", which is not a quorum");
             }
         }
     }
 
-    private static void checkPreVoteRequest(PortMessage request, Exchange exchange, ServerView now) {
-        long lastTerm = now.termAt(now.lastIndex());
-        if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
+    private static void checkPreVoteRequest(PortMessage request, Exchange exchange, ServerView after) {
+        long lastTerm = after.termAt(after.lastIndex());
+        if (exchange.receives(OptionMessages.TIMEOUT_NOW)) {
             throw violation("sent a PreVote after TimeoutNow: peers reject PreVotes while they hear from the leader, so"
                     + " the transfer target must campaign immediately");
-        } else if (!exchange.isTick() || now.leads()) {
+        } else if (!exchange.isTick() || after.leads()) {
             throw violation("sent a PreVote, although its election timeout has not elapsed");
-        } else if (request.term() != now.currentTerm() + 1) {
-            throw violation("sent a PreVote that is not for its next term, " + (now.currentTerm() + 1));
-        } else if (request.number("lastLogIndex") != now.lastIndex() || request.number("lastLogTerm") != lastTerm) {
+        } else if (request.term() != after.currentTerm() + 1) {
+            throw violation("sent a PreVote that is not for its next term, " + (after.currentTerm() + 1));
+        } else if (request.number("lastLogIndex") != after.lastIndex() || request.number("lastLogTerm") != lastTerm) {
             throw violation(
                     "sent a PreVote whose lastLogIndex and lastLogTerm do not match its log, which ends at index "
-                            + now.lastIndex() + " with term " + lastTerm);
+                            + after.lastIndex() + " with term " + lastTerm);
         }
     }
 
@@ -238,54 +238,54 @@ final class OptionChecks {
             throw violation("did not answer a PreVote with one PreVoteResponse of the same term to its sender");
         }
         long lastTerm = before.termAt(before.lastIndex());
-        boolean isUpToDate = exchange.number("lastLogTerm") == lastTerm
-                ? exchange.number("lastLogIndex") >= before.lastIndex()
-                : exchange.number("lastLogTerm") > lastTerm;
-        long silence = clock - leaderHeard;
-        String grants = "grants a PreVote to " + exchange.from() + ", although ";
+        boolean isUpToDate = exchange.receivedNumber("lastLogTerm") == lastTerm
+                ? exchange.receivedNumber("lastLogIndex") >= before.lastIndex()
+                : exchange.receivedNumber("lastLogTerm") > lastTerm;
+        long silentTicks = clock - leaderHeardAt;
+        String prefix = "grants a PreVote to " + exchange.from() + ", although ";
         if (!responses.get(0).grantsVote()) {
-            if (isUpToDate && !before.leads() && clock - timerReset >= setup.minElectionTimeout()) {
+            if (isUpToDate && !before.leads() && clock - timerResetAt >= setup.minElectionTimeout()) {
                 throw violation("rejects a PreVote from " + exchange.from()
                         + ", although it has no active leader and its own log is not more up-to-date");
             }
         } else if (!isUpToDate || before.leads()) {
-            throw violation(grants + (isUpToDate ? "it is the leader" : "its own log is more up-to-date"));
+            throw violation(prefix + (isUpToDate ? "it is the leader" : "its own log is more up-to-date"));
         } else if (leaderTerm == before.currentTerm()
-                && silence < setup.minElectionTimeout() - 1
+                && silentTicks < setup.minElectionTimeout() - 1
                 // A leader that asks for a PreVote has restarted and no longer leads.
                 && !leader.equals(exchange.from())) {
-            throw violation(grants + "it heard from " + leader + ", its leader, " + silence + " ticks ago");
+            throw violation(prefix + "it heard from " + leader + ", its leader, " + silentTicks + " ticks ago");
         }
     }
 
     // CheckQuorum -----------------------------------------------------------------------------------------------------
 
-    private void checkQuorum(Exchange exchange, ServerView before, ServerView now) {
-        if (now.leads() && !(before.leads() && before.currentTerm() == now.currentTerm())) {
+    private void checkQuorum(Exchange exchange, ServerView before, ServerView after) {
+        if (after.leads() && !(before.leads() && before.currentTerm() == after.currentTerm())) {
             leaderSince = clock;
-            appendAnswered.clear();
+            lastAppendResponse.clear();
         }
         if (!exchange.isTick() || !before.leads() || !run.hasOption(Extra.CHECK_QUORUM)) {
             return;
         }
         int minTicks = setup.minElectionTimeout();
         int maxTicks = 2 * setup.maxElectionTimeout();
-        if (!now.leads()) {
+        if (!after.leads()) {
             run.counts.used(Extra.CHECK_QUORUM);
             if (clock - leaderSince < minTicks
-                    || voters(before).isQuorum(serversSince(name, appendAnswered, clock - minTicks + 1))) {
+                    || voters(before).isQuorum(serversSince(name, lastAppendResponse, clock - minTicks + 1))) {
                 throw violation("steps down too early: CheckQuorum requires " + minTicks
                         + " ticks without responses from a quorum");
             }
         } else if (clock - leaderSince > maxTicks
-                && !voters(before).isQuorum(serversSince(name, answered, clock - maxTicks))) {
+                && !voters(before).isQuorum(serversSince(name, lastResponse, clock - maxTicks))) {
             throw violation("is still leader, although no quorum has answered it for " + maxTicks + " ticks");
         }
     }
 
     // Transfer --------------------------------------------------------------------------------------------------------
 
-    private void checkTransfer(Exchange exchange, ServerView before, ServerView now) {
+    private void checkTransfer(Exchange exchange, ServerView before, ServerView after) {
         if (exchange.input() instanceof Transfer transfer) {
             String to = NodeIds.name(transfer.to());
             boolean isValid =
@@ -298,15 +298,15 @@ final class OptionChecks {
             } else if (isValid) {
                 successor = to;
                 transferTerm = before.currentTerm();
-                transferRequested = clock;
+                transferStart = clock;
                 isTimeoutNowSent = false;
             }
         }
-        boolean isTransferring = !successor.isEmpty() && now.leads() && transferTerm == now.currentTerm();
+        boolean isTransferring = !successor.isEmpty() && after.leads() && transferTerm == after.currentTerm();
         for (PortMessage message : exchange.sent(OptionMessages.TIMEOUT_NOW)) {
             if (!isTransferring || !successor.equals(message.to()) || message.term() != transferTerm) {
                 throw violation("sent a TimeoutNow to " + message.to() + " without a request to transfer leadership");
-            } else if (!now.knowsWhole(successor)) {
+            } else if (!after.knowsWhole(successor)) {
                 throw violation(
                         "sent a TimeoutNow to " + successor + " before it knew that " + successor + " has all entries");
             }
@@ -315,17 +315,17 @@ final class OptionChecks {
         if (isTransferring
                 && exchange.isTick()
                 && !isTimeoutNowSent
-                && clock - transferRequested < setup.minElectionTimeout()
-                && voters(now).include(successor)
-                && now.knowsWhole(successor)) {
+                && clock - transferStart < setup.minElectionTimeout()
+                && voters(after).include(successor)
+                && after.knowsWhole(successor)) {
             throw violation("is transferring leadership to " + successor
                     + ", which is caught up, but does not send TimeoutNow");
         }
     }
 
-    private void checkTimeoutNow(Exchange exchange, ServerView before, ServerView now) {
-        long term = exchange.number("term");
-        if (now.currentTerm() > before.currentTerm()) {
+    private void checkTimeoutNow(Exchange exchange, ServerView before, ServerView after) {
+        long term = exchange.receivedNumber("term");
+        if (after.currentTerm() > before.currentTerm()) {
             if (term < before.currentTerm() || before.leads()) {
                 throw violation("starts an election for a TimeoutNow of term " + term + ", which is stale");
             }

@@ -9,14 +9,20 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Simulates the network for optional-feature messages, which schedules do not mention. Most are delivered within the
- * sending step, and a few are delayed or dropped. On a partitioned link, half are dropped and half wait for it to heal.
- * The outcome depends only on the seed, the message and the step ID, so it is stable under shrinking.
+ * Simulates the network for the messages of optional features, such as PreVote, which schedules do not mention. Most
+ * are delivered within the sending step; 1 in 16 is dropped, and 1 in 16 delayed. On a partitioned link, half are
+ * dropped and half wait for it to heal. The outcome depends only on the seed, the message and the step ID, so it is
+ * stable under shrinking.
  */
 final class OptionMessageDelivery {
-    private static final int MAX_DELAY = 60;
+    private static final int MAX_DELAY_STEPS = 60;
 
-    /** @param waits whether it survives a partition of its link */
+    // A message's outcome is a number from 0 to 15. All from DELIVER up mean immediate delivery.
+    private static final int DROP = 0;
+    private static final int DELAY = 1;
+    private static final int DELIVER = 2;
+
+    /** A message that arrives in step {@code due}. If its link is partitioned then, it {@code waits} or is dropped. */
     private record PendingMessage(PortMessage message, int due, boolean waits) {}
 
     private final long seed;
@@ -35,37 +41,31 @@ final class OptionMessageDelivery {
         pending.clear();
     }
 
-    /**
-     * Accepts a message for delivery.
-     *
-     * @param step the number of the step that sends it
-     * @param id the step's id, which stays the same when other steps are removed
-     */
-    void send(PortMessage message, int step, int id) {
+    /** Accepts a message sent in this step. Unlike {@code step}, {@code stepId} is stable when steps are removed. */
+    void send(PortMessage message, int step, int stepId) {
         long hash =
-                SplitMix64.mix(seed ^ SplitMix64.mix(message.fields().toString().hashCode() * 31L + id));
-        int outcome = isReliable ? 2 : (int) (hash & 15);
-        if (outcome > 0) {
-            pending.add(new PendingMessage(
-                    message,
-                    outcome > 1 ? step : step + (int) Long.remainderUnsigned(hash >>> 4, MAX_DELAY),
-                    hash < 0));
+                SplitMix64.mix(seed ^ SplitMix64.mix(message.fields().toString().hashCode() * 31L + stepId));
+        int outcome = isReliable ? DELIVER : (int) (hash & 15);
+        if (outcome != DROP) {
+            int delay = outcome == DELAY ? (int) Long.remainderUnsigned(hash >>> 4, MAX_DELAY_STEPS) : 0;
+            boolean waits = hash < 0;
+            pending.add(new PendingMessage(message, step + delay, waits));
         }
     }
 
     /** Removes and returns the next message that arrives by this step; null if there is none. */
     @Nullable
     PortMessage next(int step) {
-        pending.removeIf(message -> message.due <= step && !message.waits && isCut(message));
+        pending.removeIf(message -> message.due <= step && !message.waits && isPartitioned(message));
         for (int k = 0; k < pending.size(); k++) {
-            if (pending.get(k).due <= step && !isCut(pending.get(k))) {
+            if (pending.get(k).due <= step && !isPartitioned(pending.get(k))) {
                 return pending.remove(k).message();
             }
         }
         return null;
     }
 
-    private boolean isCut(PendingMessage pendingMessage) {
+    private boolean isPartitioned(PendingMessage pendingMessage) {
         PortMessage message = pendingMessage.message;
         return links.isCut(NodeIds.number(message.from()), NodeIds.number(message.to()));
     }

@@ -33,7 +33,10 @@ public final class PortAdapter implements Adapter {
             List<Entry> applied,
             Set<PortMessage> sent) {}
 
-    /** @param extras the features to enable, except membership changes, which a run's setup controls */
+    /**
+     * @param patience the timeout for each answer
+     * @param extras the optional features to enable, except membership changes, which a run's setup controls
+     */
     public PortAdapter(Pipe.Launcher launcher, Duration patience, Set<Extra> extras) {
         this.connections = DrivenProcess.pool(launcher, patience).stream()
                 .map(PortConnection::new)
@@ -60,23 +63,23 @@ public final class PortAdapter implements Adapter {
 
     @Override
     public void start(ClusterRun run, boolean fresh) {
-        SharedState state = new SharedState(
+        SharedState shared = new SharedState(
                 new ArrayList<>(),
                 new PortTrace(run.setup(), run.checker),
                 new OptionMessageDelivery(run.setup().seed(), run.links()),
                 new ArrayList<>(),
                 new HashSet<>());
-        state.trace.start();
+        shared.trace.start();
         for (int number = 1; number <= run.setup().nodes(); number++) {
-            PortNode node = new PortNode(run, number, connections.get(number - 1), state, fresh);
-            state.nodes.add(node);
+            PortNode node = new PortNode(run, number, connections.get(number - 1), shared, fresh);
+            shared.nodes.add(node);
             run.add(node);
             // Launch all processes before waiting for any, so that they start in parallel.
             run.context.setActiveNode(node.name);
             connections.get(number - 1).ensureProcess(fresh);
         }
         run.startRules(Quorums.majorities(run.setup().nodes()));
-        state.nodes.forEach(node -> run.runSideEffect(node, node::start));
+        shared.nodes.forEach(node -> run.runSideEffect(node, node::start));
     }
 
     /** The port's protocol version; 0 if no node has started. */

@@ -16,14 +16,13 @@ final class PortConnection {
     final DrivenProcess process;
 
     /** The last answer to {@code start}, which says what the process supports; null if it has never started. */
-    private @Nullable Answer started = null;
+    private @Nullable Answer startAnswer = null;
 
     private boolean isReusable = false;
     /** Whether the process echoes each input's sequence number. */
     private boolean isNumbered = false;
-    /** The number of inputs sent, and the answer to the last one. */
-    private long inputs = 0;
 
+    private long inputCount = 0;
     private String lastAnswer = "";
 
     PortConnection(DrivenProcess process) {
@@ -32,36 +31,36 @@ final class PortConnection {
 
     /** Launches a process if there is none, if the current one is not reusable, or if {@code fresh} is set. */
     void ensureProcess(boolean fresh) {
-        isNumbered &= !process.ensureProcess(fresh || !isReusable);
+        boolean isNewProcess = process.ensureProcess(fresh || !isReusable);
+        isNumbered &= !isNewProcess;
     }
 
-    void started(Answer answer) {
-        started = answer;
+    void onStarted(Answer answer) {
+        startAnswer = answer;
         isReusable = answer.reuse();
         isNumbered = answer.numbered();
     }
 
     /** The node's protocol version; 0 if it has never started. */
     int protocol() {
-        return started == null ? 0 : started.protocol();
+        return startAnswer == null ? 0 : startAnswer.protocol();
     }
 
-    /** Whether it must accept proposals while it leads. Version 1 does not require that. */
+    /** Whether a leader must accept all proposals. Not in protocol version 1, or if the port declared otherwise. */
     boolean mustAcceptProposals() {
-        Answer answer = started;
+        Answer answer = startAnswer;
         return answer != null && answer.protocol() >= 2 && !answer.refuses();
     }
 
-    /** Sends an input, and parses the answer. */
     Answer ask(String input, NodeNames names, List<String> servers) {
-        inputs++;
+        inputCount++;
         lastAnswer = process.ask(
-                names.inputForPort(isNumbered ? "{\"number\":" + inputs + "," + input.substring(1) : input));
+                names.inputForPort(isNumbered ? "{\"number\":" + inputCount + "," + input.substring(1) : input));
         try {
             try {
-                return Answer.read(names.answerFromPort(lastAnswer), isNumbered ? inputs : 0, servers);
+                return Answer.read(names.answerFromPort(lastAnswer), isNumbered ? inputCount : 0, servers);
             } catch (ProtocolException e) {
-                PortCapabilities.detect(lastAnswer);
+                PortCapabilities.detect(lastAnswer); // throws if this is the handshake of an adapter, not a port
                 throw e;
             }
         } catch (ProtocolException e) {
@@ -73,24 +72,24 @@ final class PortConnection {
      * Checks whether a failure was really caused by unsolicited output that was mistaken for an answer. All later
      * answers are then off by one, so an extra line remains after stdin is closed.
      *
-     * @param kind the kind of failure in the last answer; null if there is none yet
+     * @param kind the kind of failure in the last answer; null if the run has ended without a failure
      * @return the failure to report; null if there is no unsolicited output
      */
     @Nullable
-    RunAborted unsolicitedLine(Failure.@Nullable Kind kind) throws InterruptedException {
+    RunAborted findUnsolicitedLine(Failure.@Nullable Kind kind) throws InterruptedException {
         boolean isMalformed = kind == Failure.Kind.MALFORMED;
         if (isNumbered && kind != null && !isMalformed) {
             return null;
         }
         isReusable = false;
-        String more = process.closeInput();
-        if (more == null) {
+        String extraLine = process.closeInput();
+        if (extraLine == null) {
             return null;
         }
-        String line = isMalformed || kind == null
-                ? ": " + JsonFields.shorten(isMalformed ? lastAnswer : more)
+        String detail = isMalformed || kind == null
+                ? ": " + JsonFields.shorten(isMalformed ? lastAnswer : extraLine)
                 : ", now or earlier; the last two lines were " + JsonFields.shorten(lastAnswer) + " and "
-                        + JsonFields.shorten(more);
-        return new RunAborted(Failure.Kind.UNASKED, "wrote an unsolicited output line" + line);
+                        + JsonFields.shorten(extraLine);
+        return new RunAborted(Failure.Kind.UNASKED, "wrote an unsolicited output line" + detail);
     }
 }

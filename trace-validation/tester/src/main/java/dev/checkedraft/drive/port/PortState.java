@@ -31,7 +31,7 @@ final class PortState {
 
     private long currentTerm;
     private Optional<String> votedFor = Optional.empty();
-    /** All entries that it persisted, including those that a snapshot has replaced since. */
+    /** All entries that the node has persisted, including those that a snapshot has replaced since. */
     private final List<Entry> log;
     /** The snapshot that replaces the first entries of the log; null if there is none. */
     private @Nullable Snapshot snapshot = null;
@@ -40,10 +40,10 @@ final class PortState {
     private StateReport report = new StateReport(Map.of());
 
     private ReportedState reported = ReportedState.of(report.fields());
-    /** Whether it has reported a commit index since {@code start}. The one from {@code start} may be stale. */
+    /** Whether the node has reported a commit index since its answer to {@code start}, whose own may be stale. */
     private boolean hasReportedCommitIndex = false;
-    /** The term of the last AppendEntries that it has sent since it started; 0 if none. */
-    private long ledTerm = 0;
+    /** The term of the last AppendEntries that the node has sent since it started; 0 if none. */
+    private long lastLeaderTerm = 0;
     /** The last index applied since the node started, or that of its snapshot. */
     private long applied = 0;
 
@@ -66,7 +66,7 @@ final class PortState {
         return log.size();
     }
 
-    /** The last index of its snapshot; 0 if it has none. */
+    /** The last index of the node's snapshot; 0 if it has none. */
     long snapshotIndex() {
         return snapshot == null ? 0 : snapshot.index();
     }
@@ -77,7 +77,7 @@ final class PortState {
 
     // Persisted state -------------------------------------------------------------------------------------------------
 
-    /** The field {@code durable} of the input {@code start}. */
+    /** The persisted state to restart the node with: the field {@code durable} of the {@code start} input. */
     StateReport durable() {
         return StateReport.persisted(currentTerm, votedFor, log.subList((int) snapshotIndex(), log.size()), snapshot);
     }
@@ -93,7 +93,7 @@ final class PortState {
      */
     StateReport restart(Answer answer) {
         hasReportedCommitIndex = false;
-        ledTerm = 0;
+        lastLeaderTerm = 0;
         applied = snapshotIndex();
         report = new StateReport(answer.state());
         reported = ReportedState.of(report.fields());
@@ -104,12 +104,12 @@ final class PortState {
     boolean isChangedBy(Answer.Persist persist) {
         LogChange change = persist.log();
         Long term = persist.currentTerm();
-        Snapshot next = persist.snapshot();
+        Snapshot newSnapshot = persist.snapshot();
         boolean sameLog = change == null
                 || (change.from() <= log.size() + 1
                         && log.subList((int) change.from() - 1, log.size()).equals(change.entries()));
         return !sameLog
-                || (next != null && !Objects.equals(next, snapshot))
+                || (newSnapshot != null && !Objects.equals(newSnapshot, snapshot))
                 || (term != null && term != currentTerm)
                 || (persist.saysVote() && !votedFor.equals(Optional.ofNullable(persist.votedFor())));
     }
@@ -118,17 +118,17 @@ final class PortState {
         Long term = persist.currentTerm();
         currentTerm = term == null ? currentTerm : term;
         votedFor = persist.saysVote() ? Optional.ofNullable(persist.votedFor()) : votedFor;
-        Snapshot next = persist.snapshot();
-        if (next != null) {
-            checkSnapshot("persisted", next);
-            if (next.index() < snapshotIndex()) {
-                throw misbehaved("persisted a snapshot up to index " + next.index()
+        Snapshot newSnapshot = persist.snapshot();
+        if (newSnapshot != null) {
+            checkSnapshot("persisted", newSnapshot);
+            if (newSnapshot.index() < snapshotIndex()) {
+                throw misbehaved("persisted a snapshot up to index " + newSnapshot.index()
                         + ", but already had one up to index " + snapshotIndex());
             }
-            log.subList(0, Math.min(log.size(), (int) next.index())).clear();
-            log.addAll(0, committed.subList(0, (int) next.index()));
-            snapshot = next;
-            applied = Math.max(applied, next.index());
+            log.subList(0, Math.min(log.size(), (int) newSnapshot.index())).clear();
+            log.addAll(0, committed.subList(0, (int) newSnapshot.index()));
+            snapshot = newSnapshot;
+            applied = Math.max(applied, newSnapshot.index());
         }
         LogChange change = persist.log();
         if (change == null) {
@@ -145,29 +145,29 @@ final class PortState {
 
     /** Compares a snapshot with the committed entries. {@code verb} says what the node did with it. */
     void checkSnapshot(String verb, Snapshot actual) {
-        String what = verb + " " + PortText.value(actual) + ", but ";
+        String prefix = verb + " " + PortText.value(actual) + ", but ";
         if (actual.index() > committed.size()) {
-            throw misbehaved(what + "only " + committed.size() + " entries are committed");
+            throw misbehaved(prefix + "only " + committed.size() + " entries are committed");
         }
         Voters voters = DrivenNode.latestVoters(committed.subList(0, (int) actual.index()), initialVoters);
         Snapshot expected = new Snapshot(
                 actual.index(), committed.get((int) actual.index() - 1).term(), voters);
         if (!actual.equals(expected)) {
-            throw misbehaved(what + "it must be " + PortText.value(expected));
+            throw misbehaved(prefix + "it must be " + PortText.value(expected));
         }
     }
 
     /** Checks that the node has persisted the term and the vote that it has in the spec. */
-    void checkPersisted(ServerView now) {
+    void checkPersisted(ServerView specState) {
         String vote = votedFor.orElse("");
-        if (now.currentTerm() != currentTerm) {
-            throw misbehaved("is in term " + now.currentTerm()
+        if (specState.currentTerm() != currentTerm) {
+            throw misbehaved("is in term " + specState.currentTerm()
                     + " and did not persist it: after a crash, it would be back in term " + currentTerm);
-        } else if (!now.hasVoted() && !vote.isEmpty()) {
+        } else if (!specState.hasVoted() && !vote.isEmpty()) {
             throw misbehaved("has no vote in term " + currentTerm
                     + " and did not persist this: after a crash, it would again have voted for " + vote);
-        } else if (!now.votedFor().equals(vote)) {
-            throw misbehaved("voted for " + now.votedFor() + " in term " + currentTerm
+        } else if (!specState.votedFor().equals(vote)) {
+            throw misbehaved("voted for " + specState.votedFor() + " in term " + currentTerm
                     + " and did not persist it: after a crash, it could vote again");
         }
     }
@@ -184,28 +184,28 @@ final class PortState {
         return reported;
     }
 
-    void sentEntries(long term) {
-        ledTerm = term;
+    void onAppendEntriesSent(long term) {
+        lastLeaderTerm = term;
     }
 
     /** The term that the node has reported, or else persisted. */
-    long likelyTerm() {
+    long bestKnownTerm() {
         return reported.currentTerm() == ReportedMessage.UNKNOWN ? currentTerm : reported.currentTerm();
     }
 
     /** The vote that the node has reported, or else persisted; empty for nobody. */
-    String likelyVote() {
+    String bestKnownVote() {
         String vote = reported.votedFor();
         return vote == null ? votedFor.orElse("") : vote;
     }
 
     /** Whether the node has reported that it leads, or else has acted as leader in its term. */
-    boolean likelyLeads() {
-        return reported.role().isEmpty() ? ledTerm > 0 && ledTerm >= currentTerm : reported.leads();
+    boolean appearsToLead() {
+        return reported.role().isEmpty() ? lastLeaderTerm > 0 && lastLeaderTerm >= currentTerm : reported.leads();
     }
 
-    /** The commit index that the node has reported, or else what it has applied. */
-    long likelyCommitIndex() {
+    /** The commit index that the node has reported, or its applied index if that is higher. */
+    long bestKnownCommitIndex() {
         return Math.max(reported.commitIndex(), applied);
     }
 
@@ -214,11 +214,11 @@ final class PortState {
         return !reported.role().isEmpty() && !reported.leads();
     }
 
-    /** Checks that no reported field has changed. {@code what} follows the node's name in the error message. */
-    void checkUnchanged(Answer answer, String what) {
+    /** Checks that no reported field has changed. {@code event}, such as "took no action", is for the error message. */
+    void checkUnchanged(Answer answer, String event) {
         String change = report.describeChange(answer, log.size());
         if (change != null) {
-            throw misbehaved(what + ", but changed " + change);
+            throw misbehaved(event + ", but changed " + change);
         }
     }
 
@@ -227,32 +227,32 @@ final class PortState {
     /**
      * Checks that applied entries directly follow those applied before, are committed, and are the same on all nodes.
      *
-     * @param isLogKnown whether the node must report its log, which they must then match
+     * @param isLogKnown whether the node must report its log, which the applied entries must then match
      */
     void checkApplied(LogChange apply, boolean isLogKnown) {
         long last = apply.from() + apply.entries().size() - 1;
         if (apply.from() != applied + 1) {
-            throw applied(
+            throw applyFailure(
                     "entries from index " + apply.from() + " on, but the next index to apply is " + (applied + 1));
         } else if (hasReportedCommitIndex && last > reported.commitIndex()) {
-            throw applied("up to index " + last + ", but its commitIndex is " + reported.commitIndex());
+            throw applyFailure("up to index " + last + ", but its commitIndex is " + reported.commitIndex());
         } else if (isLogKnown && last > log.size()) {
-            throw applied("up to index " + last + ", but its persisted log ends at index " + log.size());
+            throw applyFailure("up to index " + last + ", but its persisted log ends at index " + log.size());
         }
-        int at = (int) applied;
+        int position = (int) applied;
         for (Entry entry : apply.entries()) {
-            if (isLogKnown && !log.get(at).equals(entry)) {
-                throw applied(PortText.value(entry) + " at index " + (at + 1) + ", but its persisted log has "
-                        + PortText.value(log.get(at)) + " there");
-            } else if (at < committed.size() && !committed.get(at).equals(entry)) {
-                throw applied(PortText.value(entry) + " at index " + (at + 1) + ", where another node applied "
-                        + PortText.value(committed.get(at)));
+            if (isLogKnown && !log.get(position).equals(entry)) {
+                throw applyFailure(PortText.value(entry) + " at index " + (position + 1)
+                        + ", but its persisted log has " + PortText.value(log.get(position)) + " there");
+            } else if (position < committed.size() && !committed.get(position).equals(entry)) {
+                throw applyFailure(PortText.value(entry) + " at index " + (position + 1)
+                        + ", where another node applied " + PortText.value(committed.get(position)));
             }
-            at++;
+            position++;
         }
     }
 
-    /** Records an applied entry. */
+    /** Records an applied entry, and adds it to the shared list if no node has applied this index before. */
     void apply(long index, Entry entry) {
         applied = index;
         if (index == committed.size() + 1) {
@@ -260,7 +260,7 @@ final class PortState {
         }
     }
 
-    private static RunAborted applied(String what) {
+    private static RunAborted applyFailure(String what) {
         return new RunAborted(Failure.Kind.APPLIED, "applied " + what);
     }
 }

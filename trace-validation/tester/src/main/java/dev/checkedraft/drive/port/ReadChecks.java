@@ -11,17 +11,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the ReadIndex protocol for one incarnation of a port's node. Time is a count of the node's inputs. */
+/**
+ * Checks the ReadIndex protocol for one node of a port between two restarts. A leader confirms its leadership with
+ * numbered rounds of Confirm messages. Time is a count of the node's inputs.
+ */
 final class ReadChecks {
     private final String name;
-    private long now = 0;
+    private long clock = 0;
 
     /** For each pending read ID, the number of entries that its result must reflect. */
     private final Map<Long, Integer> pending = new HashMap<>();
     /** The arrival times of the reads that no quorum has confirmed yet, by id. */
     private final Map<Long, Long> unconfirmed = new HashMap<>();
     /** The time at which each round of Confirm messages was first sent. */
-    private final Map<Long, Long> roundSent = new HashMap<>();
+    private final Map<Long, Long> roundSentAt = new HashMap<>();
     /** For each node, the time at which the latest round that it has confirmed was first sent. */
     private final Map<String, Long> confirmed = new HashMap<>();
 
@@ -34,11 +37,11 @@ final class ReadChecks {
     }
 
     /**
-     * Checks that each answer includes all entries that any node had applied when the read arrived, since other clients
-     * may already have seen their effects.
+     * Checks that each read result includes all entries that any node had applied when the read arrived, since other
+     * clients may already have seen their effects.
      *
      * @param committed the most entries that any node had applied before this input
-     * @param applied the entries that this node has applied now
+     * @param applied the number of entries that this node has applied now
      */
     void checkResults(Exchange exchange, int committed, long applied) {
         if (exchange.isRejected() || exchange.answer().action() == Action.RESTART) {
@@ -65,16 +68,16 @@ final class ReadChecks {
      * @param voters the node's configuration after the input
      */
     void checkConfirmations(Exchange exchange, long term, Voters voters) {
-        now++;
-        boolean isCurrentTerm = exchange.number("term") == term;
+        clock++;
+        boolean isCurrentTerm = exchange.receivedNumber("term") == term;
         if (exchange.input() instanceof Read && !exchange.isRejected()) {
-            unconfirmed.put((long) exchange.step(), now);
-        } else if (isCurrentTerm && exchange.is(OptionMessages.CONFIRM_RESPONSE)) {
-            confirmed.merge(exchange.from(), roundSent.getOrDefault(exchange.number("round"), 0L), Math::max);
+            unconfirmed.put((long) exchange.step(), clock);
+        } else if (isCurrentTerm && exchange.receives(OptionMessages.CONFIRM_RESPONSE)) {
+            confirmed.merge(exchange.from(), roundSentAt.getOrDefault(exchange.receivedNumber("round"), 0L), Math::max);
         }
-        exchange.sent(OptionMessages.CONFIRM).forEach(sent -> roundSent.putIfAbsent(sent.number("round"), now));
+        exchange.sent(OptionMessages.CONFIRM).forEach(sent -> roundSentAt.putIfAbsent(sent.number("round"), clock));
         List<PortMessage> responses = exchange.sent(OptionMessages.CONFIRM_RESPONSE);
-        if (!isCurrentTerm || !exchange.is(OptionMessages.CONFIRM)) {
+        if (!isCurrentTerm || !exchange.receives(OptionMessages.CONFIRM)) {
             if (!responses.isEmpty()) {
                 throw violation("sent a ConfirmResponse without a Confirm of its term");
             }
@@ -82,12 +85,12 @@ final class ReadChecks {
             throw violation("did not answer a Confirm of its term with one ConfirmResponse of the same term and round");
         }
         // The configuration may change before the answer is given, so remove the reads that are confirmed now.
-        unconfirmed.values().removeIf(arrived -> voters.isQuorum(OptionChecks.serversSince(name, confirmed, arrived)));
+        unconfirmed.values().removeIf(arrival -> voters.isQuorum(OptionChecks.serversSince(name, confirmed, arrival)));
         for (long read : exchange.answer().reads()) {
-            Long arrived = unconfirmed.get(read);
-            if (arrived != null) {
+            Long arrival = unconfirmed.get(read);
+            if (arrival != null) {
                 throw violation("served a read without a quorum: of " + voters + ", only "
-                        + String.join(", ", OptionChecks.serversSince(name, confirmed, arrived))
+                        + String.join(", ", OptionChecks.serversSince(name, confirmed, arrival))
                         + " confirmed its leadership after the read arrived");
             }
         }

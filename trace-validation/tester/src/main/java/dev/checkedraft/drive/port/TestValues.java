@@ -22,7 +22,7 @@ public final class TestValues {
         SUFFIXES.put("long", "xxxxxxxx\u65e5".repeat(9_000));
     }
 
-    /** Values used without a prefix, since any other character would hide the bug. */
+    /** Values that replace the whole token, since any other character would hide the bug. */
     private static final Map<String, String> STANDALONE = new LinkedHashMap<>();
 
     static {
@@ -50,7 +50,7 @@ public final class TestValues {
     }
 
     /** Expands a schedule's token to its value. */
-    static String text(String token) {
+    static String expand(String token) {
         int plus = token.indexOf('+');
         String kind = token.substring(plus + 1);
         if (plus < 0) {

@@ -15,7 +15,7 @@ public final class TimeoutStatistics {
     /** The name of the finding. */
     public static final String FIXED_TIMEOUTS = "FixedTimeouts";
 
-    /** With 11 possible lengths, this many are all equal with a probability of 1 in 11^19. */
+    /** With 11 possible timeout lengths, 20 random timeouts are all equal with a probability of 1 in 11^19. */
     private static final int MIN_COMPARISONS = 20;
 
     /** The number of comparisons, and whether any values differed. */
@@ -33,17 +33,17 @@ public final class TimeoutStatistics {
         }
     }
 
-    private final Comparisons all = new Comparisons();
+    private final Comparisons againstFirst = new Comparisons();
     private final Comparisons betweenNodes = new Comparisons();
     private final Comparisons betweenTerms = new Comparisons();
-    private int first = 0;
+    private int firstTimeout = 0;
 
     /** Adds the timeouts of a run, in the order in which they elapsed. */
     public void add(List<ElapsedTimeout> run) {
         Map<Integer, List<Integer>> byNode = new HashMap<>();
         for (ElapsedTimeout timeout : run) {
-            first = first == 0 ? timeout.ticks() : first;
-            all.add(first, timeout.ticks());
+            firstTimeout = firstTimeout == 0 ? timeout.ticks() : firstTimeout;
+            againstFirst.add(firstTimeout, timeout.ticks());
             byNode.computeIfAbsent(timeout.node(), node -> new ArrayList<>()).add(timeout.ticks());
         }
         byNode.forEach((node, timeouts) -> {
@@ -59,8 +59,8 @@ public final class TimeoutStatistics {
 
     /** Describes how the timeouts fail to be random; null if they appear random. */
     public @Nullable String problem() {
-        if (all.areAllEqual()) {
-            return "the election timeout is always " + first + " ticks; it must be random (5.2)";
+        if (againstFirst.areAllEqual()) {
+            return "the election timeout is always " + firstTimeout + " ticks; it must be random (5.2)";
         } else if (betweenNodes.areAllEqual()) {
             return "all nodes choose the same election timeouts; they must differ to avoid repeated"
                     + " split votes (5.2)";

@@ -17,20 +17,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Checks that a node's elections and heartbeats happen at the right time, by counting ticks (section 5.2; figure 2,
- * "Rules for Servers"). A node must reset its election timer when it grants a vote, hears from the leader of its term,
- * starts an election or restarts. Whether it also does so for a newer term or a lost election is up to the port.
+ * Checks that a node's elections and heartbeats happen at the right time, by counting ticks (Raft paper, section 5.2
+ * and figure 2). A node must reset its election timer when it grants a vote, hears from the leader of its term, starts
+ * an election or restarts. Whether it also does so for a newer term or a lost election is up to the port.
  */
 final class TimingCheck {
     private final ClusterRun run;
     private final Setup setup;
     private final int node;
 
-    /** Ticks since the last event that must reset the timer. */
+    /** An upper bound on the election timer: the ticks since the last event that must reset it. */
     private int maxElapsed = 0;
-    /** Ticks since the last event that may reset the timer. */
+    /** A lower bound on the election timer: the ticks since the last event that may reset it. */
     private int minElapsed = 0;
-    /** The last event that must reset the timer. */
+    /** The last event that must reset the timer, as text for reports. */
     private String lastReset = "its start";
     /** For a leader: ticks since its last AppendEntries to each recipient. */
     private final int[] sinceAppendEntries;
@@ -42,34 +42,34 @@ final class TimingCheck {
         this.sinceAppendEntries = new int[setup.nodes() + 1];
     }
 
-    /** Checks the node after an input. */
-    void check(Exchange exchange, ServerView before, ServerView now) {
-        boolean newTerm = now.currentTerm() > before.currentTerm();
-        boolean startsElection = newTerm && (exchange.isTick() || exchange.input() instanceof Timeout);
+    /** Checks an answer, given the node's spec states before and after it. */
+    void check(Exchange exchange, ServerView before, ServerView after) {
+        boolean isNewTerm = after.currentTerm() > before.currentTerm();
+        boolean startsElection = isNewTerm && (exchange.isTick() || exchange.input() instanceof Timeout);
         if (before.leads()) {
-            checkHeartbeats(exchange, now.leads());
+            checkHeartbeats(exchange, after.leads());
         } else if (exchange.isTick()) {
             // A non-voter, or a node that uses PreVote, need not start an election at its timeout.
             boolean isVoter = !run.hasOption(Extra.MEMBERS)
                     || before.voters(setup.firstVoters()).include(NodeIds.name(node));
             checkElection(startsElection, isVoter && !run.hasOption(Extra.PRE_VOTE));
         }
-        MessageKind currentTermKind = exchange.number("term") == now.currentTerm() ? exchange.kind() : null;
+        MessageKind currentTermKind = exchange.receivedNumber("term") == after.currentTerm() ? exchange.kind() : null;
         boolean grantsVote = exchange.answer().grantsVote();
         if (currentTermKind == MessageKind.APPEND_ENTRIES) {
             reset("an AppendEntries from " + exchange.from());
-        } else if (grantsVote && (newTerm || !before.hasVoted())) {
+        } else if (grantsVote && (isNewTerm || !before.hasVoted())) {
             reset("its vote");
         } else if (startsElection) {
             reset("its own election");
-        } else if (newTerm || grantsVote || currentTermKind == MessageKind.REQUEST_VOTE_RESPONSE) {
+        } else if (isNewTerm || grantsVote || currentTermKind == MessageKind.REQUEST_VOTE_RESPONSE) {
             minElapsed = 0; // a response may have ended a candidacy
         }
-        if (before.leads() && !now.leads()) {
+        if (before.leads() && !after.leads()) {
             // The state of a leader's election timer is unspecified.
             maxElapsed = setup.minElectionTimeout();
             minElapsed = 0;
-        } else if (!before.leads() && now.leads()) {
+        } else if (!before.leads() && after.leads()) {
             Arrays.fill(sinceAppendEntries, 0);
         }
     }

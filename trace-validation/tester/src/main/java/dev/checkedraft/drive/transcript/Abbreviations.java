@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compresses a transcript by replacing native messages and records with short aliases. The tester only compares these
- * values and passes them back, so consistent aliases do not change a run.
+ * Compresses a transcript by replacing an implementation's native messages and disk records with short aliases. The
+ * tester only compares these values and passes them back, so consistent aliases do not change a run.
  */
 final class Abbreviations {
     /** Longer values are replaced. Every alias is longer than this, so it cannot collide with a kept value. */
@@ -21,11 +21,11 @@ final class Abbreviations {
     private static final Set<String> JSON_PATHS =
             Set.of(".did[].write", ".did[].send", ".did[].handles", ".message", ".arrived", ".lost", ".start.disk[]");
 
-    private final Map<String, String> names = new HashMap<>();
+    private final Map<String, String> aliases = new HashMap<>();
 
     /** Replaces the long values in an input or answer. Invalid JSON is returned unchanged. */
     String abbreviate(String line) {
-        StringBuilder shorter = new StringBuilder();
+        StringBuilder result = new StringBuilder();
         int copied = 0;
         try (JsonParser json = PortJson.parser(line)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
@@ -36,14 +36,14 @@ final class Abbreviations {
                     json.skipChildren();
                     json.finishToken();
                     int to = (int) json.currentLocation().getCharOffset();
-                    shorter.append(line, copied, from).append(name(line.substring(from, to)));
+                    result.append(line, copied, from).append(alias(line.substring(from, to)));
                     copied = to;
                 }
             }
         } catch (IOException e) {
             return line;
         }
-        return shorter.append(line, copied, line.length()).toString();
+        return result.append(line, copied, line.length()).toString();
     }
 
     private static String path(JsonStreamContext context) {
@@ -53,13 +53,13 @@ final class Abbreviations {
         return path(context.getParent()) + (context.inArray() ? "[]" : "." + context.getCurrentName());
     }
 
-    /** A value's alias: its prefix, which often shows its type, and a serial number. */
-    private String name(String value) {
+    /** A long value's alias: its prefix, which often shows its type, and a serial number. A short value is kept. */
+    private String alias(String value) {
         if (value.length() <= MAX_LENGTH) {
             return value;
         }
         String prefix = value.substring(1, MAX_LENGTH).replaceAll("[^A-Za-z0-9_]", " ");
-        String next = "\"" + prefix + "#" + (names.size() + 1) + "\"";
-        return names.computeIfAbsent(value, first -> next);
+        String newAlias = "\"" + prefix + "#" + (aliases.size() + 1) + "\"";
+        return aliases.computeIfAbsent(value, first -> newAlias);
     }
 }

@@ -15,16 +15,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Plays back a transcript in place of real processes. An input that differs from the recording fails the run. */
 public final class Playback implements Pipe.Launcher {
-    /** How many characters before a difference are shown. */
-    private static final int CONTEXT = 20;
+    private static final int CHARS_SHOWN_BEFORE_DIFFERENCE = 20;
 
     private final RunTranscript transcript;
 
-    /** The positions of each {@code start} input. It recurs if a server restarts with an unchanged disk. */
-    private final Map<String, int[]> starts;
+    /** The positions of each {@code start} input in the transcript. It recurs if a restart finds the same disk. */
+    private final Map<String, int[]> startPositions;
 
     /** How often each {@code start} input has been played. A schedule is replayed several times. */
-    private final Map<String, Integer> started = new HashMap<>();
+    private final Map<String, Integer> timesPlayed = new HashMap<>();
 
     private @Nullable String mismatch = null;
 
@@ -39,7 +38,7 @@ public final class Playback implements Pipe.Launcher {
                         .add(k);
             }
         }
-        starts = positions.entrySet().stream()
+        startPositions = positions.entrySet().stream()
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, found -> found.getValue().build().toArray()));
     }
@@ -56,17 +55,17 @@ public final class Playback implements Pipe.Launcher {
 
     private synchronized String answer(Server server, String input) throws PortException {
         if (Exchange.isStart(input) && !input.contains("\"disk\":")) {
-            return transcript.capabilities();
+            return transcript.capabilities(); // a start without a disk is the handshake
         } else if (Exchange.isStart(input)) {
-            server.next = start(input);
+            server.next = findStart(input);
         }
         Exchange recorded = server.next < transcript.exchanges().size()
                 ? transcript.exchanges().get(server.next)
                 : null;
         if (recorded == null || (recorded.isStart() && !Exchange.isStart(input))) {
-            throw differs("a server receives " + JsonFields.shorten(input) + " after its last recorded input");
+            throw recordMismatch("a server receives " + JsonFields.shorten(input) + " after its last recorded input");
         } else if (!recorded.input().equals(input)) {
-            throw differs(difference(input, recorded.input()));
+            throw recordMismatch(describeDifference(input, recorded.input()));
         }
         server.next++;
         Failure.Kind failure = recorded.failure();
@@ -78,17 +77,17 @@ public final class Playback implements Pipe.Launcher {
     }
 
     /** The position of this start in the transcript; if it has none, that of the most similar one. */
-    private int start(String input) {
-        int[] positions = starts.get(input);
+    private int findStart(String input) {
+        int[] positions = startPositions.get(input);
         if (positions != null) {
-            int earlier = started.getOrDefault(input, 0);
-            started.put(input, earlier + 1);
-            return positions[earlier % positions.length];
+            int played = timesPlayed.getOrDefault(input, 0);
+            timesPlayed.put(input, played + 1);
+            return positions[played % positions.length];
         }
         int closest = 0;
         int longest = -1;
         for (int k = 0; k < transcript.exchanges().size(); k++) {
-            int common = commonLength(input, transcript.exchanges().get(k).input());
+            int common = commonPrefixLength(input, transcript.exchanges().get(k).input());
             if (common > longest) {
                 closest = k;
                 longest = common;
@@ -97,7 +96,7 @@ public final class Playback implements Pipe.Launcher {
         return closest;
     }
 
-    private static int commonLength(String one, String other) {
+    private static int commonPrefixLength(String one, String other) {
         int length = 0;
         while (length < Math.min(one.length(), other.length()) && one.charAt(length) == other.charAt(length)) {
             length++;
@@ -105,24 +104,25 @@ public final class Playback implements Pipe.Launcher {
         return length;
     }
 
-    private static String difference(String input, String recorded) {
-        int from = Math.max(0, commonLength(input, recorded) - CONTEXT);
+    private static String describeDifference(String input, String recorded) {
+        int from = Math.max(0, commonPrefixLength(input, recorded) - CHARS_SHOWN_BEFORE_DIFFERENCE);
         String omitted = from > 0 ? "..." : "";
         return "a server receives " + omitted + JsonFields.shorten(input.substring(from)) + ", but the transcript has "
                 + omitted + JsonFields.shorten(recorded.substring(from));
     }
 
-    private PortException differs(String how) {
+    private PortException recordMismatch(String description) {
         if (mismatch == null) {
-            mismatch = how;
+            mismatch = description;
         }
         return new PortException(Failure.Kind.UNDECIDED, "receives an input that the transcript does not have");
     }
 
     private final class Server implements Pipe {
-        /** The position of the exchange that comes next. */
+        /** The position of this server's next exchange in the transcript; past the end until the server starts. */
         private int next = Integer.MAX_VALUE;
 
+        /** The recorded stderr of a process that failed. */
         private volatile List<String> lastWords = List.of();
 
         @Override

@@ -17,36 +17,36 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Wraps a launcher to record transcripts. A report already has its run's protocol lines, so this class captures only
- * the handshake and process failures.
+ * Wraps a launcher to record what a {@link RunTranscript} needs besides a run's inputs and answers, which are in its
+ * {@link Conversation}s: the adapter's handshake, and process failures.
  */
 public final class Recorder implements Pipe.Launcher {
-    private final Pipe.Launcher processes;
-    private final AtomicReference<@Nullable String> capabilities = new AtomicReference<>();
+    private final Pipe.Launcher launcher;
+    private final AtomicReference<@Nullable String> handshake = new AtomicReference<>();
 
     /** Process failures, keyed by the unanswered input. */
     private final Map<String, PortException> failures = new ConcurrentHashMap<>();
 
-    /** The stderr of those processes, with the same keys. */
+    /** The last stderr lines of those processes, with the same keys. */
     private final Map<String, List<String>> lastWords = new ConcurrentHashMap<>();
 
-    public Recorder(Pipe.Launcher processes) {
-        this.processes = processes;
+    public Recorder(Pipe.Launcher launcher) {
+        this.launcher = launcher;
     }
 
     @Override
     public Pipe launch() throws IOException {
-        return new RecordingPipe(processes.launch());
+        return new RecordingPipe(launcher.launch());
     }
 
     @Override
     public Pipe launch(String node) throws IOException {
-        return new RecordingPipe(processes.launch(node));
+        return new RecordingPipe(launcher.launch(node));
     }
 
     /** Builds the transcript of a run from its protocol lines. */
     public RunTranscript transcript(List<Conversation> conversations) {
-        Abbreviations names = new Abbreviations();
+        Abbreviations aliases = new Abbreviations();
         List<Exchange> exchanges = new ArrayList<>();
         for (Conversation conversation : conversations) {
             for (int k = 0; k < conversation.inputs().size(); k++) {
@@ -54,15 +54,15 @@ public final class Recorder implements Pipe.Launcher {
                 PortException failure = failures.get(input);
                 if (k < conversation.answers().size()) {
                     String answer = conversation.answers().get(k);
-                    exchanges.add(Exchange.answered(names.abbreviate(input), names.abbreviate(answer)));
+                    exchanges.add(Exchange.answered(aliases.abbreviate(input), aliases.abbreviate(answer)));
                 } else if (failure != null) {
-                    String how = String.valueOf(failure.getMessage());
+                    String error = String.valueOf(failure.getMessage());
                     exchanges.add(new Exchange(
-                            names.abbreviate(input), how, kind(failure), lastWords.getOrDefault(input, List.of())));
+                            aliases.abbreviate(input), error, kind(failure), lastWords.getOrDefault(input, List.of())));
                 }
             }
         }
-        return new RunTranscript(String.valueOf(capabilities.get()), exchanges);
+        return new RunTranscript(String.valueOf(handshake.get()), exchanges);
     }
 
     /** The handshake has already succeeded, so a failure to start counts as a crash. */
@@ -70,11 +70,11 @@ public final class Recorder implements Pipe.Launcher {
         return failure.kind() == Failure.Kind.NOT_STARTED ? Failure.Kind.DIED : failure.kind();
     }
 
-    /** An adapter may revise its handshake, which restarts the test. */
+    /** An adapter may revise its handshake with the answer {@code {"again":...}}, which restarts the test. */
     private void recordRevisedHandshake(String answer) {
         try {
             if (PortJson.read(answer) instanceof Map<?, ?> fields && fields.containsKey("again")) {
-                capabilities.set(PortJson.write(fields.get("again")));
+                handshake.set(PortJson.write(fields.get("again")));
             }
         } catch (ProtocolException e) {
             // The test reports the invalid answer.
@@ -83,7 +83,7 @@ public final class Recorder implements Pipe.Launcher {
 
     private final class RecordingPipe implements Pipe {
         private final Pipe process;
-        private volatile @Nullable String unanswered;
+        private volatile @Nullable String unansweredInput;
 
         RecordingPipe(Pipe process) {
             this.process = process;
@@ -93,14 +93,14 @@ public final class Recorder implements Pipe.Launcher {
         public String ask(String input, Duration patience) throws PortException, InterruptedException {
             try {
                 String answer = process.ask(input, patience);
-                capabilities.compareAndSet(null, answer);
+                handshake.compareAndSet(null, answer);
                 if (answer.contains("\"again\"")) {
                     recordRevisedHandshake(answer);
                 }
                 return answer;
             } catch (PortException e) {
                 failures.put(input, e);
-                unanswered = input;
+                unansweredInput = input;
                 throw e;
             }
         }
@@ -118,7 +118,7 @@ public final class Recorder implements Pipe.Launcher {
         @Override
         public List<String> lastWords() throws InterruptedException {
             List<String> stderr = process.lastWords();
-            String input = unanswered;
+            String input = unansweredInput;
             if (input != null && !stderr.isEmpty()) {
                 lastWords.put(input, stderr);
             }

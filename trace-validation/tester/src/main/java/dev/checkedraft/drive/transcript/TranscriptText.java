@@ -27,8 +27,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * #3: what it wrote to stderr
  * </pre>
  *
- * <p>An exchange that occurs again is written only as its number. Transcripts are pasted into bug reports, so the reader
- * ignores indentation, empty lines and other comments, and rejects a file that ends within a line.
+ * <p>Each exchange has a number, followed by {@code >} for the input, {@code <} for the answer, {@code !} for a process
+ * failure or {@code :} for stderr. {@code #again} lists repeated exchanges by number. Transcripts are pasted into bug
+ * reports, so the parser ignores indentation, empty lines and other comments, and rejects a file that ends mid-line.
  */
 public final class TranscriptText {
     private static final String HEADING = "#transcript ";
@@ -36,11 +37,11 @@ public final class TranscriptText {
     private static final String AGAIN = "#again";
     private static final Pattern FAILURE = Pattern.compile("(DIED|LATE|SLOW|MALFORMED|UNASKED) (.*)", Pattern.DOTALL);
 
-    private static final Pattern IS_HEADING =
+    private static final Pattern HEADING_LINE =
             Pattern.compile("(#transcript |\\s*(?i:#\\s*transcript) \\d+ \\{).*", Pattern.DOTALL);
 
     /** The comment marker that starts a transcript line. */
-    private static final Pattern MARK =
+    private static final Pattern LINE_MARKER =
             Pattern.compile("#\\s*(?=\\d+[<>!]|(?<=#)\\d+:|again( \\d|$)|(?i:transcript) \\d+ \\{)");
 
     private static final Pattern WORD = Pattern.compile("\\S+");
@@ -49,7 +50,7 @@ public final class TranscriptText {
     private final List<String> lines;
     private final boolean endsWithNewline;
 
-    /** The number of lines that were read. */
+    /** The number of lines consumed so far, including those of the schedule. */
     private int position;
 
     private TranscriptText(String text, int position) {
@@ -62,7 +63,7 @@ public final class TranscriptText {
     /** Undoes whitespace changes from pasting. Returns an empty string for an ordinary comment. */
     private static String normalized(String pasted) {
         String line = pasted.strip();
-        Matcher mark = MARK.matcher(line);
+        Matcher mark = LINE_MARKER.matcher(line);
         if (mark.lookingAt()) {
             return "#" + line.substring(mark.end());
         }
@@ -73,7 +74,7 @@ public final class TranscriptText {
     public static String schedule(String text) {
         StringBuilder schedule = new StringBuilder();
         text.lines()
-                .takeWhile(line -> !IS_HEADING.matcher(line).matches())
+                .takeWhile(line -> !HEADING_LINE.matcher(line).matches())
                 .forEach(line -> schedule.append(line).append('\n'));
         return schedule.toString();
     }
@@ -98,12 +99,12 @@ public final class TranscriptText {
             }
             isRepeating = earlier != null;
         }
-        boolean looksTruncated = isUnfinished(text.substring(text.lastIndexOf("\n") + 1));
+        boolean looksTruncated = isCutOff(text.substring(text.lastIndexOf("\n") + 1));
         return text.append(looksTruncated ? "\n# end\n" : "\n").toString();
     }
 
     /** Whether a line ends before its JSON object does. */
-    private static boolean isUnfinished(String line) {
+    private static boolean isCutOff(String line) {
         if (line.matches("#\\d+[<>] ?")) {
             return true;
         } else if (!line.matches("(?s)(#\\d+[<>]|(?i:#transcript) \\d+) +\\{.*")) {
@@ -135,24 +136,24 @@ public final class TranscriptText {
      * @throws IllegalArgumentException if it is malformed; the message begins with the number of the line
      */
     public static @Nullable RunTranscript parse(String text) {
-        int heading = (int) schedule(text).lines().count();
-        return heading == text.lines().count() ? null : new TranscriptText(text, heading).transcript();
+        int scheduleLines = (int) schedule(text).lines().count();
+        return scheduleLines == text.lines().count() ? null : new TranscriptText(text, scheduleLines).readTranscript();
     }
 
-    private RunTranscript transcript() {
+    private RunTranscript readTranscript() {
         String last = lines.get(lines.size() - 1);
-        if (isUnfinished(last)) {
+        if (isCutOff(last)) {
             throw truncated("its last line is incomplete. Copy the whole file, or add the line \"# end\" if the"
                     + " recorded response really ended there");
         }
-        String capabilities = after(HEADING + VERSION);
+        String capabilities = readAfter(HEADING + VERSION);
         List<Exchange> distinct = new ArrayList<>();
         List<Exchange> all = new ArrayList<>();
         while (hasNext()) {
             if (nextBeginsWith(AGAIN)) {
-                WORD.matcher(after(AGAIN)).results().forEach(number -> all.add(earlier(number.group(), distinct)));
+                WORD.matcher(readAfter(AGAIN)).results().forEach(number -> all.add(lookUp(number.group(), distinct)));
             } else {
-                Exchange exchange = exchange(distinct.size() + 1);
+                Exchange exchange = readExchange(distinct.size() + 1);
                 distinct.add(exchange);
                 all.add(exchange);
             }
@@ -168,28 +169,28 @@ public final class TranscriptText {
         return new RunTranscript(capabilities, all);
     }
 
-    private Exchange earlier(String number, List<Exchange> distinct) {
+    private Exchange lookUp(String number, List<Exchange> distinct) {
         if (!NUMBER.matcher(number).matches() || Integer.parseInt(number) > distinct.size()) {
             throw malformed("the number of an earlier input", number);
         }
         return distinct.get(Integer.parseInt(number) - 1);
     }
 
-    private Exchange exchange(int number) {
-        String input = after("#" + number + "> ");
+    private Exchange readExchange(int number) {
+        String input = readAfter("#" + number + "> ");
         if (number == 1 && !Exchange.isStart(input)) {
             throw malformed("a start input", input);
         } else if (!nextBeginsWith("#" + number + "! ")) {
-            return Exchange.answered(input, after("#" + number + "< "));
+            return Exchange.answered(input, readAfter("#" + number + "< "));
         }
-        String text = after("#" + number + "! ");
+        String text = readAfter("#" + number + "! ");
         Matcher failure = FAILURE.matcher(text);
         if (!failure.matches()) {
             throw malformed("a process failure, such as DIED", text);
         }
         List<String> lastWords = new ArrayList<>();
         while (nextBeginsWith("#" + number + ": ")) {
-            lastWords.add(after("#" + number + ": "));
+            lastWords.add(readAfter("#" + number + ": "));
         }
         return new Exchange(
                 input,
@@ -211,7 +212,7 @@ public final class TranscriptText {
     }
 
     /** Reads the next line, and returns what follows this prefix. */
-    private String after(String prefix) {
+    private String readAfter(String prefix) {
         String expected = "a line that begins with \"" + prefix.strip() + "\"";
         if (!hasNext()) {
             throw truncated(expected + " is missing");
@@ -224,8 +225,8 @@ public final class TranscriptText {
         return line.substring(Math.min(prefix.length(), line.length()));
     }
 
-    private IllegalArgumentException truncated(String how) {
-        return new IllegalArgumentException(lines.size() + ": the transcript is truncated: " + how);
+    private IllegalArgumentException truncated(String reason) {
+        return new IllegalArgumentException(lines.size() + ": the transcript is truncated: " + reason);
     }
 
     private IllegalArgumentException malformed(String expected, String found) {
