@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Finds mistakes in handling terms, votes and elections. */
+/** Finds mistakes in handling terms, votes and elections, as candidates for the root {@link Cause} of a finding. */
 final class ElectionAnalyzer {
     private static final String ONE_VOTE_RULE =
             "A server votes for at most one candidate per term, even across restarts (5.2).";
@@ -33,8 +33,8 @@ final class ElectionAnalyzer {
     private final EventIndex history;
     private final SuspectStep.Sink suspects;
     private final Map<ServerTerm, Vote> votes = new HashMap<>();
-    /** Each server's last vote request with its term, and the voters of each candidate. */
-    private final Map<String, Map.Entry<Long, Request>> requests = new HashMap<>();
+    /** Each server's last vote request, with its term. */
+    private final Map<String, Map.Entry<Long, Request>> lastRequests = new HashMap<>();
 
     private final Map<ServerTerm, Set<String>> granted = new HashMap<>();
     private final Set<ServerTerm> leaders = new HashSet<>();
@@ -54,9 +54,9 @@ final class ElectionAnalyzer {
                 checkGrantedVote(event, message);
             }
         }
-        long led = event.ledTerm();
-        if (led > 0 && leaders.add(new ServerTerm(event.name, led))) {
-            checkElection(event, led);
+        long ledTerm = event.ledTerm();
+        if (ledTerm > 0 && leaders.add(new ServerTerm(event.name, ledTerm))) {
+            checkElection(event, ledTerm);
         }
         ReportedMessage request = event.message;
         if (request != null && !request.isResponse()) {
@@ -70,7 +70,7 @@ final class ElectionAnalyzer {
         }
     }
 
-    /** An election only matters if the candidate wins it. */
+    /** For {@link SuspectStep#endangers}: a mistake in an election endangers entries only if the candidate wins. */
     private LongPredicate ifElected(String candidate, long term) {
         return index -> leaders.contains(new ServerTerm(candidate, term));
     }
@@ -78,25 +78,25 @@ final class ElectionAnalyzer {
     private void checkVoteRequest(Event event, ReportedMessage request) {
         checkSingleVote(event, request.term(), event.name);
         Position advertised = new Position(request.logTerm(), request.logIndex());
-        var before = requests.put(event.name, Map.entry(request.term(), new Request(event, advertised)));
-        if (before != null) {
-            compareVoteRequests(before.getValue(), before.getKey() == request.term(), event, request);
+        var previous = lastRequests.put(event.name, Map.entry(request.term(), new Request(event, advertised)));
+        if (previous != null) {
+            compareVoteRequests(previous.getValue(), previous.getKey() == request.term(), event, request);
         }
-        Position own = end(event.log);
+        Position own = lastPosition(event.log);
         if (history.knowsLogs && !event.crashes() && !own.isAtLeast(advertised)) {
             suspects.add(
                     MistakeKind.REQUEST,
                     new SuspectStep(
                             event,
                             "requests votes with lastLogIndex " + request.logIndex() + " and lastLogTerm "
-                                    + request.logTerm() + ", but its log ends with " + text(own)
+                                    + request.logTerm() + ", but its log ends with " + describe(own)
                                     + history.recentLogChange(event),
                             LAST_ENTRY_RULE,
                             ifElected(event.name, request.term())));
         }
     }
 
-    /** Compares two vote requests from one server. This works without described log writes. */
+    /** Compares two vote requests from one server. This works even if its log is unknown. */
     private void compareVoteRequests(Request first, boolean isSameTerm, Event event, ReportedMessage request) {
         Position advertised = new Position(request.logTerm(), request.logIndex());
         LongPredicate endangers = ifElected(event.name, request.term());
@@ -129,7 +129,7 @@ final class ElectionAnalyzer {
         }
     }
 
-    /** Whether the described votes show that no candidate has won a term. */
+    /** Whether the votes seen so far show that no candidate has won this term. */
     private boolean hadNoLeader(long term) {
         return !history.hasMembershipChanges
                 && !granted.isEmpty()
@@ -146,7 +146,7 @@ final class ElectionAnalyzer {
         checkSingleVote(event, term, response.to());
         granted.computeIfAbsent(new ServerTerm(response.to(), term), first -> new HashSet<>())
                 .add(event.name);
-        Position own = end(event.logBefore);
+        Position own = lastPosition(event.logBefore);
         // A vote granted after the election, as for a duplicate request, did not affect it.
         if (request != null && history.knowsLogs && !leaders.contains(new ServerTerm(request.from(), term))) {
             Position candidateLast = new Position(request.logTerm(), request.logIndex());
@@ -155,8 +155,9 @@ final class ElectionAnalyzer {
                         MistakeKind.LOG,
                         new SuspectStep(
                                 event,
-                                "votes for " + request.from() + ", whose log ends with " + text(candidateLast)
-                                        + ", although its own ends with " + text(own) + history.recentLogChange(event),
+                                "votes for " + request.from() + ", whose log ends with " + describe(candidateLast)
+                                        + ", although its own ends with " + describe(own)
+                                        + history.recentLogChange(event),
                                 "A server votes only for a candidate whose log is at least as up to date"
                                         + " as its own: compare the last terms, and then the lengths (5.4.1).",
                                 ifElected(request.from(), term)));
@@ -164,11 +165,11 @@ final class ElectionAnalyzer {
         }
     }
 
-    private static Position end(ObservedLog log) {
-        return new Position(log.termAt(log.last()), log.last());
+    private static Position lastPosition(ObservedLog log) {
+        return new Position(log.termAt(log.lastIndex()), log.lastIndex());
     }
 
-    private static String text(Position position) {
+    private static String describe(Position position) {
         return "index " + position.index() + " of term " + position.term();
     }
 
@@ -179,7 +180,7 @@ final class ElectionAnalyzer {
         }
         // A double vote loses data only if both candidates win.
         LongPredicate endangers = ifElected(first.candidate, term).and(ifElected(candidate, term));
-        Consumer<SuspectStep> add = mistake -> suspects.add(
+        Consumer<SuspectStep> addVoteMistake = mistake -> suspects.add(
                 MistakeKind.VOTE, new SuspectStep(mistake.event(), mistake.text(), mistake.rule(), endangers));
         String vote = "vote for " + first.candidate + " in term " + term;
         String again = ". In step " + event.step() + ", it votes for " + candidate + " in that term";
@@ -190,27 +191,27 @@ final class ElectionAnalyzer {
                 .findFirst()
                 .orElse(null);
         if (regression != null && (voteLoss == null || regression.step() <= voteLoss.step())) {
-            add.accept(termRegression(regression, first.event, term, again));
+            addVoteMistake.accept(termRegression(regression, first.event, term, again));
         } else if (voteLoss == null) {
             String since =
                     eventsBetween(first.event, event).stream().anyMatch(Event::restarts) && event.after.vote() == null
                             ? ", and has restarted since"
                             : "";
-            add.accept(new SuspectStep(
+            addVoteMistake.accept(new SuspectStep(
                     event,
                     "votes for " + candidate + ", although it cast its " + vote + " in step " + first.event.step()
                             + since,
                     ONE_VOTE_RULE));
         } else if (voteLoss.equals(first.event)) {
-            add.accept(new SuspectStep(
+            addVoteMistake.accept(new SuspectStep(
                     voteLoss, "does not record its " + vote + again, ONE_VOTE_RULE + " So it must record each vote."));
         } else if (voteLoss.restarts()) {
-            add.accept(new SuspectStep(
+            addVoteMistake.accept(new SuspectStep(
                     voteLoss,
                     "restarts without its " + vote + ", which it cast in step " + first.event.step() + again,
                     "A server persists its vote before sending it, and restores it on restart (figure 2)."));
         } else {
-            add.accept(new SuspectStep(
+            addVoteMistake.accept(new SuspectStep(
                     voteLoss,
                     "forgets its " + vote + voteLoss.describeTrigger() + again,
                     ONE_VOTE_RULE + " So votedFor is only reset when the term increases, not when the role changes."));
@@ -219,14 +220,14 @@ final class ElectionAnalyzer {
 
     /** A server's events from {@code first}, inclusive, to {@code end}, exclusive. */
     private List<Event> eventsBetween(Event first, Event end) {
-        List<Event> own = history.of(first.node);
-        return own.subList(own.indexOf(first), own.lastIndexOf(end));
+        List<Event> events = history.eventsOf(first.node);
+        return events.subList(events.indexOf(first), events.lastIndexOf(end));
     }
 
     /** The first event since {@code from} that leaves its server below this term; null if there is none. */
     private @Nullable Event findTermRegression(Event from, long term) {
-        List<Event> own = history.of(from.node);
-        return own.subList(own.indexOf(from), own.size()).stream()
+        List<Event> events = history.eventsOf(from.node);
+        return events.subList(events.indexOf(from), events.size()).stream()
                 .filter(event -> event.after.isReported() && event.after.term() < term)
                 .findFirst()
                 .orElse(null);
@@ -253,17 +254,17 @@ final class ElectionAnalyzer {
     /** A server must not act on a request with a stale term. */
     private void checkStaleRequest(Event event, ReportedMessage request) {
         Map.Entry<Event, Long> highest = highestSent.get(event.node);
-        long known =
+        long highestTerm =
                 Math.max(event.before.isReported() ? event.before.term() : 0, highest == null ? 0 : highest.getValue());
         boolean acts = request.isFromLeader() ? event.changesLog() && !event.crashes() : event.accepts();
-        if (request.term() >= known || !acts) {
+        if (request.term() >= highestTerm || !acts) {
             return;
         }
         String what = request.isFromLeader()
                 ? "accepts " + Event.nameOf(request)
                 : "grants " + request.from() + "'s RequestVote";
         Event regression = highest == null ? null : findTermRegression(highest.getKey(), highest.getValue());
-        if (highest != null && regression != null && event.before.term() < known) {
+        if (highest != null && regression != null && event.before.term() < highestTerm) {
             String consequence = ". In step " + event.step() + ", it " + what + " of term " + request.term();
             suspects.add(
                     MistakeKind.LOG, termRegression(regression, highest.getKey(), highest.getValue(), consequence));
@@ -272,7 +273,7 @@ final class ElectionAnalyzer {
                     MistakeKind.LOG,
                     new SuspectStep(
                             event,
-                            what + " of term " + request.term() + ", although it has been in term " + known,
+                            what + " of term " + request.term() + ", although it has been in term " + highestTerm,
                             "A server rejects requests with a stale term (5.1)."));
         }
     }
@@ -295,13 +296,13 @@ final class ElectionAnalyzer {
 
     private void checkElection(Event event, long term) {
         Set<String> voters = new TreeSet<>(Set.of(event.name));
-        List<String> others = new ArrayList<>();
-        Vote own = votes.get(new ServerTerm(event.name, term));
-        boolean hasCampaigned = own != null && own.candidate.equals(event.name);
-        for (Event earlier : history.of(event.node)) {
+        List<String> uncounted = new ArrayList<>();
+        Vote ownVote = votes.get(new ServerTerm(event.name, term));
+        boolean hasCampaigned = ownVote != null && ownVote.candidate.equals(event.name);
+        for (Event earlier : history.eventsOf(event.node)) {
             NetworkMessage received = earlier.source.received;
             ReportedMessage response = received == null ? null : received.description;
-            boolean isInElection = own == null ? votes.isEmpty() : earlier.step() > own.event.step();
+            boolean isInElection = ownVote == null ? votes.isEmpty() : earlier.step() > ownVote.event.step();
             if (received != null && response == null && isInElection) {
                 return; // an undescribed message may be a vote
             } else if (response == null || response.kind() != TraceMessage.REQUEST_VOTE_RESPONSE) {
@@ -310,14 +311,14 @@ final class ElectionAnalyzer {
             Event voter = history.senderFor(earlier);
             ReportedMessage request = voter == null ? null : voter.requestOf(response);
             long voteTerm = request == null ? response.term() : request.term();
-            boolean counts = response.accepts() && voteTerm == term && voters.add(response.from());
-            if (!counts && (earlier.equals(event) || (response.accepts() && voteTerm == term))) {
+            boolean isCounted = response.accepts() && voteTerm == term && voters.add(response.from());
+            if (!isCounted && (earlier.equals(event) || (response.accepts() && voteTerm == term))) {
                 String what = response.accepts() ? "vote" : "rejection";
-                others.add(response.from() + "'s " + what
+                uncounted.add(response.from() + "'s " + what
                         + (voteTerm == term ? response.accepts() ? " again" : "" : " of term " + voteTerm) + " in step "
                         + earlier.step());
-            } else if (!counts && response.accepts() && own != null && earlier.step() > own.event.step()) {
-                others.add(response.from() + "'s vote of term " + voteTerm + " in step " + earlier.step());
+            } else if (!isCounted && response.accepts() && ownVote != null && earlier.step() > ownVote.event.step()) {
+                uncounted.add(response.from() + "'s vote of term " + voteTerm + " in step " + earlier.step());
             }
         }
         if (EventIndex.isQuorum(event, voters)) {
@@ -337,16 +338,16 @@ final class ElectionAnalyzer {
                                     + " sees a higher term steps down and stops sending entries (5.1, 5.2)."));
             return;
         }
-        String besides = others.isEmpty()
+        String uncountedNote = uncounted.isEmpty()
                 ? ""
                 : ". It also received "
-                        + String.join(", ", others.subList(Math.max(0, others.size() - 3), others.size()));
+                        + String.join(", ", uncounted.subList(Math.max(0, uncounted.size() - 3), uncounted.size()));
         suspects.add(
                 MistakeKind.ELECTION,
                 new SuspectStep(
                         event,
                         "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
-                                + history.describeCluster(event) + EventIndex.nonVoterNote(event) + besides,
+                                + history.describeCluster(event) + EventIndex.nonVoterNote(event) + uncountedNote,
                         "A candidate needs votes from a majority of voters. Each voter counts once, and"
                                 + " only for a vote granted in the current term (5.2)."));
     }

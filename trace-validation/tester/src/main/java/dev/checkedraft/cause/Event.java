@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A {@link NodeEvent} together with its server's state and log before and after it. */
+/**
+ * A {@link NodeEvent} together with its server's state and log before and after it. A message is <i>described</i> if
+ * the implementation or its adapter has reported its Raft fields; otherwise it is opaque.
+ */
 final class Event {
     final NodeEvent source;
     final int node;
@@ -44,8 +47,8 @@ final class Event {
                 .mapToLong(RunHistory.Applied::index)
                 .max()
                 .orElse(0);
-        long earlier = previous == null || restarts() ? 0 : previous.commit;
-        commit = Math.max(applied, after.commitIndex() >= 0 ? after.commitIndex() : earlier);
+        long previousCommit = previous == null || restarts() ? 0 : previous.commit;
+        commit = Math.max(applied, after.commitIndex() >= 0 ? after.commitIndex() : previousCommit);
         commitBefore = previous == null ? commit : previous.commit;
         NetworkMessage received = source.received;
         message = received == null || source.handlesDeferred() ? null : received.description;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Indexes the events analyzed so far by server, sent message and term. */
+/** The history that the analyzers query: the events so far, indexed by server, sent message and term. */
 final class EventIndex {
     final int servers;
 
@@ -21,7 +21,7 @@ final class EventIndex {
 
     final Voters initialVoters;
 
-    /** Whether the servers describe their logs. */
+    /** Whether the servers' logs are known. An adapter need not describe its log writes. */
     final boolean knowsLogs;
 
     private final Map<Integer, List<Event>> byNode = new HashMap<>();
@@ -67,19 +67,19 @@ final class EventIndex {
     long longestLog() {
         return byNode.values().stream()
                 .flatMap(List::stream)
-                .mapToLong(event -> Math.max(event.log.last(), event.commit))
+                .mapToLong(event -> Math.max(event.log.lastIndex(), event.commit))
                 .max()
                 .orElse(0);
     }
 
-    List<Event> of(int node) {
+    List<Event> eventsOf(int node) {
         return byNode.getOrDefault(node, List.of());
     }
 
     /** A server's last matching event; null if there is none. */
     @Nullable
     Event last(int node, Predicate<Event> matches) {
-        List<Event> nodeEvents = of(node);
+        List<Event> nodeEvents = eventsOf(node);
         for (int k = nodeEvents.size() - 1; k >= 0; k--) {
             if (matches.test(nodeEvents.get(k))) {
                 return nodeEvents.get(k);
@@ -88,7 +88,7 @@ final class EventIndex {
         return null;
     }
 
-    /** The event that sent the message received in this one; null if none was received. */
+    /** The event that sent the message that this event received; null if it received none. */
     @Nullable
     Event senderFor(Event event) {
         NetworkMessage message = event.source.received;
@@ -103,18 +103,18 @@ final class EventIndex {
 
     /** Describes the server's last compaction, snapshot or restart, which often cause index errors. */
     String recentLogChange(Event event) {
-        Event last = last(
+        Event change = last(
                 event.node,
                 earlier -> earlier.step() < event.step()
                         && (earlier.compacts()
                                 || earlier.restarts()
                                 || earlier.log.snapshotEnd() > earlier.logBefore.snapshotEnd()));
-        if (last == null) {
+        if (change == null) {
             return "";
         }
-        String what = last.compacts()
-                ? "was asked to compact its log up to index " + last.commit
-                : last.restarts() ? "restarted" : "installed a snapshot up to index " + last.log.snapshotEnd();
-        return ". In step " + last.step() + ", it " + what;
+        String what = change.compacts()
+                ? "was asked to compact its log up to index " + change.commit
+                : change.restarts() ? "restarted" : "installed a snapshot up to index " + change.log.snapshotEnd();
+        return ". In step " + change.step() + ", it " + what;
     }
 }

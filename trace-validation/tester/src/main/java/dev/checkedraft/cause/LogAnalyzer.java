@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds mistakes in replicating, persisting and truncating the log. It requires described log writes. */
+/** Finds mistakes in replicating, persisting and truncating the log. It needs to know the servers' logs. */
 final class LogAnalyzer {
     private static final String APPEND_RULE =
             "A follower stores each entry at its index. On a conflict, it deletes the existing entry and"
@@ -23,6 +23,8 @@ final class LogAnalyzer {
     /**
      * A server's obligation to keep its log up to an index, because it has acknowledged or committed that index.
      *
+     * @param since the event that created the obligation
+     * @param verb "acknowledged" or "committed", for the report
      * @param needsDisk false if a crash may lose the entries, because other servers have them
      */
     private record Obligation(long index, Event since, String verb, boolean needsDisk) {}
@@ -54,14 +56,20 @@ final class LogAnalyzer {
             if (message.kind() == TraceMessage.APPEND_ENTRIES && !event.crashes()) {
                 checkSend(event, message);
             } else if (message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && message.accepts()) {
-                addObligation(
-                        new Obligation(Math.min(message.matchIndex(), event.log.last()), event, "acknowledged", true));
+                addObligation(new Obligation(
+                        Math.min(message.matchIndex(), event.log.lastIndex()), event, "acknowledged", true));
             }
         }
-        long committed = Math.min(event.commit, event.log.last());
-        if (committed > Math.min(event.commitBefore, event.logBefore.last()) || event.restarts() || event.step() == 0) {
+        long committed = Math.min(event.commit, event.log.lastIndex());
+        if (committed > Math.min(event.commitBefore, event.logBefore.lastIndex())
+                || event.restarts()
+                || event.step() == 0) {
             addObligation(new Obligation(committed, event, "committed", countsOwnDisk(event, committed)));
         }
+    }
+
+    private void addMistake(SuspectStep suspect) {
+        suspects.add(MistakeKind.LOG, suspect);
     }
 
     /** A commit relies on the server's own disk unless a leader announced it, or the others form a quorum. */
@@ -76,9 +84,9 @@ final class LogAnalyzer {
 
     private void addObligation(Obligation next) {
         List<Obligation> all = obligations.computeIfAbsent(next.since.node, first -> new ArrayList<>());
-        boolean isKnown =
+        boolean isImplied =
                 all.stream().anyMatch(each -> each.index >= next.index && (each.needsDisk || !next.needsDisk));
-        if (next.index > 0 && !isKnown) {
+        if (next.index > 0 && !isImplied) {
             all.add(next);
         }
     }
@@ -94,78 +102,71 @@ final class LogAnalyzer {
             Entry entry = request.entries().get(k);
             index = request.logIndex() + k + 1;
             what = PortText.value(entry) + " for index " + index;
-            isWrong = index > event.log.snapshotEnd() && event.log.knows(index) && !isSame(event.log, index, entry);
+            isWrong = index > event.log.snapshotEnd() && event.log.knows(index) && !hasEntry(event.log, index, entry);
         }
         if (isWrong) {
-            suspects.add(
-                    MistakeKind.LOG,
-                    new SuspectStep(
-                            event,
-                            "sends " + request.to() + " " + what + ", but its own log " + event.log.describeAt(index)
-                                    + history.recentLogChange(event),
-                            "A leader sends entries with the indexes and terms they have in its log (5.3)."));
+            addMistake(new SuspectStep(
+                    event,
+                    "sends " + request.to() + " " + what + ", but its own log " + event.log.describeAt(index)
+                            + history.recentLogChange(event),
+                    "A leader sends entries with the indexes and terms they have in its log (5.3)."));
         }
     }
 
-    /** Ignores missing values, because witnesses neither receive nor store them. */
-    private static boolean isSame(ObservedLog log, long index, Entry entry) {
-        Entry own = log.entries().get((int) index - 1);
+    /** Whether the log has this entry. Empty values match any, since witnesses neither receive nor store values. */
+    private static boolean hasEntry(ObservedLog log, long index, Entry entry) {
+        Entry own = log.entryAt(index);
         return own.term() == entry.term() && (own.isNoOp() || entry.isNoOp() || own.equals(entry));
     }
 
     private void checkAppend(Event event, ReportedMessage request) {
-        long prev = request.logIndex();
-        boolean hasEffect = event.log.last() > prev && (event.changesLog() || event.commit > event.commitBefore);
-        if (prev > 0 && event.logBefore.lacks(prev, request.logTerm()) && event.accepts() && hasEffect) {
-            suspects.add(
-                    MistakeKind.LOG,
-                    new SuspectStep(
-                            event,
-                            "accepts " + Event.nameOf(request) + " with prevLogIndex " + prev + " and prevLogTerm "
-                                    + request.logTerm() + ", although its log " + event.logBefore.describeAt(prev)
-                                    + history.recentLogChange(event),
-                            "A follower rejects AppendEntries unless its entry at prevLogIndex has term"
-                                    + " prevLogTerm (5.3)."));
+        long prevIndex = request.logIndex();
+        boolean hasEffect =
+                event.log.lastIndex() > prevIndex && (event.changesLog() || event.commit > event.commitBefore);
+        if (prevIndex > 0 && event.logBefore.lacks(prevIndex, request.logTerm()) && event.accepts() && hasEffect) {
+            addMistake(new SuspectStep(
+                    event,
+                    "accepts " + Event.nameOf(request) + " with prevLogIndex " + prevIndex + " and prevLogTerm "
+                            + request.logTerm() + ", although its log " + event.logBefore.describeAt(prevIndex)
+                            + history.recentLogChange(event),
+                    "A follower rejects AppendEntries unless its entry at prevLogIndex has term"
+                            + " prevLogTerm (5.3)."));
             return;
         }
         for (int k = 0; k < request.entries().size() && event.accepts(); k++) {
-            long index = prev + k + 1;
+            long index = prevIndex + k + 1;
             Entry entry = request.entries().get(k);
-            if (index > event.log.snapshotEnd() && event.log.knows(index) && !isSame(event.log, index, entry)) {
+            if (index > event.log.snapshotEnd() && event.log.knows(index) && !hasEntry(event.log, index, entry)) {
                 boolean keeps = !event.logBefore.lacks(index, event.log.termAt(index));
-                suspects.add(
-                        MistakeKind.LOG,
-                        new SuspectStep(
-                                event,
-                                "accepts " + Event.nameOf(request) + " with " + PortText.value(entry) + " for index "
-                                        + index
-                                        + ", but " + (keeps ? "keeps " : "stores ") + event.log.describe(index)
-                                        + history.recentLogChange(event),
-                                APPEND_RULE));
+                addMistake(new SuspectStep(
+                        event,
+                        "accepts " + Event.nameOf(request) + " with " + PortText.value(entry) + " for index "
+                                + index
+                                + ", but " + (keeps ? "keeps " : "stores ") + event.log.describe(index)
+                                + history.recentLogChange(event),
+                        APPEND_RULE));
                 return;
-            } else if (event.logBefore.conflicts(index, entry.term()) && keepsAfter(event, request.lastIndex())) {
-                suspects.add(
-                        MistakeKind.LOG,
-                        new SuspectStep(
-                                event,
-                                "replaces " + event.logBefore.describe(index) + " when it accepts "
-                                        + Event.nameOf(request) + ", but keeps "
-                                        + event.log.describe(request.lastIndex() + 1),
-                                APPEND_RULE));
+            } else if (event.logBefore.conflicts(index, entry.term()) && keepsSuffix(event, request.lastIndex())) {
+                addMistake(new SuspectStep(
+                        event,
+                        "replaces " + event.logBefore.describe(index) + " when it accepts "
+                                + Event.nameOf(request) + ", but keeps "
+                                + event.log.describe(request.lastIndex() + 1),
+                        APPEND_RULE));
                 return;
             }
         }
     }
 
-    private static boolean keepsAfter(Event event, long index) {
-        return event.log.last() > index && !event.logBefore.lacks(index + 1, event.log.termAt(index + 1));
+    /** Whether the entry after this index was already in the log before the event. */
+    private static boolean keepsSuffix(Event event, long index) {
+        return event.log.lastIndex() > index && !event.logBefore.lacks(index + 1, event.log.termAt(index + 1));
     }
 
     private void checkSnapshotInstall(Event event, ReportedMessage snapshot) {
         long end = snapshot.lastIndex();
-        if (event.logBefore.conflicts(end, snapshot.lastTerm()) && keepsAfter(event, end) && event.changesLog()) {
-            suspects.add(
-                    MistakeKind.LOG,
+        if (event.logBefore.conflicts(end, snapshot.lastTerm()) && keepsSuffix(event, end) && event.changesLog()) {
+            addMistake(
                     new SuspectStep(
                             event,
                             "installs " + Event.nameOf(snapshot) + ", which ends with index " + end + " of term "
@@ -178,7 +179,7 @@ final class LogAnalyzer {
     /** Each new entry must come from the leader of its term, and terms must not decrease along the log. */
     private void checkNewEntries(Event event) {
         ObservedLog log = event.log;
-        for (long index = log.snapshotEnd() + 1; index <= log.last() && event.step() > 0; index++) {
+        for (long index = log.snapshotEnd() + 1; index <= log.lastIndex() && event.step() > 0; index++) {
             long entryIndex = index;
             long term = log.termAt(index);
             Event leader = history.leaderOf(term);
@@ -188,55 +189,48 @@ final class LogAnalyzer {
             if (log.knows(index - 1) && term < log.termAt(index - 1)) {
                 Event lastHeld = history.last(
                         event.node, earlier -> !earlier.equals(event) && !earlier.log.lacks(entryIndex, term));
-                suspects.add(
-                        MistakeKind.LOG,
-                        new SuspectStep(
-                                event,
-                                "appends " + log.describe(index) + " after " + log.describe(index - 1)
-                                        + event.describeTrigger()
-                                        + (lastHeld == null
-                                                ? ""
-                                                : ". It had removed that entry after step " + lastHeld.step())
-                                        + history.recentLogChange(event),
-                                "Terms never decrease along a log, and a truncated entry reappears only"
-                                        + " if a leader sends it again (5.3)."));
+                addMistake(new SuspectStep(
+                        event,
+                        "appends " + log.describe(index) + " after " + log.describe(index - 1)
+                                + event.describeTrigger()
+                                + (lastHeld == null ? "" : ". It had removed that entry after step " + lastHeld.step())
+                                + history.recentLogChange(event),
+                        "Terms never decrease along a log, and a truncated entry reappears only"
+                                + " if a leader sends it again (5.3)."));
                 return;
             } else if (leader != null
                     && leader.node != event.node
                     && event.fromLeader() == null
                     && event.after.isReported()
                     && event.ledTerm() == 0
-                    && history.last(leader.node, earlier -> has(earlier.log, entryIndex, log)) == null) {
-                suspects.add(
-                        MistakeKind.LOG,
-                        new SuspectStep(
-                                event,
-                                "appends " + log.describe(index) + " of its own" + event.describeTrigger()
-                                        + ", although " + leader.name + " is the leader of term " + term,
-                                "Only a term's leader creates entries of that term. A pending operation"
-                                        + " must recheck leadership before it appends (5.3)."));
+                    && history.last(leader.node, earlier -> hasEntryOf(earlier.log, entryIndex, log)) == null) {
+                addMistake(new SuspectStep(
+                        event,
+                        "appends " + log.describe(index) + " of its own" + event.describeTrigger() + ", although "
+                                + leader.name + " is the leader of term " + term,
+                        "Only a term's leader creates entries of that term. A pending operation"
+                                + " must recheck leadership before it appends (5.3)."));
                 return;
             }
         }
     }
 
-    private static boolean has(ObservedLog log, long index, ObservedLog other) {
-        return index <= log.snapshotEnd()
-                || (log.knows(index) && isSame(log, index, other.entries().get((int) index - 1)));
+    private static boolean hasEntryOf(ObservedLog log, long index, ObservedLog other) {
+        return index <= log.snapshotEnd() || (log.knows(index) && hasEntry(log, index, other.entryAt(index)));
     }
 
     /** Acknowledged or committed entries may be removed only if the current leader lacks them. */
     private void checkRemovedEntries(Event event) {
         ObservedLog before = event.logBefore;
         long first = Math.max(1, before.snapshotEnd());
-        while (first <= before.last() && !event.log.lacks(first, before.termAt(first))) {
+        while (first <= before.lastIndex() && !event.log.lacks(first, before.termAt(first))) {
             first++;
         }
         long firstRemoved = first;
         List<Obligation> all = obligations.getOrDefault(event.node, List.of());
         List<Obligation> violated =
                 all.stream().filter(each -> each.index >= firstRemoved).toList();
-        if (violated.isEmpty() || first > before.last()) {
+        if (violated.isEmpty() || first > before.lastIndex()) {
             return;
         }
         all.removeAll(violated);
@@ -246,10 +240,9 @@ final class LogAnalyzer {
             // The crash only exposes the mistake, which was the first acknowledgement or commit of the lost index.
             violated.stream()
                     .filter(Obligation::needsDisk)
-                    .forEach(
-                            obligation -> suspects.add(MistakeKind.LOG, missingFsync(obligation, event, firstRemoved)));
+                    .forEach(obligation -> addMistake(missingFsync(obligation, event, firstRemoved)));
         } else {
-            checkRemovedEntries(event, first, Collections.max(violated, Comparator.comparingLong(Obligation::index)));
+            explainRemoval(event, first, Collections.max(violated, Comparator.comparingLong(Obligation::index)));
         }
     }
 
@@ -265,51 +258,51 @@ final class LogAnalyzer {
                 event,
                 "has " + obligation.verb + " index " + obligation.index + since + event.describeTrigger()
                         + ", before persisting it. Its crash in step " + crash.step() + " loses "
-                        + range(crash.logBefore, first, obligation.index),
+                        + describeRange(crash.logBefore, first, obligation.index),
                 "A server persists and fsyncs an entry before acknowledging or counting it, even if the"
                         + " entry was already in memory (figure 2).",
                 index -> first <= index && index <= obligation.index,
                 crash);
     }
 
-    private static String range(ObservedLog log, long first, long last) {
+    private static String describeRange(ObservedLog log, long first, long last) {
         return log.describe(first) + (first < last ? " and the entries up to index " + last : "");
     }
 
-    private void checkRemovedEntries(Event event, long first, Obligation obligation) {
+    private void explainRemoval(Event event, long first, Obligation obligation) {
         ObservedLog before = event.logBefore;
-        String lost = range(before, first, obligation.index);
-        String although = ", which it " + obligation.verb + " in step " + obligation.since.step();
+        String lost = describeRange(before, first, obligation.index);
+        String obligationText = ", which it " + obligation.verb + " in step " + obligation.since.step();
         ReportedMessage request = event.fromLeader();
         Event leader = history.leaderOf(request == null ? event.after.term() : request.term());
         String text;
         String rule;
         if (event.restarts()) {
-            text = "loses " + lost + although + ", on restart";
+            text = "loses " + lost + obligationText + ", on restart";
             rule = "A server persists and fsyncs an entry before acknowledging or counting it, and"
                     + " restores it on restart (figure 2).";
         } else if (leader != null
                 && leader.node != event.node
                 && leader.log.lacks(first, before.termAt(first))
                 && !(event.log.knows(first) && leader.log.conflicts(first, event.log.termAt(first)))) {
-            return;
+            return; // the leader lacks the entry too, so removing it is correct
         } else if (request == null) {
-            text = "removes " + lost + (event.compacts() ? " when it compacts its log" : "") + although
+            text = "removes " + lost + (event.compacts() ? " when it compacts its log" : "") + obligationText
                     + history.recentLogChange(event);
             rule = "An entry is deleted only if it conflicts with the leader's (5.3). Compaction retains"
                     + " all entries after the snapshot (7).";
         } else if (request.isSnapshot()) {
-            text = "removes " + lost + although + ", when it receives " + Event.nameOf(request) + " up to index "
+            text = "removes " + lost + obligationText + ", when it receives " + Event.nameOf(request) + " up to index "
                     + request.lastIndex();
             rule = "A follower that has a snapshot's last entry keeps the entries after it, and ignores"
                     + " a snapshot at or below its commit index (figure 13).";
         } else {
-            text = "removes " + lost + although + ", when it " + (event.accepts() ? "accepts " : "receives ")
+            text = "removes " + lost + obligationText + ", when it " + (event.accepts() ? "accepts " : "receives ")
                     + Event.nameOf(request)
                     + (request.lastIndex() > 0 ? ", which ends at index " + request.lastIndex() : "")
                     + ". Nothing in that message conflicts with them";
             rule = TRUNCATION_RULE + " A delayed or shorter request must not truncate the log.";
         }
-        suspects.add(MistakeKind.LOG, new SuspectStep(event, text, rule, first, obligation.index));
+        addMistake(new SuspectStep(event, text, rule, first, obligation.index));
     }
 }

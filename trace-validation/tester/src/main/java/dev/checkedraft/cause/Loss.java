@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * A lost value: one state machine applied it, and another skipped or replaced it.
  *
  * @param node the server that applied it first
- * @param step the step in which it did
+ * @param step the step in which that server applied it
  */
 public record Loss(Applied value, int node, int step) {
     public long index() {
@@ -32,13 +32,13 @@ public record Loss(Applied value, int node, int step) {
             }
             for (Applied value : nodeEvent.applied) {
                 Loss current = new Loss(value, nodeEvent.node, nodeEvent.step());
-                Loss other = firstApplied.putIfAbsent(value.index(), current);
+                Loss first = firstApplied.putIfAbsent(value.index(), current);
                 long before = Math.min(lastIndexes.getOrDefault(nodeEvent.node, 0L), value.index());
                 lastIndexes.put(nodeEvent.node, value.index());
                 if (nodeEvent.step() < step) {
                     continue;
-                } else if (other != null && !other.value.value().equals(value.value())) {
-                    return other.value.isSkipped() ? current : other;
+                } else if (first != null && !first.value.value().equals(value.value())) {
+                    return first.value.isSkipped() ? current : first;
                 }
                 for (Loss missed :
                         firstApplied.subMap(before, false, value.index(), false).values()) {

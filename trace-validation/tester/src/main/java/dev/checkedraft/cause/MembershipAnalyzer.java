@@ -23,7 +23,7 @@ final class MembershipAnalyzer {
     private final List<Event> changes = new ArrayList<>();
 
     /** The event in which a leader has committed the highest index; null before the first. */
-    private @Nullable Event commit = null;
+    private @Nullable Event highestCommit = null;
 
     MembershipAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
         this.history = history;
@@ -33,42 +33,45 @@ final class MembershipAnalyzer {
     void analyze(Event event) {
         if (event.before.leads()
                 && event.fromLeader() == null
-                && event.log.last() > event.logBefore.last()
-                && event.log.votersAt(event.log.last()) != null) {
+                && event.log.lastIndex() > event.logBefore.lastIndex()
+                && event.log.votersAt(event.log.lastIndex()) != null) {
             changes.add(event);
         }
-        Event last = commit;
-        if (event.before.leads() && event.commit > Math.max(event.commitBefore, last == null ? 0 : last.commit)) {
-            commit = event;
-        } else if (last != null
+        Event prior = highestCommit;
+        if (event.before.leads() && event.commit > Math.max(event.commitBefore, prior == null ? 0 : prior.commit)) {
+            highestCommit = event;
+        } else if (prior != null
                 && event.after.leads()
                 && !event.before.leads()
-                && event.after.term() >= last.before.term()) {
-            checkElection(event, last);
+                && event.after.term() >= prior.before.term()) {
+            checkElection(event, prior);
         }
     }
 
-    private void checkElection(Event event, Event last) {
-        Voters own = event.before.voters();
-        Voters other = last.before.voters();
-        if (!last.log.knows(last.commit)
-                || !event.logBefore.lacks(last.commit, last.log.termAt(last.commit))
-                || own.equals(other)) {
+    /** Finds the mistake if a new leader lacks the entry committed in {@code prior}, under another configuration. */
+    private void checkElection(Event event, Event prior) {
+        Voters ownVoters = event.before.voters();
+        Voters commitVoters = prior.before.voters();
+        if (!prior.log.knows(prior.commit)
+                || !event.logBefore.lacks(prior.commit, prior.log.termAt(prior.commit))
+                || ownVoters.equals(commitVoters)) {
             return;
-        } else if (own.overlap(other) && own.overlap(last.after.voters())) {
+        } else if (ownVoters.overlap(commitVoters) && ownVoters.overlap(prior.after.voters())) {
             return; // every quorum has a server with the entry, so membership is not the cause
         }
-        String text = "is elected under configuration " + own + describeLogged(event.logBefore, own)
+        String text = "is elected under configuration " + ownVoters + describeLogged(event.logBefore, ownVoters)
                 + ", although it lacks "
-                + last.log.describe(last.commit) + ". " + last.name + " committed that entry in step " + last.step()
-                + " under configuration " + other + describeLogged(last.logBefore, other);
+                + prior.log.describe(prior.commit) + ". " + prior.name + " committed that entry in step "
+                + prior.step()
+                + " under configuration " + commitVoters + describeLogged(prior.logBefore, commitVoters);
         String consequence = ". In step " + event.step() + ", " + event.name + " " + text;
-        SuspectStep first = new SuspectStep(event, text + history.recentLogChange(event), OVERLAP_RULE, 1, last.commit);
-        for (Event start : List.of(event, last)) {
+        SuspectStep first =
+                new SuspectStep(event, text + history.recentLogChange(event), OVERLAP_RULE, 1, prior.commit);
+        for (Event start : List.of(event, prior)) {
             // Trace each configuration back through the leaders that appended it and its predecessors.
             for (Event origin = start; origin != null; origin = appendEvent(origin)) {
-                first = earlier(first, configurationWithoutEntry(origin, consequence, last.commit));
-                first = earlier(first, prematureChange(origin, consequence, last.commit));
+                first = earlier(first, configurationWithoutEntry(origin, consequence, prior.commit));
+                first = earlier(first, prematureChange(origin, consequence, prior.commit));
             }
         }
         suspects.add(MistakeKind.ELECTION, first);
@@ -82,29 +85,29 @@ final class MembershipAnalyzer {
     private @Nullable Event appendEvent(Event event) {
         return changes.stream()
                 .filter(change -> change.step() < event.step()
-                        && Objects.equals(event.before.voters(), change.log.votersAt(change.log.last())))
+                        && Objects.equals(event.before.voters(), change.log.votersAt(change.log.lastIndex())))
                 .reduce((earlier, later) -> later)
                 .orElse(null);
     }
 
     /** Finds the event since which a server has used a configuration that is not in its log. */
-    private @Nullable SuspectStep configurationWithoutEntry(Event event, String consequence, long endangered) {
-        Voters own = event.before.voters();
+    private @Nullable SuspectStep configurationWithoutEntry(Event event, String consequence, long lastIndexAtRisk) {
+        Voters ownVoters = event.before.voters();
         Event lastConsistent = history.last(
                 event.node,
                 earlier -> earlier.step() < event.step()
-                        && (!earlier.after.voters().equals(own) || earlier.log.indexOf(own) > 0));
-        List<Event> events = history.of(event.node);
+                        && (!earlier.after.voters().equals(ownVoters) || earlier.log.indexOf(ownVoters) > 0));
+        List<Event> events = history.eventsOf(event.node);
         Event first = lastConsistent == null ? event : events.get(events.lastIndexOf(lastConsistent) + 1);
-        long entryIndex = first.logBefore.indexOf(own);
-        if (first.equals(event) || own.equals(history.initialVoters)) {
+        long entryIndex = first.logBefore.indexOf(ownVoters);
+        if (first.equals(event) || ownVoters.equals(history.initialVoters)) {
             return null;
         } else if (entryIndex > first.log.snapshotEnd()) {
             Event compaction = history.last(
                     event.node,
                     earlier -> earlier.step() < first.step()
                             && earlier.compacts()
-                            && earlier.after.voters().equals(own));
+                            && earlier.after.voters().equals(ownVoters));
             String snapshot = compaction == null || !(first.crashes() || first.restarts())
                     ? ""
                     : ". While that configuration was active, in step " + compaction.step()
@@ -112,33 +115,33 @@ final class MembershipAnalyzer {
                             + ", which must contain the configuration as of that index";
             return new SuspectStep(
                     first,
-                    "still uses configuration " + own + ", although it loses that configuration's entry at index "
+                    "still uses configuration " + ownVoters + ", although it loses that configuration's entry at index "
                             + entryIndex + (first.crashes() ? " in a crash" : first.describeTrigger()) + snapshot
                             + consequence,
                     LATEST_CONFIGURATION_RULE,
                     1,
-                    endangered);
+                    lastIndexAtRisk);
         }
         // A snapshot may cover the configuration's entry.
         return appendEvent(first) != null
                 ? null
                 : new SuspectStep(
                         first,
-                        "adopts configuration " + own + first.describeTrigger() + ", although no leader has appended it"
-                                + consequence,
+                        "adopts configuration " + ownVoters + first.describeTrigger()
+                                + ", although no leader has appended it" + consequence,
                         LATEST_CONFIGURATION_RULE,
                         1,
-                        endangered);
+                        lastIndexAtRisk);
     }
 
     /** Finds a membership change that a leader appended while another could still take effect. */
-    private @Nullable SuspectStep prematureChange(Event change, String consequence, long endangered) {
+    private @Nullable SuspectStep prematureChange(Event change, String consequence, long lastIndexAtRisk) {
         if (!changes.contains(change)) {
             return null;
         }
         ObservedLog log = change.logBefore;
         long previous = log.lastConfigurationIndex();
-        Voters voters = change.log.votersAt(change.log.last());
+        Voters voters = change.log.votersAt(change.log.lastIndex());
         String why;
         if (previous > change.commit) {
             why = "before it has committed " + log.describe(previous);
@@ -152,10 +155,10 @@ final class MembershipAnalyzer {
         }
         return new SuspectStep(
                 change,
-                "appends " + change.log.describe(change.log.last()) + ", " + why + consequence,
+                "appends " + change.log.describe(change.log.lastIndex()) + ", " + why + consequence,
                 OVERLAP_RULE,
                 1,
-                endangered);
+                lastIndexAtRisk);
     }
 
     /** Describes the log's latest configuration, relative to the one in use. */

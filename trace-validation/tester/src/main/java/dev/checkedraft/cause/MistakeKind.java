@@ -12,6 +12,7 @@ enum MistakeKind {
     REQUEST,
     /** Sending, storing or truncating the wrong entries, or voting for a stale log. */
     LOG,
+    /** Acknowledging, committing or applying an entry wrongly. */
     COMMIT,
     /** Skipping entries in the state machine. */
     SKIP;

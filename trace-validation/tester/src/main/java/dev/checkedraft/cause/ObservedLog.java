@@ -28,18 +28,22 @@ record ObservedLog(List<Entry> entries, long snapshotEnd) {
         return new ObservedLog(changed, newSnapshotEnd);
     }
 
-    long last() {
+    long lastIndex() {
         return entries.size();
+    }
+
+    Entry entryAt(long index) {
+        return entries.get((int) index - 1);
     }
 
     /** Whether the log has an entry with a known term at this index. */
     boolean knows(long index) {
-        return index >= Math.max(1, snapshotEnd) && index <= last();
+        return index >= Math.max(1, snapshotEnd) && index <= lastIndex();
     }
 
     /** Returns 0 for an index outside the log. */
     long termAt(long index) {
-        return index < 1 || index > last() ? 0 : entries.get((int) index - 1).term();
+        return index < 1 || index > lastIndex() ? 0 : entryAt(index).term();
     }
 
     /** Whether the entry at this index has a different term. */
@@ -47,45 +51,46 @@ record ObservedLog(List<Entry> entries, long snapshotEnd) {
         return knows(index) && termAt(index) != term;
     }
 
+    /** Whether the log certainly lacks this entry. Entries within the snapshot are assumed to match. */
     boolean lacks(long index, long term) {
-        return index > last() || conflicts(index, term);
+        return index > lastIndex() || conflicts(index, term);
     }
 
-    /** Whether it has a client's value at an index. */
+    /** Whether the log has a client's value at an index. */
     boolean hasValue(long index) {
-        return knows(index) && !entries.get((int) index - 1).value().isEmpty();
+        return knows(index) && !entryAt(index).value().isEmpty();
     }
 
     /** The configuration at an index; null if that is not a configuration entry. */
     @Nullable
     Voters votersAt(long index) {
-        return index < 1 || index > last() ? null : entries.get((int) index - 1).voters();
+        return index < 1 || index > lastIndex() ? null : entryAt(index).voters();
     }
 
     /** The index of the last configuration entry; 0 if there is none. */
     long lastConfigurationIndex() {
-        return lastIndex(index -> votersAt(index) != null);
+        return lastIndexWhere(index -> votersAt(index) != null);
     }
 
     /** The index of the last entry with this configuration; 0 if there is none. */
     long indexOf(Voters voters) {
-        return lastIndex(index -> Objects.equals(voters, votersAt(index)));
+        return lastIndexWhere(index -> Objects.equals(voters, votersAt(index)));
     }
 
-    private long lastIndex(LongPredicate matches) {
-        return LongStream.rangeClosed(1, last()).filter(matches).max().orElse(0);
+    private long lastIndexWhere(LongPredicate matches) {
+        return LongStream.rangeClosed(1, lastIndex()).filter(matches).max().orElse(0);
     }
 
     /** For example, {@code v1@2 at index 3}. */
     String describe(long index) {
         String entry = index > snapshotEnd
-                ? PortText.value(entries.get((int) index - 1))
+                ? PortText.value(entryAt(index))
                 : "a snapshot that ends with term " + termAt(index);
         return entry + " at index " + index;
     }
 
     /** A phrase to follow "its log", such as "ends at index 3". */
     String describeAt(long index) {
-        return knows(index) ? "has " + describe(index) : "ends at index " + last();
+        return knows(index) ? "has " + describe(index) : "ends at index " + lastIndex();
     }
 }

@@ -10,14 +10,17 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Explains a stale read by finding the responses that the leader mistook for a quorum. */
 final class ReadAnalyzer {
     private final EventIndex history;
+    /** The event in which the read arrived. */
     private final Event read;
+    /** The event in which the leader served it. */
     private final Event answer;
+
     private final Voters voters;
 
     /** The voters that responded to a request sent after the read began, including the leader if it votes. */
     private final Set<String> confirming = new TreeSet<>();
 
-    /** The non-voters that did so, excluding the leader. */
+    /** The non-voters that responded to such a request, excluding the leader. */
     private final Set<String> nonVoters = new TreeSet<>();
 
     /** The voters that responded after the read began, but only to earlier requests. */
@@ -43,8 +46,8 @@ final class ReadAnalyzer {
         if (answer == null) {
             return null;
         }
-        String name = answer.source.staleRead();
-        Event read = history.last(node, event -> Objects.equals(name, event.source.arrivingRead()));
+        String readId = answer.source.staleRead();
+        Event read = history.last(node, event -> Objects.equals(readId, event.source.arrivingRead()));
         return read == null || !(read.before.isReported() && read.before.leads())
                 ? null
                 : new ReadAnalyzer(history, read, answer).analyze();
@@ -85,16 +88,16 @@ final class ReadAnalyzer {
     }
 
     /** Whether this many more confirmations would make a majority. */
-    private boolean isMajorityWith(int more) {
+    private boolean isMajorityWith(int extra) {
         return voters.sets().stream()
-                .allMatch(set -> 2 * (set.stream().filter(confirming::contains).count() + more) > set.size());
+                .allMatch(set -> 2 * (set.stream().filter(confirming::contains).count() + extra) > set.size());
     }
 
     private void collectResponses() {
         if (voters.include(answer.name)) {
             confirming.add(answer.name);
         }
-        for (Event event : history.of(answer.node)) {
+        for (Event event : history.eventsOf(answer.node)) {
             Event response = event.step() < read.step() ? null : history.senderFor(event);
             if (response == null || (response.after.isReported() && response.after.term() > event.after.term())) {
                 continue;
@@ -111,7 +114,7 @@ final class ReadAnalyzer {
 
     /** Whether the responder had received a message that the leader sent after the read began. */
     private boolean followsRead(Event response) {
-        return history.of(response.node).stream()
+        return history.eventsOf(response.node).stream()
                 .filter(event -> event.step() <= response.step())
                 .map(history::senderFor)
                 .anyMatch(request -> request != null && request.node == read.node && request.step() >= read.step());

@@ -3,7 +3,7 @@ package dev.checkedraft.cause;
 import dev.checkedraft.drive.RunHistory.Applied;
 import dev.checkedraft.trace.ReportedMessage;
 
-/** Explains why a state machine skipped an index. It works without described messages or writes. */
+/** Explains why a state machine skipped an index. It works even if messages and log writes are opaque. */
 final class SkipAnalyzer {
     static final String APPLY_RULE =
             "A server applies committed entries in order, starting after the snapshot that its state machine"
@@ -28,7 +28,7 @@ final class SkipAnalyzer {
     }
 
     private SuspectStep explain(Event event, long index) {
-        Event snapshot = history.last(event.node, earlier -> covers(earlier, index));
+        Event snapshot = history.last(event.node, earlier -> writesSnapshotCovering(earlier, index));
         Event restart = history.last(event.node, Event::restarts);
         if (snapshot == null || restart == null || restart.step() < snapshot.step()) {
             return new SuspectStep(
@@ -43,7 +43,7 @@ final class SkipAnalyzer {
     }
 
     /** Whether the server writes to disk while taking or installing a snapshot that covers this index. */
-    private static boolean covers(Event event, long index) {
+    private static boolean writesSnapshotCovering(Event event, long index) {
         ReportedMessage request = event.fromLeader();
         boolean installs = request != null && request.isSnapshot() && request.lastIndex() >= index;
         return event.source.writes() && (installs || (event.compacts() && event.commitBefore >= index));

@@ -5,7 +5,7 @@ import java.util.function.LongPredicate;
 /**
  * A step in which a server made a mistake that can lose data. It is a candidate for the root cause.
  *
- * @param text a description, to follow the server's name
+ * @param text a description of the mistake, worded to follow the server's name
  * @param rule what a server must do instead
  * @param endangers whether the mistake can lose the entry at an index; evaluated at the end of the run
  * @param visibleAt the event in which the mistake first shows in the server's state

@@ -18,15 +18,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param nodes the number of nodes, 1 to 7; 0 for a mix of sizes, mostly 3
  * @param seed the seed of all randomness
  * @param runs the maximum number of runs
- * @param limit no run starts after this time; null for no limit
+ * @param limit the time limit, after which no further run starts; null for no limit
  * @param level the part of Raft to test
  * @param steps the number of steps per run
- * @param patience the maximum time for a process to answer an input
+ * @param patience the response timeout: the maximum time for a process to answer an input
  * @param workers the number of concurrent runs
- * @param shrinking the budget for shrinking and for the violation search, at a nominal 10,000 inputs per second
- * @param extras the optional features to test
+ * @param shrinking the time budget for shrinking and for the violation search, at a nominal 10,000 inputs per second
+ * @param extras the optional features to test, such as PreVote or snapshots
  * @param strict whether to check an existing implementation against Raft.tla instead of the more permissive AnyRaft.tla
- * @param known the names of failures that do not count; null to end the test at the first failure
+ * @param known the names of findings to accept; null to end the test at the first failure, rather than continue
  * @param failOn the mildest grade of a finding that fails the test
  */
 public record ConformOptions(
@@ -135,7 +135,7 @@ public record ConformOptions(
     public ConformOptions {
         extras = Set.copyOf(extras);
         known = known == null ? null : Set.copyOf(known);
-        (known == null ? Set.<String>of() : known).forEach(ConformOptions::checkName);
+        (known == null ? Set.<String>of() : known).forEach(ConformOptions::checkFindingName);
         if (nodes < 0 || nodes > 7) {
             throw new IllegalArgumentException("a cluster has 1 to 7 nodes, not " + nodes);
         }
@@ -152,7 +152,7 @@ public record ConformOptions(
     }
 
     /** Checks that this is the name of a divergence, a property or a failure kind. */
-    private static void checkName(String name) {
+    private static void checkFindingName(String name) {
         boolean exists = name.matches("[A-Z]\\w+")
                 || Arrays.stream(Failure.Kind.values())
                         .anyMatch(kind -> kind.label().equals(name))

@@ -22,14 +22,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param text the verdict as one line of text
  * @param details further lines: the reason for a failure, or the evidence for the verdict
  * @param schedule a description of each step of the failed run; empty if none failed
- * @param events the events of the failed run; the last one may not be a step of the spec
+ * @param events the trace events of the failed run; the last one may not be a step of the spec
  * @param replayable the schedule of the failed run; null if none failed, or it failed before its first step
  * @param conversations the input and output of each process in the failed run; empty if none failed
  * @param asked the name of the node that received the last input of the failed run; empty if none failed
  * @param header the header for a trace of these events; null if the schedule's setup determines it
  * @param kind the kind of failure; null if none failed
- * @param findings the findings that are not known, the worst first, whether or not they fail the test
- * @param listing the steps of {@code schedule}, with what is needed to print and save them
+ * @param findings the findings that the user has not listed as known, worst first, whether or not they fail the test
+ * @param listing the steps of {@code schedule} in structured form, for printing and saving
  * @param eventSteps for each of {@code events}, the number of its step, or 0 if it precedes the first; empty if unknown
  */
 public record ConformReport(
@@ -66,8 +66,8 @@ public record ConformReport(
      * @param text one line, which begins with the grade
      * @param details further lines: the evidence, and the likely cause
      * @param steps a description of each step of the schedule
-     * @param replayable null if it was found before the first step, or in the statistics of all runs
-     * @param listing the {@code steps}, with what is needed to print and save them
+     * @param replayable the schedule; null for a finding before the first step, or in the statistics of all runs
+     * @param listing the {@code steps} in structured form, for printing and saving
      */
     public record Finding(
             Grade grade,
@@ -94,11 +94,11 @@ public record ConformReport(
                 List<String> details,
                 List<String> steps,
                 @Nullable Schedule replayable) {
-            this(grade, name, run, text, details, steps, replayable, plain(steps), Place.APART);
+            this(grade, name, run, text, details, steps, replayable, plainListing(steps), Place.APART);
         }
     }
 
-    private static List<StepRecord.Line> plain(List<String> steps) {
+    private static List<StepRecord.Line> plainListing(List<String> steps) {
         return steps.stream().map(step -> new StepRecord.Line(step, false, "")).toList();
     }
 
@@ -131,18 +131,18 @@ public record ConformReport(
                 header,
                 kind,
                 findings.stream()
-                        .map(found -> new Finding(
-                                found.grade,
-                                found.name,
-                                found.run,
-                                found.text,
-                                found.details,
-                                found.steps,
-                                found.replayable,
-                                found.listing,
-                                text.endsWith(found.text) ? Place.FIRST : found.place))
+                        .map(finding -> new Finding(
+                                finding.grade,
+                                finding.name,
+                                finding.run,
+                                finding.text,
+                                finding.details,
+                                finding.steps,
+                                finding.replayable,
+                                finding.listing,
+                                text.endsWith(finding.text) ? Place.FIRST : finding.place))
                         .toList(),
-                plain(schedule),
+                plainListing(schedule),
                 List.of());
     }
 
@@ -233,7 +233,7 @@ public record ConformReport(
     /** The grade of the worst finding; null if there is none, or if the test has failed for a reason without a grade. */
     public @Nullable Grade grade() {
         if (verdict == Verdict.DOES_NOT_CONFORM && kind == null) {
-            return Grade.DEVIATES; // wrong timeouts may only show in all runs together
+            return Grade.DEVIATES; // a statistical finding about election timeouts, which no single run shows
         }
         boolean hasGrade = !findings.isEmpty()
                 && (verdict == Verdict.CONFORMS || findings.get(0).place() == Place.FIRST);
@@ -247,7 +247,6 @@ public record ConformReport(
                 .toList();
     }
 
-    /** This report with additional details. */
     ConformReport withDetails(List<String> more) {
         List<String> all = new ArrayList<>(details);
         all.addAll(more);
@@ -285,13 +284,13 @@ public record ConformReport(
             lines.add("");
             lines.add("The schedule:");
         }
-        addSteps(lines, listing);
+        addNumberedSteps(lines, listing);
         for (Finding other : findings) {
             if (other.place() == Place.APART) {
                 lines.add("");
                 lines.add("also found: " + other.text());
                 other.details().forEach(line -> lines.add("  " + line));
-                addSteps(lines, other.steps().equals(schedule) ? List.of() : other.listing());
+                addNumberedSteps(lines, other.steps().equals(schedule) ? List.of() : other.listing());
             }
         }
         return lines;
@@ -305,37 +304,37 @@ public record ConformReport(
 
     private static final int MAX_REPETITIONS = 3;
 
-    private static void addSteps(List<String> lines, List<StepRecord.Line> steps) {
+    private static void addNumberedSteps(List<String> lines, List<StepRecord.Line> steps) {
         for (int k = 0; k < steps.size(); k++) {
-            int end = k;
-            while (end < steps.size() && steps.get(end).isIdle()) {
-                end++;
+            int idleEnd = k;
+            while (idleEnd < steps.size() && steps.get(idleEnd).isIdle()) {
+                idleEnd++;
             }
-            boolean folds = end - k > MAX_IDLE_TICKS;
-            String step = folds
-                    ? "clocks tick without effect, up to step " + end
+            boolean isFolded = idleEnd - k > MAX_IDLE_TICKS;
+            String step = isFolded
+                    ? "clocks tick without effect, up to step " + idleEnd
                     : steps.get(k).text();
             lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, step));
-            k = folds ? end - 1 : k;
-            for (int length = 1; length <= Math.min(k + 1, MAX_CYCLE_LENGTH) && !folds; length++) {
-                int times = repetitions(steps, k + 1, length);
-                folds = times > MAX_REPETITIONS;
-                if (folds) {
+            k = isFolded ? idleEnd - 1 : k;
+            for (int cycleLength = 1; cycleLength <= Math.min(k + 1, MAX_CYCLE_LENGTH) && !isFolded; cycleLength++) {
+                int times = countRepetitions(steps, k + 1, cycleLength);
+                isFolded = times > MAX_REPETITIONS;
+                if (isFolded) {
                     lines.add(String.format(
                             Locale.ROOT,
                             "%4d  the sequence from step %d repeats %d more times, up to step %d",
                             k + 2,
-                            k + 2 - length,
+                            k + 2 - cycleLength,
                             times,
-                            k + 1 + times * length));
-                    k += times * length;
+                            k + 1 + times * cycleLength));
+                    k += times * cycleLength;
                 }
             }
         }
     }
 
     /** How often the {@code length} steps before {@code from} repeat after it. */
-    private static int repetitions(List<StepRecord.Line> steps, int from, int length) {
+    private static int countRepetitions(List<StepRecord.Line> steps, int from, int length) {
         int end = from;
         while (end < steps.size() && steps.get(end).equals(steps.get(end - length))) {
             end++;
@@ -377,7 +376,8 @@ public record ConformReport(
     /**
      * Totals over all runs.
      *
-     * @param repeated the number of runs repeated to compare the answers
+     * @param repeated the number of runs that were repeated to check determinism
+     * @param kills the number of crashes that killed the process
      * @param events the number of events replayed, by action
      * @param checked the number of events in which each state field was compared
      */

@@ -28,16 +28,16 @@ final class CrashRuns {
     /** One run in this many is repeated, since each repetition costs about as much as the run. */
     private static final int SAMPLE_INTERVAL = 4;
 
-    /** Without states, only a crash can reveal a wrong write order, and runs are cheap. So there are more crashes. */
+    /** More crashes if an adapter reports no states: only a crash reveals a wrong write order, and runs are cheap. */
     private static final int CRASHES_WITHOUT_STATES = 4;
 
-    /** Round trips for PreVote and the vote, and the first AppendEntries. */
+    /** Enough message rounds for PreVote, the vote, and the first AppendEntries. */
     private static final int ELECTION_ROUNDS = 5;
 
     private CrashRuns() {}
 
-    /** Executes the crash runs, up to the first with an unknown finding. They depend only on the plan's seed. */
-    static List<RunResult> after(RunResult passed, RandomRun plan, TestCluster cluster) throws InterruptedException {
+    /** Executes the crash runs for a passing run, until one fails. They depend only on the plan's seed. */
+    static List<RunResult> execute(RunResult passed, RandomRun plan, TestCluster cluster) throws InterruptedException {
         Rng rng = new Rng(~plan.seed() - 1);
         // As in RandomRun, a single-node cluster crashes only if the user asked for that size.
         boolean isSingleNode = passed.setup().nodes() == 1 && plan.options().nodes() == 0;
@@ -51,28 +51,28 @@ final class CrashRuns {
             last = cluster.executeScenario(passed.setup(), new CatchUpSteps(plan.seed()));
             results.add(last);
         }
-        List<List<Scheduler>> kinds = byKind(last, rng.chance(0.5));
-        int crashes = Math.min(kinds.size(), lacksStates ? CRASHES_WITHOUT_STATES : 1);
+        List<List<Scheduler>> byKind = groupCrashesByKind(last, rng.chance(0.5));
+        int crashes = Math.min(byKind.size(), lacksStates ? CRASHES_WITHOUT_STATES : 1);
         for (int k = 0; k < crashes && last.failure() == null; k++) {
-            List<Scheduler> similar = kinds.remove(rng.below(kinds.size()));
-            last = cluster.executeScenario(passed.setup(), similar.get(rng.below(similar.size())));
+            List<Scheduler> sameKind = byKind.remove(rng.below(byKind.size()));
+            last = cluster.executeScenario(passed.setup(), sameKind.get(rng.below(sameKind.size())));
             results.add(last);
         }
         return results;
     }
 
-    /** Groups the crashes, so that frequent writes do not crowd out rare ones, such as a snapshot's. */
-    private static List<List<Scheduler>> byKind(RunResult result, boolean crashesAll) {
-        Map<String, List<Scheduler>> kinds = new LinkedHashMap<>();
+    /** Groups the possible crash runs, so that frequent writes do not crowd out rare ones, such as a snapshot's. */
+    private static List<List<Scheduler>> groupCrashesByKind(RunResult result, boolean crashesAll) {
+        Map<String, List<Scheduler>> byKind = new LinkedHashMap<>();
         for (int step = 0; step < result.records().size(); step++) {
             List<Item> prefix = result.steps().subList(0, step);
             for (CrashPoint point : result.records().get(step).crashPoints()) {
                 Item crash = result.steps().get(step).with(point.crash());
-                kinds.computeIfAbsent(point.kind(), kind -> new ArrayList<>())
+                byKind.computeIfAbsent(point.kind(), kind -> new ArrayList<>())
                         .add(run -> crashAndRecover(run, prefix, crash, crashesAll));
             }
         }
-        return new ArrayList<>(kinds.values());
+        return new ArrayList<>(byKind.values());
     }
 
     /** @param crashesAll whether the whole cluster loses power, so that no peer's memory can repair the node */

@@ -20,11 +20,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Explains a finding for the report: the lost value, the root cause, and related milder findings in the same run. */
 final class Diagnosis {
     private static final int MAX_DEVIATIONS = 3;
-    private static final String RULE = "rule: ";
+    private static final String RULE_PREFIX = "rule: ";
 
     final FailedRun failed;
     private final @Nullable Loss loss;
     private final @Nullable Cause cause;
+    /** The safety violations and deviations in the same run that lead up to the finding. */
     private final List<Failure> related = new ArrayList<>();
 
     Diagnosis(FailedRun failed) {
@@ -34,9 +35,9 @@ final class Diagnosis {
         boolean isStaleRead = failure.name().equals(RunMonitor.STALE_READ);
         boolean losesValue = failure.grade() == Grade.LOSES_DATA && !isStaleRead;
         Loss lost = losesValue ? Loss.find(run.history(), failure.step()) : null;
-        Cause found = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure, lost) : null;
+        Cause root = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure, lost) : null;
         loss = lost;
-        cause = found;
+        cause = root;
         if (failure.grade() == Grade.DEVIATES) {
             return;
         }
@@ -49,10 +50,10 @@ final class Diagnosis {
         // server can cause a violation on another.
         List<Failure> deviations = earlier.stream()
                 .filter(other -> other.grade() == Grade.DEVIATES)
-                .filter(other -> found == null
+                .filter(other -> root == null
                         || run.setup().voters() > 0
-                        || (other.step() <= lastSymptomStep(found, run) && occurredOn(run, other, found.node())))
-                .filter(other -> found == null || !isStaleRead || other.step() == failure.step())
+                        || (other.step() <= lastSymptomStep(root, run) && occurredOn(run, other, root.node())))
+                .filter(other -> root == null || !isStaleRead || other.step() == failure.step())
                 .toList();
         related.addAll(deviations.subList(Math.max(0, deviations.size() - MAX_DEVIATIONS), deviations.size()));
     }
@@ -71,21 +72,21 @@ final class Diagnosis {
         return related.stream().map(Failure::name).toList();
     }
 
-    /** Whether the run has one of these findings, and no other deviation explains its violation better. */
+    /** Whether the run has a finding with one of these names, and no other deviation explains the failure better. */
     boolean followsFrom(Set<String> names) {
-        boolean hasOne = failed.result().findings().all().stream()
+        boolean hasNamedFinding = failed.result().findings().all().stream()
                 .anyMatch(other -> other.step() <= failed.failure().step() && names.contains(other.name()));
-        return hasOne
+        return hasNamedFinding
                 && (related.stream().anyMatch(other -> names.contains(other.name()))
                         || related.stream().noneMatch(other -> other.grade() == Grade.DEVIATES));
     }
 
     /** The last step in which the cause can show. Data lost in a crash shows only at the restart. */
     private static int lastSymptomStep(Cause cause, RunResult run) {
-        List<NodeEvent> own = run.history().upTo(run.steps().size()).stream()
+        List<NodeEvent> events = run.history().upTo(run.steps().size()).stream()
                 .filter(event -> event.node == cause.node() && event.step() >= cause.visibleAt())
                 .toList();
-        return own.size() > 1 && own.get(0).crashes() ? own.get(1).step() : cause.visibleAt();
+        return events.size() > 1 && events.get(0).crashes() ? events.get(1).step() : cause.visibleAt();
     }
 
     private static boolean occurredOn(RunResult run, Failure failure, int node) {
@@ -109,10 +110,10 @@ final class Diagnosis {
         Failure failure = failed.failure();
         List<String> lines = new ArrayList<>(failure.details());
         lines.addAll(failure.states());
-        Cause found = cause;
-        if (found != null) {
-            lines.add("cause, " + at(found.step()) + ": " + found.text());
-            addDetail(lines, RULE + found.rule());
+        Cause root = cause;
+        if (root != null) {
+            lines.add("cause, " + stepText(root.step()) + ": " + root.text());
+            addDetail(lines, RULE_PREFIX + root.rule());
         } else if (failure.isAtLeast(Grade.UNSAFE) && Cause.isTooLong(failed.result(), failure)) {
             lines.add(String.format(
                     Locale.ROOT,
@@ -121,17 +122,17 @@ final class Diagnosis {
         }
         Loss lost = loss;
         if (lost != null) {
-            lines.add("lost, " + at(lost.step()) + ": " + NodeIds.name(lost.node()) + " applied "
+            lines.add("lost, " + stepText(lost.step()) + ": " + NodeIds.name(lost.node()) + " applied "
                     + lost.value().text());
         }
         for (Failure other : related) {
             // Server states are omitted, since they follow from the schedule.
-            lines.add((other.grade() == Grade.UNSAFE ? "unsafe, " : "deviation, ") + at(other.step()) + ": "
+            lines.add((other.grade() == Grade.UNSAFE ? "unsafe, " : "deviation, ") + stepText(other.step()) + ": "
                     + other.text());
             // The cause has already stated the rule for its step, more precisely than the spec's comment does.
-            boolean isCause = found != null && found.step() == other.step() && other.grade() == Grade.DEVIATES;
+            boolean isAtCauseStep = root != null && root.step() == other.step() && other.grade() == Grade.DEVIATES;
             other.details().stream()
-                    .filter(line -> !(isCause && line.startsWith(RULE)))
+                    .filter(line -> !(isAtCauseStep && line.startsWith(RULE_PREFIX)))
                     .forEach(line -> addDetail(lines, line));
         }
         return lines;
@@ -139,12 +140,12 @@ final class Diagnosis {
 
     /** Adds an indented line, unless it quotes a rule again. */
     private static void addDetail(List<String> lines, String detail) {
-        if (!detail.startsWith(RULE) || lines.stream().map(String::strip).noneMatch(detail::equals)) {
+        if (!detail.startsWith(RULE_PREFIX) || lines.stream().map(String::strip).noneMatch(detail::equals)) {
             lines.add("  " + detail);
         }
     }
 
-    static String at(int step) {
+    static String stepText(int step) {
         return step == 0 ? "before the first step" : "step " + step;
     }
 }

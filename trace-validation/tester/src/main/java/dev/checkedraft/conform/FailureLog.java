@@ -13,30 +13,39 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Collects the findings of all runs of a test, and decides when the test has found enough. Thread-safe. */
+/**
+ * Collects the findings of all runs of a test, and decides when the test can stop. Thread-safe.
+ *
+ * <p>A finding is <i>known</i> if the user has listed its name with {@code --known}. It is <i>accepted</i> if it is
+ * known or milder than {@code --fail-on}. By default, the first finding that is not accepted ends the test. With {@code
+ * --go-on}, {@link ConformOptions#known} is not null and the test continues.
+ */
 final class FailureLog {
     private final ConformOptions options;
     private final Acceptance acceptance;
 
-    /** For each name and grade, the first run that has such a finding, and the number of runs. */
-    private final Map<String, Occurrences> found = new TreeMap<>();
-    /** With {@code --go-on}, the first data loss for each {@linkplain Diagnosis#bugKey bug}. */
-    private final Map<String, FailedRun> losses = new TreeMap<>();
-    /** The test ends after this run. */
-    private int lastRun = Integer.MAX_VALUE;
+    /** The findings so far, keyed by name and grade. */
+    private final Map<String, Occurrences> occurrences = new TreeMap<>();
+    /** With {@code --go-on}, the first data loss for each {@link Diagnosis#bugKey}. */
+    private final Map<String, FailedRun> firstLossByBug = new TreeMap<>();
+    /** The earliest run with a finding that ends the test; {@code MAX_VALUE} until there is one. */
+    private int finalRun = Integer.MAX_VALUE;
 
     private final TimeoutStatistics timeouts = new TimeoutStatistics();
-    /** A finding in the statistics of all runs, which has no run or schedule; null if there is none. */
-    private @Nullable Failure statistical = null;
+    /** Set if the election timeouts of all runs together are not random. No single run shows such a finding. */
+    private @Nullable Failure statisticalFinding = null;
 
     /**
      * A finding together with the run that shows it.
      *
-     * @param run the run number; 0 for a replay
-     * @param result that run, possibly shrunk
-     * @param notes remarks for the report on how it was found
+     * @param run the run number, or {@link #UNNUMBERED}
+     * @param result the run itself, possibly shrunk
+     * @param notes remarks for the report on how the finding was found
      */
     record FailedRun(int run, Failure failure, RunResult result, List<String> notes) {
+        /** The number of a run outside the numbered random runs, such as a replay. */
+        static final int UNNUMBERED = 0;
+
         static final Comparator<FailedRun> WORST_FIRST = Comparator.comparing(FailedRun::failure, Failure.WORST_FIRST)
                 .thenComparingInt(FailedRun::run)
                 .thenComparingInt(failed -> failed.failure().step());
@@ -59,6 +68,7 @@ final class FailureLog {
         }
     }
 
+    /** The earliest run with a finding, and the number of runs that have that finding. */
     private record Occurrences(FailedRun first, int count) {
         Occurrences plus(Occurrences other) {
             return new Occurrences(other.first.run < first.run ? other.first : first, count + other.count);
@@ -72,19 +82,20 @@ final class FailureLog {
 
     synchronized void add(int run, RunResult result) {
         List<Failure> failures = new ArrayList<>(result.findings().all());
-        Failure overall = result.failure();
-        if (overall != null && !failures.contains(overall)) {
-            failures.add(overall);
+        Failure worst = result.failure();
+        if (worst != null && !failures.contains(worst)) {
+            failures.add(worst);
         }
         for (Failure failure : failures) {
             FailedRun failed = new FailedRun(run, failure, result.upTo(failure));
             String key = failure.name() + (isUndecidedRun(failure) ? " run" : " " + failure.grade());
-            found.merge(key, new Occurrences(failed, 1), Occurrences::plus);
+            occurrences.merge(key, new Occurrences(failed, 1), Occurrences::plus);
             if (options.known() != null && failure.isAtLeast(Grade.LOSES_DATA)) {
-                losses.merge(new Diagnosis(failed).bugKey(), failed, (old, now) -> now.run < old.run ? now : old);
+                firstLossByBug.merge(
+                        new Diagnosis(failed).bugKey(), failed, (old, added) -> added.run < old.run ? added : old);
             }
             if (endsTest(failure)) {
-                lastRun = Math.min(lastRun, run);
+                finalRun = Math.min(finalRun, run);
             }
         }
     }
@@ -92,19 +103,19 @@ final class FailureLog {
     synchronized void addTimeouts(RunResult result) {
         timeouts.add(result.counts().timeouts);
         String problem = timeouts.problem();
-        if (problem != null && statistical == null) {
-            statistical =
+        if (problem != null && statisticalFinding == null) {
+            statisticalFinding =
                     new Failure(Failure.Kind.CLOCK, 0, problem, List.of()).named(TimeoutStatistics.FIXED_TIMEOUTS);
         }
     }
 
-    /** Null if there is no such finding, or it is known. */
+    /** The finding about election timeouts across all runs; null if there is none, or it is known. */
     synchronized @Nullable Failure statisticalFinding() {
-        return statistical == null || isKnown(statistical) ? null : statistical;
+        return statisticalFinding == null || isKnown(statisticalFinding) ? null : statisticalFinding;
     }
 
-    /** The worst graded finding of the earliest failing run before this one; null if there is none. */
-    synchronized @Nullable FailedRun firstBefore(int run) {
+    /** The worst graded finding of the earliest run that has one, among runs below this number; null if none. */
+    synchronized @Nullable FailedRun firstFindingBefore(int run) {
         return findings().stream()
                 .filter(failed -> failed.run < run && failed.failure.grade() != null)
                 .min(Comparator.comparingInt(FailedRun::run).thenComparing(FailedRun.WORST_FIRST))
@@ -118,48 +129,49 @@ final class FailureLog {
 
     private boolean endsTest(Failure failure) {
 
-        boolean isFatal = failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED;
-        // An accepted finding never ends the test, which would then pass without its other runs.
-        return acceptance.fails(failure) && !isUndecidedRun(failure) && (isFatal || options.known() == null);
+        boolean isProcessUnusable = failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED;
+        // An accepted finding must not end the test, or the test would pass without executing its remaining runs.
+        return acceptance.fails(failure) && !isUndecidedRun(failure) && (isProcessUnusable || options.known() == null);
     }
 
     private boolean isKnown(Failure failure) {
         return failure.isAmong(acceptance.known());
     }
 
-    /** Whether the failure leaves only its own run undecided. */
+    /** Whether the failure means that one run could not be checked fully, which does not affect other runs. */
     private static boolean isUndecidedRun(Failure failure) {
         return failure.kind() == Failure.Kind.UNDECIDED && failure.step() > 0;
     }
 
-    /** Whether this run can be skipped. */
-    synchronized boolean endsBefore(int run) {
-        return run > lastRun || (statistical != null && endsTest(statistical));
+    /** Whether the test ends before this run, so that the run can be skipped. */
+    synchronized boolean isAfterEnd(int run) {
+        return run > finalRun || (statisticalFinding != null && endsTest(statisticalFinding));
     }
 
-    /** Whether the test has ended before its last run. */
+    /** Whether a finding in some run has ended the test. */
     synchronized boolean hasEnded() {
-        return lastRun < Integer.MAX_VALUE;
+        return finalRun < Integer.MAX_VALUE;
     }
 
-    /** The unknown findings, worst first: the earliest per name and grade, and the earliest data loss per bug. */
+    /** The findings that are not known, worst first: the earliest per name and grade, and per data-loss bug. */
     synchronized List<FailedRun> findings() {
-        List<FailedRun> firsts = found.values().stream().map(Occurrences::first).toList();
-        Stream<FailedRun> furtherLosses = losses.values().stream()
-                .filter(loss -> firsts.stream()
+        List<FailedRun> earliest =
+                occurrences.values().stream().map(Occurrences::first).toList();
+        Stream<FailedRun> otherLosses = firstLossByBug.values().stream()
+                .filter(loss -> earliest.stream()
                         .noneMatch(first -> first.run == loss.run && first.failure.equals(loss.failure)));
-        // Runs after the last one are ignored, since thread timing decides which of them started.
-        return Stream.concat(firsts.stream(), furtherLosses)
-                .filter(failed -> failed.run <= lastRun && !isKnown(failed.failure))
+        // Runs after the final one are ignored, since thread timing decides which of them started.
+        return Stream.concat(earliest.stream(), otherLosses)
+                .filter(failed -> failed.run <= finalRun && !isKnown(failed.failure))
                 .sorted(FailedRun.WORST_FIRST)
                 .toList();
     }
 
-    /** The findings, preceded by any worse safety violations in these additional runs. */
-    synchronized List<FailedRun> findingsWithWorst(List<RunResult> further) {
+    /** The findings, preceded by any worse safety violations in extra runs, such as those of a search. */
+    synchronized List<FailedRun> findingsWithWorseViolations(List<RunResult> extraRuns) {
         List<FailedRun> all = new ArrayList<>(findings());
         int run = all.isEmpty() ? 0 : all.get(0).run;
-        for (RunResult result : further) {
+        for (RunResult result : extraRuns) {
             for (Failure failure : result.findings().all()) {
                 Grade worst = all.isEmpty() ? null : all.get(0).failure.grade();
                 boolean isWorse = worst == null || (failure.isAtLeast(worst) && failure.grade() != worst);
@@ -171,34 +183,34 @@ final class FailureLog {
         return all;
     }
 
-    /** The report lines for a single run's known findings. */
-    synchronized List<String> knownLines() {
-        return found.values().stream()
-                .map(runs -> runs.first.failure)
+    /** For the report of a replay, one line per known finding. */
+    synchronized List<String> knownFindingLines() {
+        return occurrences.values().stream()
+                .map(occurrence -> occurrence.first.failure)
                 .filter(this::isKnown)
                 .map(failure -> "found: " + failure.name() + " (known)")
                 .toList();
     }
 
-    /** The report lines that count undecided runs and, if the test continues after findings, each finding's runs. */
-    synchronized List<String> lines() {
+    /** Report lines that count undecided runs and, with {@code --go-on} or {@code --fail-on}, each finding's runs. */
+    synchronized List<String> summaryLines() {
         List<String> lines = new ArrayList<>();
         boolean listsFindings = options.known() != null || options.failOn() != Grade.DEVIATES;
         List<String> undecided = new ArrayList<>();
-        for (Occurrences runs : found.values()) {
-            Failure failure = runs.first.failure;
+        for (Occurrences occurrence : occurrences.values()) {
+            Failure failure = occurrence.first.failure;
             if (isUndecidedRun(failure)) {
-                undecided.add(runs.count + (runs.count == 1 ? " run was" : " runs were")
-                        + " undecided, and not fully checked; the first was run " + runs.first.run);
+                undecided.add(occurrence.count + (occurrence.count == 1 ? " run was" : " runs were")
+                        + " undecided, and not fully checked; the first was run " + occurrence.first.run);
             } else if (listsFindings) {
-                lines.add("found: " + failure.name() + ": in " + runs.count
-                        + (runs.count == 1 ? " run, " : " runs, first in ") + "run " + runs.first.run
+                lines.add("found: " + failure.name() + ": in " + occurrence.count
+                        + (occurrence.count == 1 ? " run, " : " runs, first in ") + "run " + occurrence.first.run
                         + (isKnown(failure) ? " (known)" : ""));
             }
         }
-        Failure overall = statistical;
-        if (overall != null && listsFindings) {
-            lines.add("found: " + overall.name() + ": across all runs" + (isKnown(overall) ? " (known)" : ""));
+        Failure acrossRuns = statisticalFinding;
+        if (acrossRuns != null && listsFindings) {
+            lines.add("found: " + acrossRuns.name() + ": across all runs" + (isKnown(acrossRuns) ? " (known)" : ""));
         }
         lines.addAll(undecided);
         return lines;

@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Selects the adapter's notes for the faults in a schedule, such as faults that a course's tests never inject. */
+/**
+ * Selects the adapter's notes that apply to a failed run. An adapter can supply a note for message duplication, long
+ * delays and even cluster sizes, for example to say that a university course's own tests never inject that fault.
+ */
 final class FaultNotes {
     private FaultNotes() {}
 
-    static List<String> of(RunResult run, int step, AdapterNotes notes) {
+    static List<String> forRun(RunResult run, int step, AdapterNotes notes) {
         List<String> lines = new ArrayList<>();
         for (String note : notes.on(Occasion.REPEAT)) {
             run.history().duplicateDeliveries().keySet().stream()
@@ -38,24 +41,24 @@ final class FaultNotes {
         return lines;
     }
 
-    /** The first step that delivers a request after its sender has timed out and sent again. */
+    /** The first step that delivers a request after a timer has made its sender send newer messages. */
     private static OptionalInt firstLateRequest(List<NodeEvent> events) {
-        Map<Integer, Integer> timers = new HashMap<>();
-        IdentityHashMap<NetworkMessage, Integer> timersBefore = new IdentityHashMap<>();
+        Map<Integer, Integer> timerSendsByNode = new HashMap<>();
+        IdentityHashMap<NetworkMessage, Integer> timerSendsAtSend = new IdentityHashMap<>();
         for (NodeEvent event : events) {
             NetworkMessage received = event.received;
             if (received != null
                     && (received.kind() == MessageKind.REQUEST_VOTE || received.kind() == MessageKind.APPEND_ENTRIES)
-                    && timers.getOrDefault(received.from(), 0)
-                            > timersBefore.getOrDefault(received, Integer.MAX_VALUE)) {
+                    && timerSendsByNode.getOrDefault(received.from(), 0)
+                            > timerSendsAtSend.getOrDefault(received, Integer.MAX_VALUE)) {
                 return OptionalInt.of(event.step());
             }
             boolean isTimer = event.decision instanceof Decision.Tick
                     || event.decision instanceof Decision.Timeout
                     || event.decision instanceof Decision.Heartbeat;
-            int count = timers.getOrDefault(event.node, 0) + (isTimer && !event.sent.isEmpty() ? 1 : 0);
-            timers.put(event.node, count);
-            event.sent.forEach(message -> timersBefore.put(message, count));
+            int timerSends = timerSendsByNode.getOrDefault(event.node, 0) + (isTimer && !event.sent.isEmpty() ? 1 : 0);
+            timerSendsByNode.put(event.node, timerSends);
+            event.sent.forEach(message -> timerSendsAtSend.put(message, timerSends));
         }
         return OptionalInt.empty();
     }

@@ -18,8 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Post-processes a test's findings: searches for a more severe one, and shrinks their schedules. */
 final class Investigation {
     /**
-     * The inputs that count as one second of {@link ConformOptions#shrinking}. Limits are in inputs, so that a seed gives
-     * the same report on every machine.
+     * Converts {@link ConformOptions#shrinking} from seconds to server inputs. Budgets count inputs rather than time,
+     * so that a seed gives the same report on every machine.
      */
     private static final int INPUTS_PER_SECOND = 10_000;
 
@@ -29,9 +29,8 @@ final class Investigation {
     /** Scenarios usually lose data in fewer steps than this, so they may replace a longer schedule. */
     private static final int MAX_SCENARIO_STEPS = 40;
 
-    private static final String SEARCHING = "searching for a schedule in which this loses data";
+    private static final String SEARCH_MESSAGE = "searching for a schedule in which this loses data";
 
-    /** The findings whose schedules are final. */
     private final List<FailedRun> finished = new CopyOnWriteArrayList<>();
 
     private final List<FailedRun> searchResults = new CopyOnWriteArrayList<>();
@@ -51,7 +50,7 @@ final class Investigation {
     /**
      * Returns the findings to report, the worst first, each with a short schedule.
      *
-     * @param unshrunk not empty, and the worst first
+     * @param unshrunk the findings of the runs, worst first; must not be empty
      * @param headline describes a finding in one line, for progress messages
      */
     List<FailedRun> investigate(List<FailedRun> unshrunk, Function<FailedRun, String> headline)
@@ -63,29 +62,30 @@ final class Investigation {
         }
         FailedRun worst = unshrunk.get(0);
         List<FailedRun> shown = new ArrayList<>(unshrunk);
-        boolean showsAll = options.failOn() != Grade.DEVIATES;
-        if (!showsAll) {
+        boolean showsAllFindings = options.failOn() != Grade.DEVIATES;
+        if (!showsAllFindings) {
             // All findings are from one run. The earliest has the shortest schedule, and best locates the bug.
-            FailedRun first = unshrunk.stream()
+            FailedRun earliest = unshrunk.stream()
                     .min(Comparator.comparingInt(FailedRun::run)
                             .thenComparingInt(failed -> failed.failure().step())
                             .thenComparing(FailedRun::failure, Failure.WORST_FIRST.reversed()))
                     .orElse(worst);
-            shown.removeIf(failed -> !failed.equals(worst) && !failed.equals(first));
+            shown.removeIf(failed -> !failed.equals(worst) && !failed.equals(earliest));
         }
         // Search before shrinking, so that an interrupted test can still report the worst finding.
         List<FailedRun> all = withSearch(shown, unshrunk);
-        List<FailedRun> kept = showsAll || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
+        List<FailedRun> kept = showsAllFindings || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
         // A search result has already been shrunk.
+        boolean searchSucceeded = all.size() > shown.size();
         finished.add(
-                all.size() > shown.size() ? kept.get(0) : preferShorterScenario(shrink(kept.get(0), budget), showsAll));
-        FailedRun first = finished.get(0);
+                searchSucceeded ? kept.get(0) : preferShorterScenario(shrink(kept.get(0), budget), showsAllFindings));
+        FailedRun reported = finished.get(0);
         for (FailedRun failed : kept.subList(1, kept.size())) {
-            // Milder findings share one budget. By default, they accompany data loss only if they are no longer.
+            // Milder findings share one budget. By default, those with longer schedules than a data loss are omitted.
             FailedRun milder = shrink(failed, budget / kept.size());
             boolean isLonger =
-                    milder.result().steps().size() > first.result().steps().size();
-            if (showsAll || !isLonger || first.failure().grade() != Grade.LOSES_DATA) {
+                    milder.result().steps().size() > reported.result().steps().size();
+            if (showsAllFindings || !isLonger || reported.failure().grade() != Grade.LOSES_DATA) {
                 finished.add(milder);
             }
         }
@@ -99,32 +99,32 @@ final class Investigation {
         if (canSearch(unshrunk.get(0))) {
             listener.accept("searching for schedules in which these findings lose data");
             TargetedSearch search = new TargetedSearch(cluster, options, unshrunk, searchBudget());
-            for (FailedRun failed : search.searchAll(found -> announce(found, headline))) {
-                all.add(failed.withNote(foundBy(search.runs())));
+            for (FailedRun failed : search.searchAll(result -> announce(result, headline))) {
+                all.add(failed.withNote(foundBySearchNote(search.runs())));
             }
             all.sort(FailedRun.WORST_FIRST);
             all.set(0, withSearchCaveat(all.get(0), search.runs()));
         }
         // The data losses share one budget, and the milder findings share another.
-        long losses = all.stream()
+        long lossCount = all.stream()
                 .filter(failed -> failed.failure().isAtLeast(Grade.LOSES_DATA))
                 .count();
-        long worst = Math.max(1, losses);
+        long severeCount = Math.max(1, lossCount);
         Set<String> bugKeys = new HashSet<>();
         for (int k = 0; k < all.size(); k++) {
-            FailedRun shortest = shrink(all.get(k), budget / (k < worst ? worst : all.size()));
-            shortest = losses == 1 && searchResults.isEmpty() ? preferShorterScenario(shortest, true) : shortest;
+            FailedRun shortest = shrink(all.get(k), budget / (k < severeCount ? severeCount : all.size()));
+            shortest = lossCount == 1 && searchResults.isEmpty() ? preferShorterScenario(shortest, true) : shortest;
             // After shrinking, two data losses may turn out to have the same cause.
-            if (k >= losses || bugKeys.add(new Diagnosis(shortest).bugKey())) {
+            if (k >= lossCount || bugKeys.add(new Diagnosis(shortest).bugKey())) {
                 finished.add(shortest);
             }
         }
         return finished();
     }
 
-    private void announce(FailedRun found, Function<FailedRun, String> headline) {
-        searchResults.add(0, found);
-        listener.accept("the search found: " + headline.apply(found));
+    private void announce(FailedRun result, Function<FailedRun, String> headline) {
+        searchResults.add(0, result);
+        listener.accept("the search found: " + headline.apply(result));
     }
 
     /** The results so far of the search for {@code --go-on}. Thread-safe. */
@@ -150,13 +150,13 @@ final class Investigation {
         listener.accept("searching for a scenario that loses data in fewer than " + steps + " steps");
         RunResult scenario =
                 new ViolationSearch(cluster, options).search(Grade.UNSAFE, Grade.LOSES_DATA, searchBudget());
-        Failure found = scenario == null ? null : scenario.failure();
-        if (scenario == null || found == null || (keepsName && !found.isSameFinding(loss.failure()))) {
+        Failure failure = scenario == null ? null : scenario.failure();
+        if (scenario == null || failure == null || (keepsName && !failure.isSameFinding(loss.failure()))) {
             return loss;
         }
-        FailedRun other = shrink(new FailedRun(loss.run(), found, scenario), budget);
-        return other.result().steps().size() < steps
-                ? other.withNote("Found by searching for a shorter failure; the original took " + steps + " steps.")
+        FailedRun shrunk = shrink(new FailedRun(loss.run(), failure, scenario), budget);
+        return shrunk.result().steps().size() < steps
+                ? shrunk.withNote("Found by searching for a shorter failure; the original took " + steps + " steps.")
                 : loss;
     }
 
@@ -164,38 +164,34 @@ final class Investigation {
         return Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP);
     }
 
-    /**
-     * Searches for a finding worse than the given ones, and returns them together with it.
-     *
-     * @param unshrunk further findings whose schedules the search may extend
-     */
+    /** Returns the findings, preceded by a worse one if the search finds any. It also extends {@code unshrunk}. */
     private List<FailedRun> withSearch(List<FailedRun> findings, List<FailedRun> unshrunk) throws InterruptedException {
         FailedRun worst = findings.get(0);
         Grade grade = worst.failure().grade();
         if (grade == null || grade == Grade.LOSES_DATA || !canSearch(worst)) {
             return findings;
         }
-        listener.accept(SEARCHING);
+        listener.accept(SEARCH_MESSAGE);
         ViolationSearch search = new ViolationSearch(cluster, options);
         findings.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
         unshrunk.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
         RunResult result = search.search(grade, Grade.LOSES_DATA, searchBudget());
         Failure worse = result == null ? null : result.failure();
-        return withResult(
+        return withSearchResult(
                 findings,
                 result == null || worse == null ? null : shrink(new FailedRun(worst.run(), worse, result), budget),
                 search.runs());
     }
 
-    /** Searches for a violation caused by one schedule's findings, and returns them together with it. */
+    /** Returns one schedule's findings, preceded by a safety violation that they cause, if the search finds any. */
     List<FailedRun> searchFrom(List<FailedRun> findings) throws InterruptedException {
         if (findings.get(0).failure().isAtLeast(Grade.LOSES_DATA) || !canSearch(findings.get(0))) {
             return findings;
         }
-        listener.accept(SEARCHING);
+        listener.accept(SEARCH_MESSAGE);
         TargetedSearch search = new TargetedSearch(cluster, options, findings, searchBudget());
         FailedRun worse = search.searchFromSchedule(failed -> shrink(failed, budget));
-        List<FailedRun> all = withResult(findings, worse, search.runs());
+        List<FailedRun> all = withSearchResult(findings, worse, search.runs());
         if (!search.unrelated().isEmpty()) {
             String note = "The search also found safety violations that seem unrelated to this schedule's findings ("
                     + String.join("; ", search.unrelated()) + "). Run with --go-on to investigate them.";
@@ -214,16 +210,16 @@ final class Investigation {
     }
 
     /** @param worse the search result; null if there is none */
-    private static List<FailedRun> withResult(List<FailedRun> findings, @Nullable FailedRun worse, int runs) {
+    private static List<FailedRun> withSearchResult(List<FailedRun> findings, @Nullable FailedRun worse, int runs) {
         List<FailedRun> all = new ArrayList<>(findings);
         if (worse != null) {
-            all.add(0, worse.withNote(foundBy(runs)));
+            all.add(0, worse.withNote(foundBySearchNote(runs)));
         }
         all.set(0, withSearchCaveat(all.get(0), runs));
         return all;
     }
 
-    private static String foundBy(int runs) {
+    private static String foundBySearchNote(int runs) {
         return "Found by a search of " + Plurals.of(runs, "runs") + ", after a less severe finding.";
     }
 
@@ -232,10 +228,10 @@ final class Investigation {
         if (worst.failure().isAtLeast(Grade.LOSES_DATA)) {
             return worst;
         }
-        boolean isKnownBug =
+        boolean isCertainlyBug =
                 worst.failure().isAtLeast(Grade.UNSAFE) || worst.failure().kind() == Failure.Kind.DIED;
-        String missing = isKnownBug ? "found no data loss" : "found no safety violation or data loss";
-        return worst.withNote("A search of " + Plurals.of(runs, "runs") + " " + missing
+        String outcome = isCertainlyBug ? "found no data loss" : "found no safety violation or data loss";
+        return worst.withNote("A search of " + Plurals.of(runs, "runs") + " " + outcome
                 + ". The search is not exhaustive, so this may still be a serious bug.");
     }
 
@@ -244,14 +240,14 @@ final class Investigation {
         return shrink(failed, budget);
     }
 
-    private FailedRun shrink(FailedRun failed, long inputs) throws InterruptedException {
+    private FailedRun shrink(FailedRun failed, long inputBudget) throws InterruptedException {
         Failure failure = failed.failure();
         if (failure.kind().isUndecided()) {
             return failed;
         } else if (failure.step() > 0) {
             listener.accept("run " + failed.run() + " failed at step " + failure.step() + "; shrinking its schedule");
         }
-        Shrinker shrinker = new Shrinker(cluster, failed, inputs);
+        Shrinker shrinker = new Shrinker(cluster, failed, inputBudget);
         RunResult shortest = shrinker.shrink();
         Failure shown = shortest.failure();
         List<String> notes = new ArrayList<>(shrinker.notes);

@@ -27,33 +27,33 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     /**
      * Builds a test's report.
      *
-     * @param found the findings, worst first
+     * @param actual the findings, worst first
      * @param statistical a finding in the statistics of all runs; null if there is none
      * @param check the adapter smoke test; null if it was not run
      * @param passed supplies the report if no finding fails the test
      */
-    ConformReport of(
-            List<FailedRun> found,
+    ConformReport build(
+            List<FailedRun> actual,
             @Nullable Failure statistical,
             @Nullable AdapterCheck check,
             Function<RunSummary, ConformReport> passed) {
-        List<FailedRun> findings = fails(found) ? found : withCappedGrades(found);
-        FailedRun first = failing(findings);
-        if (first != null) {
+        List<FailedRun> findings = fails(actual) ? actual : withUndecidedForCapped(actual);
+        FailedRun failing = firstFailing(findings);
+        if (failing != null) {
             return assemble(
                     findings,
                     statistical,
-                    check == null ? AdapterCheck.warningInRun(first) : check.warningFor(first),
+                    check == null ? AdapterCheck.warningInRun(failing) : check.warningFor(failing),
                     passed);
         }
-        // A test that accepts a stall must still say that it may have checked nothing.
+        // If the smoke test stalls, the runs may have checked nothing. Warn even if stalls are accepted.
         AdapterWarning warning = check == null ? null : check.warning();
         return assemble(findings, statistical, null, passed)
                 .withDetails(warning == null ? List.of() : List.of(warning.line()));
     }
 
-    /** Adds an undecided run for each finding that is accepted only because its grade is capped. */
-    private List<FailedRun> withCappedGrades(List<FailedRun> accepted) {
+    /** Adds an undecided run for each finding that passes only because a synthetic message lowered its grade. */
+    private List<FailedRun> withUndecidedForCapped(List<FailedRun> accepted) {
         List<FailedRun> all = new ArrayList<>(accepted);
         for (FailedRun failed : accepted) {
             Failure failure = failed.failure();
@@ -69,10 +69,10 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     }
 
     boolean fails(List<FailedRun> findings) {
-        return failing(findings) != null;
+        return firstFailing(findings) != null;
     }
 
-    private @Nullable FailedRun failing(List<FailedRun> findings) {
+    private @Nullable FailedRun firstFailing(List<FailedRun> findings) {
         return findings.stream()
                 .filter(failed -> options.acceptance().fails(failed.failure()))
                 .findFirst()
@@ -84,43 +84,43 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
             @Nullable Failure statistical,
             @Nullable AdapterWarning warning,
             Function<RunSummary, ConformReport> passed) {
-        FailedRun first = failing(findings);
-        Diagnosis diagnosis = first == null ? null : new Diagnosis(first);
-        List<Finding> described = new ArrayList<>();
+        FailedRun failing = firstFailing(findings);
+        Diagnosis diagnosis = failing == null ? null : new Diagnosis(failing);
+        List<Finding> reported = new ArrayList<>();
         for (FailedRun failed : findings) {
             Grade grade = failed.failure().grade();
             if (grade != null) {
                 Place place = diagnosis == null ? Place.APART : diagnosis.placeOf(failed);
-                described.add(describe(
+                reported.add(describe(
                         diagnosis != null && place == Place.FIRST ? diagnosis : new Diagnosis(failed), grade, place));
             }
         }
         Function<RunSummary, ConformReport> verdict =
-                diagnosis == null ? passed : summary -> failed(diagnosis, warning, summary);
+                diagnosis == null ? passed : summary -> failureReport(diagnosis, warning, summary);
         if (statistical != null) {
             boolean isHeadline = options.acceptance().fails(statistical)
-                    && (first == null || first.failure().kind().isUndecided());
+                    && (failing == null || failing.failure().kind().isUndecided());
             Finding finding = withoutSchedule(statistical, isHeadline ? Place.FIRST : Place.APART);
-            described.add(finding);
+            reported.add(finding);
             if (isHeadline) {
-                List<String> undecided = first == null ? List.of() : List.of("undecided: " + headline(first));
+                List<String> undecided = failing == null ? List.of() : List.of("undecided: " + headline(failing));
                 verdict = summary -> summary.failed(finding).withDetails(undecided);
             }
         }
         RunSummary summary =
-                totals.summary(!described.isEmpty(), notes.on(Occasion.ALWAYS).isEmpty());
+                totals.summary(!reported.isEmpty(), notes.on(Occasion.ALWAYS).isEmpty());
         ConformReport report = verdict.apply(summary);
         List<String> details = new ArrayList<>(report.details());
         details.addAll(notes.on(Occasion.ALWAYS));
-        return report.with(details, described, report.listing(), report.eventSteps());
+        return report.with(details, reported, report.listing(), report.eventSteps());
     }
 
     /** The report of a test that could not run. */
-    ConformReport undecided(String why) {
+    ConformReport undecided(String reason) {
         return new ConformReport(
                 Verdict.UNDECIDED,
                 0,
-                "undecided: " + why,
+                "undecided: " + reason,
                 notes.on(Occasion.ALWAYS),
                 List.of(),
                 List.of(),
@@ -128,7 +128,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 totals.totals());
     }
 
-    private ConformReport failed(Diagnosis diagnosis, @Nullable AdapterWarning warning, RunSummary summary) {
+    private ConformReport failureReport(Diagnosis diagnosis, @Nullable AdapterWarning warning, RunSummary summary) {
         FailedRun failed = diagnosis.failed;
         Failure failure = failed.failure();
         RunResult result = failed.result();
@@ -144,30 +144,31 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         };
         String headline = headline(failed);
         List<String> details = new ArrayList<>();
-        List<String> adapterAdvice = notes.on(Occasion.BASICS);
-        boolean isLossFirst = diagnosis.explainsLoss() && warning != null && !warning.concernsDisk();
+        // An adapter's own note on a failed smoke test replaces the generic advice to check the adapter.
+        List<String> smokeTestNotes = notes.on(Occasion.BASICS);
+        boolean lossOutranksWarning = diagnosis.explainsLoss() && warning != null && !warning.concernsDisk();
         if (warning != null && failure.grade() == null) {
-            headline = (adapterAdvice.isEmpty() ? AdapterWarning.TITLE : "") + headline;
+            headline = (smokeTestNotes.isEmpty() ? AdapterWarning.TITLE : "") + headline;
             details.addAll(
                     warning.advice().isEmpty()
                             ? List.of()
                             : List.of("likely: " + warning.fact() + ". " + warning.advice()));
-        } else if (warning != null && adapterAdvice.isEmpty() && !isLossFirst) {
+        } else if (warning != null && smokeTestNotes.isEmpty() && !lossOutranksWarning) {
             details.add(warning.advice());
             details.add("If the adapter is right, this is a finding: " + headline);
             headline = AdapterWarning.TITLE + warning.fact();
         }
         details.addAll(details(diagnosis));
         if (warning != null && failure.grade() != null) {
-            adapterAdvice.forEach(advice -> details.add("basics: " + warning.fact() + ". " + advice));
-            details.addAll(adapterAdvice.isEmpty() && isLossFirst ? List.of(warning.line()) : List.of());
-        } else if (failure.grade() == Grade.UNSAFE && adapterAdvice.isEmpty() && header(result) != null) {
+            smokeTestNotes.forEach(advice -> details.add("basics: " + warning.fact() + ". " + advice));
+            details.addAll(smokeTestNotes.isEmpty() && lossOutranksWarning ? List.of(warning.line()) : List.of());
+        } else if (failure.grade() == Grade.UNSAFE && smokeTestNotes.isEmpty() && traceHeader(result) != null) {
             details.add("This grade relies on the adapter's descriptions of messages and writes.");
         }
-        if (failure.grade() != null && header(result) != null) {
+        if (failure.grade() != null && traceHeader(result) != null) {
             details.addAll(result.counts().checked.lines());
         }
-        details.addAll(summary.unchecked());
+        details.addAll(summary.skippedChecks());
         return withSteps(
                 new ConformReport(
                         verdict,
@@ -180,7 +181,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                         result.conversations(),
                         result.context().activeNode(),
                         totals.totals(),
-                        header(result),
+                        traceHeader(result),
                         failure.kind()),
                 result);
     }
@@ -199,7 +200,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 Verdict.CONFORMS,
                 0,
                 summary.conforms() + " in this schedule of " + result.steps().size() + " steps",
-                Stream.of(remarks, result.counts().checked.lines(), summary.uncheckedSteps(), summary.unchecked())
+                Stream.of(remarks, result.counts().checked.lines(), summary.uncheckedSteps(), summary.skippedChecks())
                         .flatMap(List::stream)
                         .toList(),
                 result.stepTexts(),
@@ -208,7 +209,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 result.conversations(),
                 result.context().activeNode(),
                 totals.totals(),
-                header(result));
+                traceHeader(result));
         return withSteps(report, result);
     }
 
@@ -237,7 +238,8 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         String nodes = Plurals.of(failed.result().setup().nodes(), "nodes");
         String run =
                 failed.run() == 0 ? "" : "seed " + options.seed() + ", run " + failed.run() + ", with " + nodes + ", ";
-        return (grade == null ? "" : grade.label() + ": ") + run + Diagnosis.at(failure.step()) + ": " + failure.text();
+        return (grade == null ? "" : grade.label() + ": ") + run + Diagnosis.stepText(failure.step()) + ": "
+                + failure.text();
     }
 
     private List<String> details(Diagnosis diagnosis) {
@@ -245,13 +247,13 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         Failure failure = failed.failure();
         List<String> details = new ArrayList<>(diagnosis.lines());
         if (failure.grade() != null) {
-            details.addAll(FaultNotes.of(failed.result(), failure.step(), notes));
+            details.addAll(FaultNotes.forRun(failed.result(), failure.step(), notes));
         }
         details.addAll(failed.notes());
         if (failure.kind() == Failure.Kind.SLOW) {
             details.add("The machine may be busy; use --deadline to increase the response timeout.");
         }
-        details.addAll(names(failed.result().setup()));
+        details.addAll(renamedNodesNote(failed.result().setup()));
         return details;
     }
 
@@ -260,12 +262,12 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     }
 
     /** The header for a trace of a run; null for a port, where the setup determines it. */
-    private static @Nullable TraceHeader header(RunResult result) {
+    private static @Nullable TraceHeader traceHeader(RunResult result) {
         return result.counts().isExisting() ? result.checker().header() : null;
     }
 
     /** Lists the nodes' names where they are not n1, n2 and so on. */
-    private static List<String> names(Setup setup) {
+    private static List<String> renamedNodesNote(Setup setup) {
         List<String> defaults = NodeIds.names(setup.nodes());
         return setup.names().equals(defaults)
                 ? List.of()

@@ -20,7 +20,7 @@ final class RunPlanner {
     private static final int KILL_EVERY = 20;
 
     /** If this many setups do not fit a directed scenario, the implementation presumably lacks a feature. */
-    private static final int MAX_DRAWS = 100;
+    private static final int MAX_SETUP_DRAWS = 100;
 
     /** A directed scenario and a setup that fits it. */
     record DirectedRun(Setup setup, Scheduler scenario) {}
@@ -37,11 +37,11 @@ final class RunPlanner {
     /** Executes a random run. The first one uses fresh processes and also checks invalid inputs. */
     RunResult run(RandomRun plan) throws InterruptedException {
         Setup setup = plan.hasShortScenarios(cluster.isPort()) ? scenarioSetup(new Rng(~plan.seed())) : setup(plan);
-        RunResult inShared = plan.needsOwnProcesses()
+        RunResult sharedResult = plan.needsOwnProcesses()
                 ? null
-                : cluster.executeShared(setup, plan.steps(setup, false), cluster.spec());
-        if (inShared != null) {
-            return inShared;
+                : cluster.executeShared(setup, plan.steps(setup, /* isPort= */ false), cluster.spec());
+        if (sharedResult != null) {
+            return sharedResult;
         }
         boolean isFirst = plan.number() == 1;
         Scheduler steps = run -> {
@@ -51,46 +51,48 @@ final class RunPlanner {
             plan.steps(setup, cluster.isPort()).decide(run);
         };
         AtomicInteger crashes = new AtomicInteger(plan.number());
-        boolean repeats = plan.needsOwnProcesses() && cluster.isPort();
-        RunResult result =
-                cluster.execute(setup, steps, () -> repeats || crashes.getAndIncrement() % KILL_EVERY == 0, isFirst);
-        return repeats && result.failure() == null ? cluster.repeat(result, isFirst) : result;
+        boolean checksDeterminism = plan.needsOwnProcesses() && cluster.isPort();
+        RunResult result = cluster.execute(
+                setup, steps, () -> checksDeterminism || crashes.getAndIncrement() % KILL_EVERY == 0, isFirst);
+        return checksDeterminism && result.failure() == null ? cluster.repeat(result, isFirst) : result;
     }
 
     /** Executes the scenarios that follow a random run and, if those pass, its {@link CrashRuns}. */
     List<RunResult> followUpRuns(RandomRun plan, RunResult first) throws InterruptedException {
         List<RunResult> results = scenarios(plan);
         if (results.stream().allMatch(scenario -> scenario.failure() == null)) {
-            results.addAll(CrashRuns.after(first, plan, cluster));
+            results.addAll(CrashRuns.execute(first, plan, cluster));
         }
         return results;
     }
 
     /**
-     * Executes a run's extra scenarios without trace validation, up to the first unknown finding. Their input budget is
-     * the run's step count, and half of the time a {@link DirectedScenario} follows.
+     * Executes a run's extra scenarios without trace validation, until one fails. Together they get as many inputs as
+     * the run has steps, and half of the time a {@link DirectedScenario} follows.
      */
     List<RunResult> scenarios(RandomRun plan) throws InterruptedException {
         List<RunResult> results = new ArrayList<>();
         // A scenario would cost as much as a full run if every restart needed a new process.
-        boolean isCheap = capabilities == null || capabilities.reuse();
+        boolean restartsAreCheap = capabilities == null || capabilities.reuse();
         Rng rng = new Rng(plan.seed());
-        long left = plan.hasShortScenarios(cluster.isPort()) && isCheap
+        long inputsLeft = plan.hasShortScenarios(cluster.isPort()) && restartsAreCheap
                 ? plan.options().steps()
                 : 0;
-        while (left > 0) {
+        while (inputsLeft > 0) {
             Setup setup = scenarioSetup(rng);
             long seed = rng.below(Integer.MAX_VALUE);
-            RunResult result = cluster.executeScenario(setup, run -> new Scenario(run, seed, false).play());
+            RunResult result =
+                    cluster.executeScenario(setup, run -> new Scenario(run, seed, /* sendsSlices= */ false).play());
             results.add(result);
-            // Without states, most regular runs are already scenarios.
+            // If the adapter reports no server states, most regular runs are already scenarios.
             boolean continues = result.failure() == null && !result.counts().lacksStates;
-            left = continues ? left - Math.max(1, result.counts().inputs) : 0;
+            inputsLeft = continues ? inputsLeft - Math.max(1, result.counts().inputs) : 0;
         }
-        boolean mayAdd = !results.isEmpty() && results.get(results.size() - 1).failure() == null;
-        DirectedRun last = mayAdd && rng.chance(0.5) ? drawDirectedRun(rng) : null;
-        if (last != null) {
-            results.add(cluster.executeScenario(last.setup, last.scenario));
+        boolean hasPassed =
+                !results.isEmpty() && results.get(results.size() - 1).failure() == null;
+        DirectedRun directedRun = hasPassed && rng.chance(0.5) ? drawDirectedRun(rng) : null;
+        if (directedRun != null) {
+            results.add(cluster.executeScenario(directedRun.setup, directedRun.scenario));
         }
         return results;
     }
@@ -99,23 +101,21 @@ final class RunPlanner {
     @Nullable
     DirectedRun drawDirectedRun(Rng rng) throws InterruptedException {
         DirectedScenario directed = rng.oneOf(DirectedScenario.values());
-        for (int k = 0; k < MAX_DRAWS && capabilities != null; k++) {
+        for (int k = 0; k < MAX_SETUP_DRAWS && capabilities != null; k++) {
             Setup setup = scenarioSetup(rng);
             if (directed.fits(setup, capabilities.with())) {
                 long seed = rng.below(Integer.MAX_VALUE);
-                return new DirectedRun(setup, run -> new Scenario(run, seed, false).play(directed));
+                return new DirectedRun(setup, run -> new Scenario(run, seed, /* sendsSlices= */ false).play(directed));
             }
         }
         return null;
     }
 
-    /** Draws the setup for a scenario. */
     Setup scenarioSetup(Rng rng) throws InterruptedException {
-        RandomRun plan = RandomRun.any(cluster.options.forGenerators(), rng, true);
+        RandomRun plan = RandomRun.any(cluster.options.forGenerators(), rng, /* isForScenario= */ true);
         return plan.forScenario(setup(plan));
     }
 
-    /** The setup of a random run. */
     Setup setup(RandomRun plan) throws InterruptedException {
         return capabilities != null
                 ? plan.setup(capabilities)

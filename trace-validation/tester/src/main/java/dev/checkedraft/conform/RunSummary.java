@@ -21,11 +21,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Formats a snapshot of the {@link RunTotals} as coverage lines, and decides the verdict if no run has failed.
+ * A snapshot of the {@link RunTotals}. It formats the report's coverage lines, and gives the verdict if no run failed.
  *
- * @param optionRuns the number of runs that enabled each of an adapter's features
+ * @param evidence the coverage of trace validation: events, compared fields and spec branches
+ * @param optionRuns for each optional feature of an adapter, the number of runs that enabled it
  * @param elections the number of election timeouts whose length was checked
- * @param hasFindings whether the test has findings, which it may accept
+ * @param hasFindings whether the test has findings, even if all are accepted
  * @param advises whether to suggest what else the adapter could report
  */
 record RunSummary(
@@ -42,9 +43,9 @@ record RunSummary(
     private static final int MAX_UNTAKEN_BRANCHES = 3;
 
     /** The report lists at most this many differences from Raft.tla. */
-    private static final int MAX_CHOICES = 6;
+    private static final int MAX_DIFFERENCES = 6;
 
-    /** The verdict of a test that has passed. */
+    /** The verdict's wording for a test that has passed. */
     String conforms() {
         return hasFindings ? "conforms apart from accepted findings" : "conforms";
     }
@@ -58,7 +59,7 @@ record RunSummary(
                         totals.runs(), options.runs(), options.seed(), totals.seconds()));
     }
 
-    private String extent() {
+    private String scope() {
         String level = counts.isExisting() && options.level() == Level.ALL
                 ? ""
                 : " at level " + options.level().label();
@@ -70,7 +71,7 @@ record RunSummary(
     /** The report of a test that fails only in the statistics of all runs. */
     ConformReport failed(Finding finding) {
         return report(
-                ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: " + finding.text() + "; in " + extent());
+                ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: " + finding.text() + "; in " + scope());
     }
 
     /** The report of a test in which nothing failed. */
@@ -78,28 +79,28 @@ record RunSummary(
         String missing = String.join(", no ", neverOccurred());
 
         return missing.isEmpty()
-                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + extent())
+                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + scope())
                 : report(
                         ConformReport.Verdict.UNDECIDED,
-                        "undecided: no failure in " + extent() + ", but there was no " + missing);
+                        "undecided: no failure in " + scope() + ", but there was no " + missing);
     }
 
     /** The report of {@link Conformance#cover} if no path failed. */
-    ConformReport covered(PathCover.Paths cover, int missing) {
+    ConformReport covered(PathCover.Paths cover, int unsent) {
         String paths = format(
                 "all %,d steps that a server can take in %,d states of a cluster, on %,d paths with %,d steps"
                         + " in total, in %.1f s",
                 cover.edges(), cover.states(), totals.runs(), totals.steps(), totals.seconds());
-        return missing == 0
+        return unsent == 0
                 ? report(ConformReport.Verdict.CONFORMS, conforms() + ": covers " + paths)
                 : report(
                         ConformReport.Verdict.UNDECIDED,
-                        "undecided: the port never sent " + missing + " messages that were needed to test " + paths);
+                        "undecided: the port never sent " + unsent + " messages that were needed to test " + paths);
     }
 
     private ConformReport report(ConformReport.Verdict verdict, String text) {
         return new ConformReport(
-                verdict, 0, text, totals.runs() == 0 ? List.of() : coverage(), List.of(), List.of(), null, totals);
+                verdict, 0, text, totals.runs() == 0 ? List.of() : coverageLines(), List.of(), List.of(), null, totals);
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // that annotation would be a dependency
@@ -129,17 +130,16 @@ record RunSummary(
         }
         expected.removeIf(action -> evidence.byAction().getOrDefault(TraceAction.of(action), 0L) > 0);
         Stream<Extra> unused =
-                requestedOptions().filter(extra -> !counts.isExisting() && !counts.optionUses.containsKey(extra));
-        return Stream.concat(expected.stream().map(Action::label), unused.map(RunSummary::useOf))
+                requestedFeatures().filter(extra -> !counts.isExisting() && !counts.optionUses.containsKey(extra));
+        return Stream.concat(expected.stream().map(Action::label), unused.map(RunSummary::describeUse))
                 .toList();
     }
 
-    private Stream<Extra> requestedOptions() {
+    private Stream<Extra> requestedFeatures() {
         return Stream.of(Extra.values()).filter(options.extras()::contains);
     }
 
-    /** Describes one use of an option. */
-    private static String useOf(Extra extra) {
+    private static String describeUse(Extra extra) {
         return switch (extra) {
             case MEMBERS -> "membership change";
             case PRE_VOTE -> "election after a PreVote";
@@ -150,10 +150,10 @@ record RunSummary(
         };
     }
 
-    /** The coverage lines: what the runs did and did not test. */
-    private List<String> coverage() {
+    /** What the runs did and did not test. */
+    private List<String> coverageLines() {
         if (counts.lacksStates) {
-            return Stream.of(List.of(faults()), counts.checked.lines(), unchecked(), untestedFeatures())
+            return Stream.of(List.of(faultsLine()), counts.checked.lines(), skippedChecks(), untestedFeatures())
                     .flatMap(List::stream)
                     .toList();
         }
@@ -164,29 +164,29 @@ record RunSummary(
         lines.add(format(
                 "checked against spec/%s: %,d events of %,d steps (%,.0f events per second)",
                 spec, evidence.events(), totals.steps(), evidence.events() / totals.seconds()));
-        add(
+        addListLine(
                 lines,
                 "by action: ",
                 ", ",
                 evidence.byAction().entrySet().stream()
                         .filter(action -> action.getValue() > 0)
                         .map(action -> format("%s %,d", action.getKey().label(), action.getValue())));
-        add(
+        addListLine(
                 lines,
                 "safe differences from Raft.tla: ",
                 "; ",
                 evidence.choices().entrySet().stream()
                         .sorted((a, b) ->
                                 Long.compare(b.getValue().count(), a.getValue().count()))
-                        .limit(MAX_CHOICES)
+                        .limit(MAX_DIFFERENCES)
                         .map(choice -> choice.getKey() + " ("
                                 + Plurals.of(choice.getValue().count(), "times") + ")"));
-        lines.add(faults());
+        lines.add(faultsLine());
         lines.addAll(counts.checked.lines());
-        lines.addAll(unchecked());
+        lines.addAll(skippedChecks());
         lines.addAll(uncheckedSteps());
         if (counts.isExisting()) {
-            add(
+            addListLine(
                     lines,
                     "options: ",
                     ", ",
@@ -194,7 +194,7 @@ record RunSummary(
                             .map(option -> option.getKey() + " in " + Plurals.of(option.getValue(), "runs")));
             // Runs with membership changes never compare matchIndex.
             boolean hasFixedVoters = optionRuns.getOrDefault(PortCapabilities.MEMBERS, 0) < totals.runs();
-            add(
+            addListLine(
                     lines,
                     "not checked, since the port does not report it: ",
                     ", ",
@@ -209,13 +209,13 @@ record RunSummary(
                         + PortCapabilities.SLICES + "\" and runs without membership changes");
             }
         } else {
-            addPortEvidence(lines, spec);
+            addPortCoverage(lines, spec);
         }
         lines.addAll(untestedFeatures());
         return lines;
     }
 
-    /** A line listing the features that no run enabled, if any. Slices are reported separately. */
+    /** A line listing the features that no run enabled, if any. With server states, "slices" gets their own line. */
     private List<String> untestedFeatures() {
         List<String> untested = new ArrayList<>(counts.isExisting() ? PortCapabilities.NAMES : Extra.NAMES);
         untested.removeAll(counts.isExisting() ? optionRuns.keySet() : Extra.names(options.extras()));
@@ -228,7 +228,7 @@ record RunSummary(
                 : List.of("not tested, since no run enabled them: " + String.join(", ", untested));
     }
 
-    private String faults() {
+    private String faultsLine() {
         return format(
                 "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
                 counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times"));
@@ -243,9 +243,9 @@ record RunSummary(
     }
 
     /** The checks that were skipped because the adapter reports too little, and how to enable them. */
-    List<String> unchecked() {
+    List<String> skippedChecks() {
         List<String> lines = new ArrayList<>();
-        // A recovery commits a client's value.
+        // Each recovery check commits a client's value, which the servers should have applied.
         boolean shouldHaveApplied = counts.recoveries > 0 && options.level() != Level.ELECTION;
         if (shouldHaveApplied && !counts.hasAppliedValue && counts.isExisting()) {
             lines.add("not checked: state machines, because no server reported that it applied a committed value");
@@ -265,23 +265,23 @@ record RunSummary(
         return lines;
     }
 
-    private void addPortEvidence(List<String> lines, String spec) {
-        List<Branch> missing = evidence.neverTaken();
-        int all = evidence.branches().size();
-        lines.add("branches of " + spec + " taken: " + (all - missing.size()) + " of " + all
-                + (missing.isEmpty() || missing.size() > MAX_UNTAKEN_BRANCHES
+    private void addPortCoverage(List<String> lines, String spec) {
+        List<Branch> untaken = evidence.neverTaken();
+        int branchCount = evidence.branches().size();
+        lines.add("branches of " + spec + " taken: " + (branchCount - untaken.size()) + " of " + branchCount
+                + (untaken.isEmpty() || untaken.size() > MAX_UNTAKEN_BRANCHES
                         ? ""
-                        : missing.stream()
+                        : untaken.stream()
                                 .map(branch -> branch.operator() + " at " + branch.location())
                                 .collect(Collectors.joining(", ", "; not ", ""))));
         lines.add(format(
                 "timer-driven runs: %,d elections and %,d heartbeats on time; %s repeated, with identical output",
                 elections, counts.heartbeats, Plurals.of(totals.repeated(), "runs")));
-        add(
+        addListLine(
                 lines,
                 "options: ",
                 ", ",
-                requestedOptions()
+                requestedFeatures()
                         .map(extra -> format("%s %,d", extra.label(), counts.optionUses.getOrDefault(extra, 0))));
         List<String> unchecked = new ArrayList<>(TraceEvent.STATE_FIELDS);
         unchecked.removeIf(field -> evidence.checked().getOrDefault(field, 0L) > 0);
@@ -297,7 +297,7 @@ record RunSummary(
     }
 
     /** Adds a line with a list, unless that is empty. */
-    private static void add(List<String> lines, String title, String separator, Stream<String> items) {
+    private static void addListLine(List<String> lines, String title, String separator, Stream<String> items) {
         String list = items.collect(Collectors.joining(separator));
         if (!list.isEmpty()) {
             lines.add(title + list);

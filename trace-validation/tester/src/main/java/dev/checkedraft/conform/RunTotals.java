@@ -10,31 +10,32 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects totals over all runs. Thread-safe. */
+/** Accumulates the step, fault and coverage counts of all runs of a test. Thread-safe. */
 final class RunTotals {
 
     private final ConformOptions options;
-    private final long start = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private final RunCounts counts = new RunCounts();
     /** For each option of an existing implementation, the number of runs that enabled it. */
     private final Map<String, Integer> optionRuns = new TreeMap<>();
 
     private long runs = 0;
     private long steps = 0;
-    private long repeated = 0;
-    private long elections = 0;
+    private long repeatedRuns = 0;
+    private long electionTimeouts = 0;
     private Evidence evidence = Evidence.NONE;
 
     RunTotals(ConformOptions options) {
         this.options = options;
     }
 
+    /** Adds a run, and returns the new totals. {@code wasRepeated} says whether it had a determinism check. */
     synchronized ConformReport.Totals count(RunResult result, boolean wasRepeated) {
         runs++;
         steps += result.steps().size();
         counts.add(result.counts());
-        repeated += wasRepeated && !counts.isExisting() ? 1 : 0;
-        elections += result.counts().timeouts.size();
+        repeatedRuns += wasRepeated && !counts.isExisting() ? 1 : 0;
+        electionTimeouts += result.counts().timeouts.size();
         evidence = evidence.plus(result.checker().evidence());
         result.setup().options().forEach(option -> optionRuns.merge(option, 1, Integer::sum));
         if (result.setup().voters() > 0) {
@@ -54,7 +55,7 @@ final class RunTotals {
         return new ConformReport.Totals(
                 runs,
                 steps,
-                repeated,
+                repeatedRuns,
                 counts.crashes,
                 counts.kills,
                 counts.applied,
@@ -64,14 +65,14 @@ final class RunTotals {
     }
 
     double seconds() {
-        return (System.nanoTime() - start) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
-    /** A consistent snapshot for a report. The flags are those of {@link RunSummary}. */
+    /** A consistent snapshot for a report. See {@link RunSummary} for the parameters. */
     synchronized RunSummary summary(boolean hasFindings, boolean advises) {
         RunCounts copy = new RunCounts();
         copy.add(counts);
         return new RunSummary(
-                options, totals(), copy, evidence, new TreeMap<>(optionRuns), elections, hasFindings, advises);
+                options, totals(), copy, evidence, new TreeMap<>(optionRuns), electionTimeouts, hasFindings, advises);
     }
 }

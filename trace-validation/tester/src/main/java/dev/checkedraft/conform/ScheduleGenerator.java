@@ -13,17 +13,13 @@ import dev.checkedraft.sim.search.Rng;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Generates the test kit's schedules by running the implementation under test, one run of {@link Conformance} each. Internal. */
+/** Generates schedules for the test kit's property tests, each from one {@link Conformance} run. Internal. */
 public final class ScheduleGenerator {
     private final Supplier<TestCluster> clusters;
     private final Function<Schedule, ConformReport> replay;
     private final ConformOptions options;
 
-    /**
-     * A run that has generated a schedule.
-     *
-     * @param fails whether it ends in a finding that fails the test. It is then already shrunk
-     */
+    /** The run behind a generated schedule. If it {@code fails} the test, it has already been shrunk. */
     public record Sample(RunResult run, boolean fails) {}
 
     private ScheduleGenerator(
@@ -56,12 +52,13 @@ public final class ScheduleGenerator {
     public Sample generate(long seed) {
         try (TestCluster cluster = clusters.get()) {
             RunPlanner planner = new RunPlanner(cluster);
-            RandomRun plan = RandomRun.any(options.withSeed(seed).forGenerators(), new Rng(seed), false);
+            RandomRun plan =
+                    RandomRun.any(options.withSeed(seed).forGenerators(), new Rng(seed), /* isForScenario= */ false);
             RunResult run = planner.run(plan);
             FailureLog log = new FailureLog(options);
-            log.add(0, run);
+            log.add(FailedRun.UNNUMBERED, run);
             if (!log.hasEnded()) {
-                planner.followUpRuns(plan, run).forEach(further -> log.add(0, further));
+                planner.followUpRuns(plan, run).forEach(followUp -> log.add(FailedRun.UNNUMBERED, followUp));
             }
             for (FailedRun failed : log.findings()) {
                 if (options.acceptance().fails(failed.failure())) {
@@ -86,10 +83,10 @@ public final class ScheduleGenerator {
         }
     }
 
-    /** The decisions of a candidate that still apply, with their messages renumbered. */
+    /** Replays a shrinking candidate, and returns the decisions that still apply, with their messages renumbered. */
     public LinkedSchedule relink(LinkedSchedule candidate) {
         try (TestCluster cluster = clusters.get()) {
-            return cluster.replayUntil(failure -> false, candidate, false, false)
+            return cluster.replayUntil(failure -> false, candidate, /* fresh= */ false, /* checksSpec= */ false)
                     .schedule();
         } catch (InterruptedException e) {
             throw interrupted(e);

@@ -18,12 +18,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * implementation need not be, so a race may show in only some replays.
  */
 final class ScheduleReplay {
-    /** The replay limit if traces differ. It finds a one-in-15 race with 97% probability. */
+    /** The replay limit if traces differ. It finds a race that shows in one replay in 15 with 97% probability. */
     private static final int MAX_REPLAYS = 50;
 
     private final Schedule schedule;
     private final boolean requiresAllDecisions;
-    private final Set<List<?>> traces = new HashSet<>();
+    private final Set<List<?>> distinctTraces = new HashSet<>();
     private int replays = 1;
     private RunResult result;
 
@@ -36,21 +36,23 @@ final class ScheduleReplay {
     ScheduleReplay(Schedule schedule, boolean requiresAllDecisions, TestCluster cluster) throws InterruptedException {
         this.schedule = schedule;
         this.requiresAllDecisions = requiresAllDecisions;
-        result = cluster.replay(LinkedSchedule.of(schedule), true);
-        traces.add(trace(result));
+        result = cluster.replay(LinkedSchedule.of(schedule), /* fresh= */ true);
+        distinctTraces.add(trace(result));
     }
 
+    /** Replays the schedule again until it fails, or enough replays have passed. */
     void repeat(TestCluster cluster) throws InterruptedException {
         boolean isExisting = result.counts().isExisting();
         while (result.failure() == null
                 && !result.findings().isOver()
-                && (replays <= cluster.tries()
+                && (replays <= cluster.maxAttempts()
                         || (requiresAllDecisions && isNondeterministic() && replays < MAX_REPLAYS))) {
-            RunResult next =
-                    isExisting ? cluster.replay(LinkedSchedule.of(schedule), true) : cluster.repeat(result, true);
+            RunResult next = isExisting
+                    ? cluster.replay(LinkedSchedule.of(schedule), /* fresh= */ true)
+                    : cluster.repeat(result, /* fresh= */ true);
             replays++;
-            traces.add(trace(next));
-            if (next.failure() != null || (incomplete() != null && firstMissing(next) == null)) {
+            distinctTraces.add(trace(next));
+            if (next.failure() != null || (incomplete() != null && firstSkippedDecision(next) == null)) {
                 result = next;
             }
         }
@@ -61,7 +63,7 @@ final class ScheduleReplay {
     }
 
     private boolean isNondeterministic() {
-        return result.counts().isExisting() && traces.size() > 1;
+        return result.counts().isExisting() && distinctTraces.size() > 1;
     }
 
     /** The replay that failed. If none did, the first in which all decisions had an effect, or else the first. */
@@ -77,7 +79,7 @@ final class ScheduleReplay {
             String text = "an accepted finding ended the run after " + done + " of " + schedule.size() + " decisions";
             return undecided(result, text);
         }
-        return requiresAllDecisions ? firstMissing(result) : null;
+        return requiresAllDecisions ? firstSkippedDecision(result) : null;
     }
 
     private static Failure undecided(RunResult run, String text) {
@@ -87,7 +89,7 @@ final class ScheduleReplay {
     /** Report notes on any nondeterminism. */
     List<String> notes() {
         String outcome = result.failure() == null
-                ? replays + " replays gave " + traces.size() + " different traces, and none failed."
+                ? replays + " replays gave " + distinctTraces.size() + " different traces, and none failed."
                 : "the schedule failed only in replay " + replays + ".";
         return isNondeterministic() ? List.of("The implementation is nondeterministic: " + outcome) : List.of();
     }
@@ -108,9 +110,9 @@ final class ScheduleReplay {
     }
 
     private List<LinkedSchedule.Item> skippedItems(RunResult run) {
-        Set<Integer> done = run.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
+        Set<Integer> doneIds = run.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
         return LinkedSchedule.of(schedule).items().stream()
-                .filter(item -> !done.contains(item.id()))
+                .filter(item -> !doneIds.contains(item.id()))
                 .toList();
     }
 
@@ -118,15 +120,15 @@ final class ScheduleReplay {
      * The failure for the first decision that did not apply, such as delivering an unsent message; null if there is
      * none. Ignored timeouts and heartbeats, and redundant partitions, crashes and restarts, do not count.
      */
-    private @Nullable Failure firstMissing(RunResult run) {
+    private @Nullable Failure firstSkippedDecision(RunResult run) {
         for (LinkedSchedule.Item item : skippedItems(run)) {
             Decision decision = item.decision();
             Decision.Input input = ClusterRun.input(decision);
-            boolean needed = decision.message() != null
+            boolean mustApply = decision.message() != null
                     || (input != null
                             && !(input instanceof Decision.Timeout)
                             && !(input instanceof Decision.Heartbeat));
-            if (needed) {
+            if (mustApply) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
                 if (run.counts().isExisting()
                         && decision instanceof Decision.ChangeVoters change

@@ -11,15 +11,14 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Shrinks the schedule of a failed run while preserving its failure. */
+/** Shrinks the schedule of a failed run with the {@link Minimizer}, while preserving its failure. */
 final class Shrinker {
-    /** Executes a schedule. */
     private interface Runner {
         RunResult run(LinkedSchedule schedule) throws InterruptedException;
     }
 
     /** Idle ticks are split into at most this many chunks for removal. */
-    private static final int MAX_PARTS = 16;
+    private static final int MAX_CHUNKS = 16;
 
     /** Report notes on the shrinking. */
     final List<String> notes = new ArrayList<>();
@@ -29,12 +28,13 @@ final class Shrinker {
     private final Failure failure;
     private final long budget;
 
-    /** The shortest failing run of the current search, and the cost at which that search ends. */
+    /** The shortest failing run of the current minimization. */
     private RunResult best;
 
+    /** The cost at which the current minimization ends. */
     private long costLimit = 0;
 
-    /** @param budget the {@linkplain TestCluster#cost cost} after which a search returns its best result so far */
+    /** @param budget the {@linkplain TestCluster#cost cost} after which minimization returns its best result */
     Shrinker(TestCluster cluster, FailureLog.FailedRun failed, long budget) {
         this.cluster = cluster;
         this.original = failed.result();
@@ -47,12 +47,12 @@ final class Shrinker {
     RunResult shrink() throws InterruptedException {
         RunResult shortest = original;
         if (failure.kind() == Failure.Kind.NOT_DETERMINISTIC) {
-            shortest = search(original, schedule -> {
-                RunResult first = cluster.replay(schedule, false);
-                return first.failure() == null ? cluster.repeat(first, false) : first;
+            shortest = minimize(original, schedule -> {
+                RunResult first = cluster.replay(schedule, /* fresh= */ false);
+                return first.failure() == null ? cluster.repeat(first, /* fresh= */ false) : first;
             });
         } else if (failure.step() > 0) {
-            shortest = searchAndConfirm();
+            shortest = minimizeAndConfirm();
         }
         int before = original.steps().size();
         int after = shortest.steps().size();
@@ -64,37 +64,37 @@ final class Shrinker {
     }
 
     /**
-     * For speed, the search reuses processes. The result must then also fail in new processes, since replays use those.
+     * Minimizes in reused processes for speed, and confirms the result in fresh ones, which a user's replay will use.
      * If the implementation makes random choices, each schedule is tried several times.
      */
-    private RunResult searchAndConfirm() throws InterruptedException {
+    private RunResult minimizeAndConfirm() throws InterruptedException {
         boolean isFlaky = false;
-        for (int k = 1; k < cluster.tries() && !isFlaky; k++) {
-            isFlaky = !fails(replay(original.schedule(), false));
+        for (int k = 1; k < cluster.maxAttempts() && !isFlaky; k++) {
+            isFlaky = !reproduces(replay(original.schedule(), /* fresh= */ false));
         }
-        int tries = isFlaky ? cluster.tries() : 1;
-        RunResult shortest = search(original, schedule -> replayUntilFailure(schedule, false, tries));
-        RunResult confirmed = replayUntilFailure(shortest.schedule(), true, cluster.tries());
-        if (fails(confirmed)) {
+        int attempts = isFlaky ? cluster.maxAttempts() : 1;
+        RunResult shortest = minimize(original, schedule -> replayUntilFailure(schedule, /* fresh= */ false, attempts));
+        RunResult confirmed = replayUntilFailure(shortest.schedule(), /* fresh= */ true, cluster.maxAttempts());
+        if (reproduces(confirmed)) {
             if (isFlaky) {
                 notes.add("This schedule does not fail every time: the implementation is nondeterministic.");
             }
             return confirmed;
         }
-        confirmed = replayUntilFailure(original.schedule(), true, cluster.tries());
-        if (fails(confirmed)) {
+        confirmed = replayUntilFailure(original.schedule(), /* fresh= */ true, cluster.maxAttempts());
+        if (reproduces(confirmed)) {
             notes.clear();
-            return search(confirmed, schedule -> replayUntilFailure(schedule, true, tries));
+            return minimize(confirmed, schedule -> replayUntilFailure(schedule, /* fresh= */ true, attempts));
         }
         notes.add("This schedule does not fail in fresh processes: the port carries over state that start must reset"
-                + (cluster.tries() == 1 ? "." : ", or the implementation is nondeterministic."));
+                + (cluster.maxAttempts() == 1 ? "." : ", or the implementation is nondeterministic."));
         return shortest;
     }
 
-    private RunResult replayUntilFailure(LinkedSchedule schedule, boolean fresh, int tries)
+    private RunResult replayUntilFailure(LinkedSchedule schedule, boolean fresh, int attempts)
             throws InterruptedException {
         RunResult result = replay(schedule, fresh);
-        for (int k = 1; k < tries && !fails(result); k++) {
+        for (int k = 1; k < attempts && !reproduces(result); k++) {
             result = replay(schedule, fresh);
         }
         return result;
@@ -113,7 +113,7 @@ final class Shrinker {
                 .orElse(null));
     }
 
-    private RunResult search(RunResult failing, Runner runner) throws InterruptedException {
+    private RunResult minimize(RunResult failing, Runner runner) throws InterruptedException {
         best = failing;
         costLimit = cluster.cost() + budget;
         Minimizer.Trial trial = candidate -> attempt(runner, candidate);
@@ -133,18 +133,18 @@ final class Shrinker {
     }
 
     /**
-     * Removes idle ticks in chunks of decreasing size. Some must stay: for example, followers may withhold their votes
-     * until they have not heard from a leader for a while.
+     * Removes idle ticks, which fire no timer, in chunks of decreasing size. Some must stay: for example, followers may
+     * withhold their votes until they have not heard from a leader for a while.
      */
     private void removeIdleTicks(Minimizer.Trial trial) {
-        for (int parts = 1; parts <= MAX_PARTS && !isOverBudget(); parts *= 2) {
-            List<Integer> idle = best.steps().stream()
+        for (int chunks = 1; chunks <= MAX_CHUNKS && !isOverBudget(); chunks *= 2) {
+            List<Integer> idleTickIds = best.steps().stream()
                     .filter(item -> item.timeless() == null)
                     .map(Item::id)
                     .toList();
-            int size = idle.size() / parts + 1;
-            for (int to = idle.size(); to > 0 && !isOverBudget(); to -= size) {
-                Set<Integer> removed = Set.copyOf(idle.subList(Math.max(0, to - size), to));
+            int chunkSize = idleTickIds.size() / chunks + 1;
+            for (int to = idleTickIds.size(); to > 0 && !isOverBudget(); to -= chunkSize) {
+                Set<Integer> removed = Set.copyOf(idleTickIds.subList(Math.max(0, to - chunkSize), to));
                 List<Item> rest = new ArrayList<>(best.steps());
                 rest.removeIf(item -> removed.contains(item.id()));
                 trial.failing(best.schedule().with(rest));
@@ -156,15 +156,15 @@ final class Shrinker {
         return cluster.cost() >= costLimit;
     }
 
-    private boolean fails(RunResult result) {
-        Failure found = result.failure();
-        return found != null && isSameFailure(found);
+    private boolean reproduces(RunResult result) {
+        Failure other = result.failure();
+        return other != null && isSameFailure(other);
     }
 
-    private boolean isSameFailure(Failure found) {
+    private boolean isSameFailure(Failure other) {
         // One action may have several bugs, which --known distinguishes by name.
         boolean needsName = !cluster.isPort() || failure.isAtLeast(Grade.UNSAFE);
-        return found.isSimilarTo(failure) && (!needsName || found.name().equals(failure.name()));
+        return other.isSimilarTo(failure) && (!needsName || other.name().equals(failure.name()));
     }
 
     /** Runs a candidate. If it fails, makes it the best run and returns the steps that applied; otherwise null. */
@@ -174,7 +174,7 @@ final class Shrinker {
         }
         try {
             RunResult result = runner.run(candidate);
-            if (!fails(result)) {
+            if (!reproduces(result)) {
                 return null;
             }
             best = result;

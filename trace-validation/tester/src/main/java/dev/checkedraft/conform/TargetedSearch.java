@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Searches for the safety violations that specific findings can cause. Unlike {@link ViolationSearch#search}, it
- * continues after a violation from an unrelated bug.
+ * Searches for the safety violations that specific findings can cause, for {@code --go-on} and after a replay. Unlike
+ * {@link ViolationSearch#search}, it continues after a violation from an unrelated bug.
  */
 final class TargetedSearch {
     interface ScheduleShrinker {
@@ -59,8 +59,8 @@ final class TargetedSearch {
      * @param listener receives each result as it is found
      */
     List<FailedRun> searchAll(Consumer<FailedRun> listener) throws InterruptedException {
-        Set<String> unresolved = new HashSet<>(names(Grade.DEVIATES));
-        unresolved.addAll(names(Grade.UNSAFE));
+        Set<String> unresolved = new HashSet<>(namesOf(Grade.DEVIATES));
+        unresolved.addAll(namesOf(Grade.UNSAFE));
         Set<String> bugKeys = new HashSet<>();
         for (FailedRun failed : findings) {
             if (isLoss(failed)) {
@@ -68,64 +68,65 @@ final class TargetedSearch {
                 markResolved(failed, unresolved);
             }
         }
-        List<FailedRun> found = new ArrayList<>();
+        List<FailedRun> results = new ArrayList<>();
         FailedRun worst = findings.get(0);
         while (cluster.cost() < costLimit && !(isLoss(worst) && unresolved.isEmpty())) {
-            FailedRun next = next();
+            FailedRun next = runOnce();
             if (next != null && (isLoss(next) ? bugKeys.add(new Diagnosis(next).bugKey()) : isWorse(next, worst))) {
                 listener.accept(next);
-                found.removeIf(milder -> !isLoss(milder));
-                found.add(next);
+                results.removeIf(milder -> !isLoss(milder));
+                results.add(next);
                 worst = isLoss(worst) ? worst : next;
                 markResolved(next, unresolved);
             }
         }
-        return found;
+        return results;
     }
 
     /** Stops targeting the findings that have led to this data loss. */
     private void markResolved(FailedRun failed, Set<String> unresolved) throws InterruptedException {
         if (isLoss(failed)) {
-            List<String> shown = new Diagnosis(withSpecCheck(failed)).relatedNames();
-            unresolved.removeAll(shown);
-            search.restrictTo(name -> !shown.contains(name));
+            List<String> explained = new Diagnosis(withSpecCheck(failed)).relatedNames();
+            unresolved.removeAll(explained);
+            search.restrictTo(name -> !explained.contains(name));
         }
     }
 
-    /** Returns the worst violation caused by one schedule's findings, shrunk; null if none is worse than they are. */
+    /** Returns the worst violation that one schedule's findings cause, shrunk; null if none exceeds their grade. */
     @Nullable
     FailedRun searchFromSchedule(ScheduleShrinker shrinker) throws InterruptedException {
         // Many bugs break the same rule, so a deviation identifies the bug best.
-        Set<String> names = names(Grade.DEVIATES).isEmpty() ? names(Grade.UNSAFE) : names(Grade.DEVIATES);
+        Set<String> names = namesOf(Grade.DEVIATES).isEmpty() ? namesOf(Grade.UNSAFE) : namesOf(Grade.DEVIATES);
         search.restrictTo(names::contains);
-        Set<String> refuted = new HashSet<>();
+        Set<String> otherBugs = new HashSet<>();
         FailedRun best = null;
         while (cluster.cost() < costLimit && (best == null || !isLoss(best))) {
-            FailedRun next = next();
+            FailedRun next = runOnce();
             if (next == null || !isWorse(next, best == null ? findings.get(0) : best)) {
                 continue;
             }
             // A long run may contain the finding by coincidence. After shrinking, only relevant steps remain.
             String bugKey = new Diagnosis(next).bugKey();
-            FailedRun shortest =
-                    !refuted.contains(bugKey) && follows(withSpecCheck(next), names) ? shrinker.shrink(next) : null;
-            if (shortest != null && follows(shortest, names)) {
+            FailedRun shortest = !otherBugs.contains(bugKey) && followsFrom(withSpecCheck(next), names)
+                    ? shrinker.shrink(next)
+                    : null;
+            if (shortest != null && followsFrom(shortest, names)) {
                 best = shortest;
             } else {
-                refuted.addAll(shortest == null ? Set.of() : Set.of(bugKey));
+                otherBugs.addAll(shortest == null ? Set.of() : Set.of(bugKey));
                 unrelated.add(gradeOf(next).label() + ": " + next.failure().name());
             }
         }
         return best;
     }
 
-    /** A stall or a process death gives no finding name to match, so any violation counts. */
-    private static boolean follows(FailedRun violation, Set<String> names) {
+    /** Any violation counts if there are no names to match, as after a stall or a process death. */
+    private static boolean followsFrom(FailedRun violation, Set<String> names) {
         return names.isEmpty() || new Diagnosis(violation).followsFrom(names);
     }
 
     /** Executes one run and returns its worst graded finding; null if it has none. */
-    private @Nullable FailedRun next() throws InterruptedException {
+    private @Nullable FailedRun runOnce() throws InterruptedException {
         RunResult result = search.balancedRun();
         Failure failure = result.failure();
         return failure == null || failure.grade() == null
@@ -136,16 +137,16 @@ final class TargetedSearch {
     /** Replays a run with trace validation to find its deviations. Returns the original if it does not reproduce. */
     private FailedRun withSpecCheck(FailedRun failed) throws InterruptedException {
         Failure failure = failed.failure();
-        RunResult again =
+        RunResult replayed =
                 cluster.replayUntil(failure::isSameFinding, failed.result().schedule(), false, true);
-        return again.findings().all().stream()
+        return replayed.findings().all().stream()
                 .filter(failure::isSameFinding)
                 .findFirst()
-                .map(same -> new FailedRun(failed.run(), same, again.upTo(same)))
+                .map(same -> new FailedRun(failed.run(), same, replayed.upTo(same)))
                 .orElse(failed);
     }
 
-    private Set<String> names(Grade grade) {
+    private Set<String> namesOf(Grade grade) {
         Set<String> names = new HashSet<>();
         findings.stream()
                 .filter(failed -> failed.failure().grade() == grade)

@@ -42,15 +42,14 @@ final class ViolationSearch {
     /** A separate generator, so that the other runs do not depend on which directed scenarios are supported. */
     private final Rng directedRng;
     /** The prefixes that end in a rule violation or a deviation, by finding name. */
-    private final Map<String, List<LinkedSchedule>> unsafe = new TreeMap<>();
+    private final Map<String, List<LinkedSchedule>> unsafePrefixes = new TreeMap<>();
 
-    private final Map<String, List<LinkedSchedule>> deviating = new TreeMap<>();
+    private final Map<String, List<LinkedSchedule>> deviatingPrefixes = new TreeMap<>();
 
     /** Selects the finding names whose prefixes are extended. */
     private Predicate<String> isTarget = name -> true;
 
-    /** The grade of the worst finding so far. */
-    private Grade worst = Grade.DEVIATES;
+    private Grade worstGrade = Grade.DEVIATES;
 
     /** The number of runs so far, excluding directed scenarios. */
     private int runs = 0;
@@ -68,7 +67,7 @@ final class ViolationSearch {
     /** Keeps the prefix of a run up to one of its findings, for later extension. */
     void addPrefix(RunResult result, Failure finding) {
         LinkedSchedule schedule = result.upTo(finding).schedule();
-        // Remove synthetic messages, which would cap the grade of any later finding.
+        // Remove synthetic messages: a real leader may never send them, so they lower the grade of later findings.
         List<Item> items = schedule.items().stream()
                 .filter(item -> !(ClusterRun.input(item.decision()) instanceof Send))
                 .toList();
@@ -76,9 +75,10 @@ final class ViolationSearch {
         if (items.isEmpty() || !isTarget.test(finding.name()) || !(isUnsafe || finding.grade() == Grade.DEVIATES)) {
             return;
         }
-        List<LinkedSchedule> prefixes =
-                (isUnsafe ? unsafe : deviating).computeIfAbsent(finding.name(), name -> new ArrayList<>());
+        List<LinkedSchedule> prefixes = (isUnsafe ? unsafePrefixes : deviatingPrefixes)
+                .computeIfAbsent(finding.name(), name -> new ArrayList<>());
         if (prefixes.size() == MAX_PREFIXES) {
+            // Evict the longer of two random prefixes.
             List<LinkedSchedule> pair = List.of(pick(prefixes), pick(prefixes));
             prefixes.remove(
                     pair.get(pair.get(0).items().size() > pair.get(1).items().size() ? 0 : 1));
@@ -89,11 +89,10 @@ final class ViolationSearch {
     /** From now on, extends only the prefixes that end in these findings. */
     void restrictTo(Predicate<String> names) {
         isTarget = isTarget.and(names);
-        unsafe.keySet().removeIf(names.negate());
-        deviating.keySet().removeIf(names.negate());
+        unsafePrefixes.keySet().removeIf(names.negate());
+        deviatingPrefixes.keySet().removeIf(names.negate());
     }
 
-    /** The number of runs so far. */
     int runs() {
         return runs + directedRuns;
     }
@@ -106,25 +105,26 @@ final class ViolationSearch {
      */
     @Nullable
     RunResult search(Grade baseline, Grade goal, long budget) throws InterruptedException {
-        long end = cluster.cost() + budget;
-        worst = baseline;
+        long costLimit = cluster.cost() + budget;
+        worstGrade = baseline;
         RunResult best = null;
-        while (cluster.cost() < end && !worst.isAtLeast(goal)) {
-            long before = cluster.cost();
+        while (cluster.cost() < costLimit && !worstGrade.isAtLeast(goal)) {
+            long costBefore = cluster.cost();
             RunResult directed =
                     (runs + directedRuns) % DIRECTED_INTERVAL == DIRECTED_INTERVAL - 1 ? directedRun() : null;
-            end += cluster.cost() - before; // directed scenarios target rare bugs, and must not starve the other runs
+            // Directed scenarios target rare bugs, and must not starve the other runs.
+            costLimit += cluster.cost() - costBefore;
             RunResult result = directed == null ? nextRun() : directed;
             Failure failure = result.failure();
             Grade grade = failure == null ? null : failure.grade();
             if (failure == null || grade == null) {
                 continue;
             }
-            boolean isShorter = grade == worst
+            boolean isShorter = grade == worstGrade
                     && best != null
                     && failure.step() < best.steps().size();
-            if (!worst.isAtLeast(grade) || isShorter) {
-                worst = grade;
+            if (!worstGrade.isAtLeast(grade) || isShorter) {
+                worstGrade = grade;
                 best = result.upTo(failure);
             }
         }
@@ -136,15 +136,15 @@ final class ViolationSearch {
      * probability. All finding names have equal weight regardless of grade, so that one bug cannot dominate.
      */
     RunResult balancedRun() throws InterruptedException {
-        int part = rng.below(3);
-        RunResult directed = part == 0 ? directedRun() : null;
+        int strategy = rng.below(3);
+        RunResult directed = strategy == 0 ? directedRun() : null;
         if (directed != null) {
             return directed;
         }
         runs++;
-        List<List<LinkedSchedule>> corpus = new ArrayList<>(deviating.values());
-        corpus.addAll(unsafe.values());
-        return part == 1 || corpus.isEmpty() ? newScenario() : extend(pick(pick(corpus)));
+        List<List<LinkedSchedule>> corpus = new ArrayList<>(deviatingPrefixes.values());
+        corpus.addAll(unsafePrefixes.values());
+        return strategy == 1 || corpus.isEmpty() ? newScenario() : extend(pick(pick(corpus)));
     }
 
     private @Nullable RunResult directedRun() throws InterruptedException {
@@ -160,16 +160,16 @@ final class ViolationSearch {
 
     private RunResult nextRun() throws InterruptedException {
         runs++;
-        boolean extendsUnsafe = !unsafe.isEmpty() && rng.chance(0.5);
-        if (extendsUnsafe || (!deviating.isEmpty() && rng.chance(0.4))) {
-            Map<String, List<LinkedSchedule>> corpus = extendsUnsafe ? unsafe : deviating;
+        boolean extendsUnsafe = !unsafePrefixes.isEmpty() && rng.chance(0.5);
+        if (extendsUnsafe || (!deviatingPrefixes.isEmpty() && rng.chance(0.4))) {
+            Map<String, List<LinkedSchedule>> corpus = extendsUnsafe ? unsafePrefixes : deviatingPrefixes;
             LinkedSchedule prefix = pick(pick(List.copyOf(corpus.values())));
-            if (!isTooLarge(prefix.setup())) {
+            if (!prefersSmallerCluster(prefix.setup())) {
                 return extend(prefix);
             }
         } else if (runs > SIMPLE_RUNS && rng.chance(0.02)) {
             // An ordinary random run, in place of those that the test skipped by ending early.
-            RandomRun plan = RandomRun.any(options.forGenerators(), rng, false);
+            RandomRun plan = RandomRun.any(options.forGenerators(), rng, /* isForScenario= */ false);
             Setup setup = planner.setup(plan);
             return collectPrefixes(cluster.executeWithoutSpecCheck(setup, plan.steps(setup, cluster.isPort())), 0);
         }
@@ -178,17 +178,17 @@ final class ViolationSearch {
 
     private RunResult newScenario() throws InterruptedException {
         Setup drawn = planner.scenarioSetup(rng);
-        Setup setup = isTooLarge(drawn) ? drawn.with(3, drawn.maxEntries()) : drawn;
+        Setup setup = prefersSmallerCluster(drawn) ? drawn.with(3, drawn.maxEntries()) : drawn;
         Scheduler scenario = run -> scenario(run).play();
         // Only trace validation finds new deviations, but it makes a run several times slower.
         return collectPrefixes(
                 rng.chance(0.25)
-                        ? cluster.execute(setup, scenario, () -> false, false)
+                        ? cluster.execute(setup, scenario, TestCluster::neverKill, /* fresh= */ false)
                         : cluster.executeWithoutSpecCheck(setup, scenario),
                 0);
     }
 
-    private boolean isTooLarge(Setup setup) {
+    private boolean prefersSmallerCluster(Setup setup) {
         return runs <= SIMPLE_RUNS && setup.nodes() > 3 && setup.voters() == 0 && options.nodes() == 0;
     }
 
@@ -201,14 +201,14 @@ final class ViolationSearch {
     }
 
     private Scenario scenario(ClusterRun run) {
-        boolean slicesMayHelp = cluster.isPort() && worst != Grade.UNSAFE && runs > SIMPLE_RUNS;
-        return new Scenario(run, rng.below(Integer.MAX_VALUE), slicesMayHelp && rng.chance(0.3));
+        boolean mayUseSyntheticMessages = cluster.isPort() && worstGrade != Grade.UNSAFE && runs > SIMPLE_RUNS;
+        return new Scenario(run, rng.below(Integer.MAX_VALUE), mayUseSyntheticMessages && rng.chance(0.3));
     }
 
-    /** Keeps the run's prefixes that end in a finding after this step. */
-    private RunResult collectPrefixes(RunResult result, int step) {
+    /** Keeps the run's prefixes that end in a finding after the given step, and returns the run. */
+    private RunResult collectPrefixes(RunResult result, int afterStep) {
         result.findings().unknown().stream()
-                .filter(finding -> finding.step() > step)
+                .filter(finding -> finding.step() > afterStep)
                 .forEach(finding -> addPrefix(result, finding));
         return result;
     }

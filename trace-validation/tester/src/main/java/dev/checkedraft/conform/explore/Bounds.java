@@ -6,7 +6,7 @@ import dev.checkedraft.text.Plurals;
 import java.util.List;
 
 /**
- * The bounds of an exploration. Steps that would exceed them are not taken.
+ * The bounds of an exhaustive search by the {@link Explorer}. Steps that would exceed them are not taken.
  *
  * @param nodes the number of servers, 1 to 5
  * @param maxTerm the highest term

@@ -20,13 +20,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * before, any number of times or never ({@link ReceivableMessages}). Every state is checked against the safety
  * properties and every step against the spec, so the first violation found has the shortest schedule.
  *
- * <p>A state is an array of numbers: the state of each server, the history, the number of restarts so far, and the
- * {@link HistoryFact}s in ascending order.
+ * <p>A cluster state is an int array. For n servers, positions 0 to n - 1 hold the IDs of their {@link NodeState}s,
+ * position n the ID of the {@link GlobalHistory}, and position n + 1 the number of restarts so far. The rest are the
+ * sorted IDs of {@link HistoryFact}s. IDs come from an {@link Interner}, and input codes from {@link LocalSteps}.
  */
 public final class Explorer {
     /** Receives the inputs enabled for a server, with the ID of the cluster state in which they are enabled. */
     interface InputListener {
-        void onInputs(int at, int node, int state, int[] inputs);
+        void onInputs(int clusterState, int node, int nodeState, int[] inputs);
     }
 
     /** A step of the cluster: an input of the server with this index. */
@@ -34,6 +35,8 @@ public final class Explorer {
 
     /** A violation, and the step that caused it. */
     private record Violation(String what, Step step) {}
+
+    private static final int PROGRESS_INTERVAL = 1 << 14;
 
     private final Bounds bounds;
     private final Setup setup;
@@ -49,14 +52,16 @@ public final class Explorer {
     private final Fingerprints checked = new Fingerprints();
 
     private final ArrayDeque<int[]> queue = new ArrayDeque<>();
-    private InputListener inputListener = (at, node, state, inputs) -> {};
+    private InputListener inputListener = (clusterState, node, nodeState, inputs) -> {};
+    /** The ID of the cluster state being expanded. States are numbered in the order of their discovery. */
     private int explored = 0;
+
     private long transitions = 0;
 
     private int[] parents = new int[1 << 16];
 
     /** The step to each state, with the node in the upper 32 bits and its input in the lower. */
-    private long[] causes = new long[1 << 16];
+    private long[] incomingSteps = new long[1 << 16];
 
     /** Prepares an exploration with symmetry reduction over server names. */
     public Explorer(Bounds bounds) {
@@ -70,17 +75,17 @@ public final class Explorer {
         this.setup = bounds.setup();
         Voters voters = setup.firstVoters();
         List<Renaming> all = Renaming.all(bounds.servers()).stream()
-                .filter(names -> names.of(voters).equals(voters))
+                .filter(names -> names.rename(voters).equals(voters))
                 .toList();
         this.renamings = symmetry ? all : all.subList(0, 1);
         this.local = new LocalSteps(bounds, renamings, check);
         this.network = new ReceivableMessages(local, renamings);
-        this.histories = new Interner<>(renamings, Renaming::of);
+        this.histories = new Interner<>(renamings, Renaming::rename);
         this.initial = new int[nodes + 2];
         for (int node = 0; node < nodes; node++) {
             initial[node] = local.initial(node);
         }
-        initial[nodes] = histories.of(GlobalHistory.EMPTY);
+        initial[nodes] = histories.intern(GlobalHistory.EMPTY);
     }
 
     /** Sets the listener for all steps that a server can take. Some are reported more than once. */
@@ -99,18 +104,18 @@ public final class Explorer {
         int depth = 0;
         seen.add(fingerprint(initial));
         queue.add(initial());
-        int levelEnd = 1;
+        int depthEnd = 1;
         while (!queue.isEmpty() && seen.size() <= maxStates) {
-            if (explored == levelEnd) {
+            if (explored == depthEnd) {
                 depth++;
-                levelEnd = seen.size();
+                depthEnd = seen.size();
             }
-            Violation found = stepsFrom(queue.remove());
-            if (found != null) {
-                return result(false, depth + 1, start, found.what(), schedule(explored, found.step()));
+            Violation violation = stepsFrom(queue.remove());
+            if (violation != null) {
+                return result(false, depth + 1, start, violation.what(), schedule(explored, violation.step()));
             }
             explored++;
-            if ((explored & 0x3fff) == 0) {
+            if (explored % PROGRESS_INTERVAL == 0) {
                 progress.accept((long) seen.size(), transitions);
             }
         }
@@ -121,15 +126,16 @@ public final class Explorer {
             boolean exhausted, int depth, long start, @Nullable String violation, List<String> schedule) {
         double seconds = (System.nanoTime() - start) / 1e9;
         int localStates = local.states.size();
+        int localSteps = local.checkedSteps();
         return new Exploration(
-                exhausted, seen.size(), transitions, depth, localStates, local.size(), seconds, violation, schedule);
+                exhausted, seen.size(), transitions, depth, localStates, localSteps, seconds, violation, schedule);
     }
 
     /** Takes every step from a state; returns the first violation, or null. */
     private @Nullable Violation stepsFrom(int[] state) {
         for (int node = 0; node < nodes; node++) {
-            for (int at = nodes + 1; at < state.length; at++) {
-                for (int input : inputsAt(state, node, at)) {
+            for (int position = nodes + 1; position < state.length; position++) {
+                for (int input : inputsAt(state, node, position)) {
                     LocalStep step = local.step(state[node], input);
                     String violated = step.failure();
                     if (violated == null && step.next() >= 0) {
@@ -164,11 +170,11 @@ public final class Explorer {
     }
 
     private @Nullable String violatedOnPathTo(int state) {
-        int[] now = initial();
+        int[] current = initial();
         List<NodeState> run = new ArrayList<>();
         for (Step step : path(state)) {
-            now[step.node] = local.step(now[step.node], step.input).next();
-            run.add(local.states.get(now[step.node]));
+            current[step.node] = local.step(current[step.node], step.input).next();
+            run.add(local.states.get(current[step.node]));
         }
         return SafetyCheck.ofRun(setup, run);
     }
@@ -178,15 +184,15 @@ public final class Explorer {
     }
 
     /**
-     * A server's inputs for one position of the state array. A fact's position gives its state-changing messages, and
-     * the position just before the facts gives all local inputs.
+     * A server's inputs for one position of the state array. A fact's position gives the messages that change the
+     * server's state. The position of the restart count gives the other inputs: timeouts, proposals and restarts.
      */
-    private int[] inputsAt(int[] state, int node, int at) {
-        if (at > nodes + 1) {
-            ReceivableMessages.Reactions reactions = network.reactions(state[node], state[at]);
+    private int[] inputsAt(int[] state, int node, int position) {
+        if (position > nodes + 1) {
+            ReceivableMessages.Reactions reactions = network.reactions(state[node], state[position]);
             transitions += reactions.selfLoops.length;
-            if (!reactions.seen) {
-                reactions.seen = true;
+            if (!reactions.isReported) {
+                reactions.isReported = true;
                 inputListener.onInputs(explored, node, state[node], reactions.inputs);
                 inputListener.onInputs(explored, node, state[node], reactions.selfLoops);
             }
@@ -196,7 +202,7 @@ public final class Explorer {
         int[] inputs = {leads ? LocalSteps.PROPOSE : LocalSteps.START_ELECTION};
         if (leads && bounds.voters() > 0) {
             // A membership change is also a proposal, so no other proposals are needed.
-            inputs = local.changes(state[node]);
+            inputs = local.membershipInputs(state[node]);
         }
         if (state[nodes + 1] < bounds.maxRestarts()) {
             inputs = Arrays.copyOf(inputs, inputs.length + 1);
@@ -210,7 +216,7 @@ public final class Explorer {
     int[] successor(int[] state, int node, int input, int nodeAfter) {
         int before = state[node];
         state[node] = nodeAfter;
-        int[] facts = network.after(state, nodes + 2, nodes, node);
+        int[] facts = network.factsAfter(state, nodes + 2, nodes, node);
         int[] next = Arrays.copyOf(state, nodes + 2 + facts.length);
         state[node] = before;
         System.arraycopy(facts, 0, next, nodes + 2, facts.length);
@@ -223,7 +229,7 @@ public final class Explorer {
 
     private int historyAfter(int history, int nodeState) {
         GlobalHistory after = histories.get(history).after(local.states.get(nodeState));
-        return after == null ? -1 : histories.of(after);
+        return after == null ? -1 : histories.intern(after);
     }
 
     /**
@@ -231,7 +237,7 @@ public final class Explorer {
      * sum, in which the order of servers and facts does not matter.
      */
     private long fingerprint(int[] state) {
-        long least = Long.MAX_VALUE;
+        long minimum = Long.MAX_VALUE;
         for (int k = 0; k < renamings.size(); k++) {
             long sum =
                     SplitMix64.mix(histories.fingerprint(state[nodes], k)) + SplitMix64.mix(~(long) state[nodes + 1]);
@@ -241,9 +247,9 @@ public final class Explorer {
             for (int m = nodes + 2; m < state.length; m++) {
                 sum += 3 * network.facts.fingerprint(state[m], k);
             }
-            least = Math.min(least, SplitMix64.mix(sum));
+            minimum = Math.min(minimum, SplitMix64.mix(sum));
         }
-        return least;
+        return minimum;
     }
 
     // Counterexamples -------------------------------------------------------------------------------------------------
@@ -251,30 +257,30 @@ public final class Explorer {
     private void recordVisit(int number, int node, int input) {
         if (number >= parents.length) {
             parents = Arrays.copyOf(parents, 2 * parents.length);
-            causes = Arrays.copyOf(causes, 2 * causes.length);
+            incomingSteps = Arrays.copyOf(incomingSteps, 2 * incomingSteps.length);
         }
         parents[number] = explored;
-        causes[number] = (long) node << 32 | input;
+        incomingSteps[number] = (long) node << 32 | input;
     }
 
     /** The steps from the initial state to a state. */
     ArrayDeque<Step> path(int state) {
         ArrayDeque<Step> path = new ArrayDeque<>();
-        for (int at = state; at != 0; at = parents[at]) {
-            path.addFirst(new Step((int) (causes[at] >>> 32), (int) causes[at]));
+        for (int current = state; current != 0; current = parents[current]) {
+            path.addFirst(new Step((int) (incomingSteps[current] >>> 32), (int) incomingSteps[current]));
         }
         return path;
     }
 
     /** Describes the steps from the initial state to a state, followed by one more. */
     private List<String> schedule(int state, Step last) {
-        int[] now = initial();
+        int[] current = initial();
         Set<Message> sent = new HashSet<>();
         List<String> lines = new ArrayList<>();
         for (Step step : path(state)) {
             lines.add(describe(step, sent));
-            sent.addAll(local.sent(now[step.node], step.input));
-            now[step.node] = local.step(now[step.node], step.input).next();
+            sent.addAll(local.sent(current[step.node], step.input));
+            current[step.node] = local.step(current[step.node], step.input).next();
         }
         lines.add(describe(last, sent));
         return lines;

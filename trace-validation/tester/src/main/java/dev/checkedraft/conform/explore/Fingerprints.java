@@ -5,7 +5,9 @@ package dev.checkedraft.conform.explore;
  * fingerprint is below n*n / 3.7e19.
  */
 final class Fingerprints {
+    /** 0 marks an empty slot, so the fingerprint 0 is stored as 1. */
     private long[] table = new long[1 << 16];
+
     private int size = 0;
 
     int size() {

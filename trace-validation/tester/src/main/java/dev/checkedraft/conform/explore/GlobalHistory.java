@@ -12,28 +12,24 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * them, but states with different histories must not be merged.
  *
  * @param leaders the leader of each term that had one
- * @param committed all entries ever committed, by index, each with the term of the first server to know of it
+ * @param committed all entries ever committed, by index, each with the current term of the first server to commit it
  */
 record GlobalHistory(SortedMap<Long, String> leaders, List<Committed> committed) {
     record Committed(Entry entry, long term) {}
 
     static final GlobalHistory EMPTY = new GlobalHistory(new TreeMap<>(), List.of());
 
-    /**
-     * The history after a server reached a state.
-     *
-     * @return null if the term already had a different leader, which violates Election Safety
-     */
+    /** The history after a server reached a state; null if its term now has two leaders (Election Safety). */
     @Nullable
     GlobalHistory after(NodeState state) {
         SortedMap<Long, String> ledBy = new TreeMap<>(leaders);
         if (state.isLeader() && !state.id().equals(ledBy.computeIfAbsent(state.currentTerm(), term -> state.id()))) {
             return null;
         }
-        List<Committed> all = new ArrayList<>(committed);
-        while (all.size() < state.commitIndex()) {
-            all.add(new Committed(state.log().get(all.size()), state.currentTerm()));
+        List<Committed> newCommitted = new ArrayList<>(committed);
+        while (newCommitted.size() < state.commitIndex()) {
+            newCommitted.add(new Committed(state.log().get(newCommitted.size()), state.currentTerm()));
         }
-        return new GlobalHistory(ledBy, all);
+        return new GlobalHistory(ledBy, newCommitted);
     }
 }

@@ -42,7 +42,7 @@ sealed interface HistoryFact {
 
         @Override
         public HistoryFact renamed(Renaming names) {
-            return new RequestedVotes(term, names.of(from), lastLogIndex, lastLogTerm);
+            return new RequestedVotes(term, names.rename(from), lastLogIndex, lastLogTerm);
         }
     }
 
@@ -55,7 +55,7 @@ sealed interface HistoryFact {
 
         @Override
         public HistoryFact renamed(Renaming names) {
-            return new Voted(term, names.of(from), names.of(to), granted);
+            return new Voted(term, names.rename(from), names.rename(to), granted);
         }
     }
 
@@ -81,7 +81,7 @@ sealed interface HistoryFact {
 
         @Override
         public HistoryFact renamed(Renaming names) {
-            return new Leadership(term, names.of(from), names.ofLog(log), commitIndex);
+            return new Leadership(term, names.rename(from), names.renameLog(log), commitIndex);
         }
 
         @Override
@@ -91,9 +91,9 @@ sealed interface HistoryFact {
 
         @Override
         public HistoryFact join(HistoryFact other) {
-            Leadership led = (Leadership) other;
-            List<Entry> longer = led.log.size() > log.size() ? led.log : log;
-            return new Leadership(term, from, longer, Math.max(commitIndex, led.commitIndex));
+            Leadership that = (Leadership) other;
+            List<Entry> longer = that.log.size() > log.size() ? that.log : log;
+            return new Leadership(term, from, longer, Math.max(commitIndex, that.commitIndex));
         }
     }
 
@@ -114,7 +114,7 @@ sealed interface HistoryFact {
 
         @Override
         public HistoryFact renamed(Renaming names) {
-            return new AppendResponses(term, names.of(from), names.of(to), success, indexes);
+            return new AppendResponses(term, names.rename(from), names.rename(to), success, indexes);
         }
 
         @Override

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /**
- * Assigns consecutive numbers to distinct values, and stores a fingerprint of each value under every renaming of
- * servers.
+ * Assigns consecutive IDs to distinct values, so that the {@link Explorer} can store states as ints. For symmetry
+ * reduction, it also stores a fingerprint of each value under every {@link Renaming} of the servers.
  */
 @SuppressWarnings("ExtendsObject") // not redundant: for the Checker Framework, it makes T non-null
 final class Interner<T extends Object> {
     private final List<Renaming> renamings;
     private final BiFunction<Renaming, T, T> rename;
-    private final Map<T, Integer> numbers = new HashMap<>();
+    private final Map<T, Integer> ids = new HashMap<>();
     private final List<T> values = new ArrayList<>();
     private long[] fingerprints = new long[1024];
 
@@ -25,44 +25,42 @@ final class Interner<T extends Object> {
         this.rename = rename;
     }
 
-    int of(T value) {
-        Integer known = numbers.get(value);
-        if (known != null) {
-            return known;
+    int intern(T value) {
+        Integer existing = ids.get(value);
+        if (existing != null) {
+            return existing;
         }
-        int number = values.size();
-        numbers.put(value, number);
+        int id = values.size();
+        ids.put(value, id);
         values.add(value);
-        int from = number * renamings.size();
-        if (from + renamings.size() > fingerprints.length) {
+        int offset = id * renamings.size();
+        if (offset + renamings.size() > fingerprints.length) {
             fingerprints = Arrays.copyOf(fingerprints, 2 * fingerprints.length + renamings.size());
         }
         for (int k = 0; k < renamings.size(); k++) {
-            fingerprints[from + k] =
+            fingerprints[offset + k] =
                     fingerprint(rename.apply(renamings.get(k), value).toString());
         }
-        return number;
+        return id;
     }
 
     boolean has(T value) {
-        return numbers.containsKey(value);
+        return ids.containsKey(value);
     }
 
-    T get(int number) {
-        return values.get(number);
+    T get(int id) {
+        return values.get(id);
     }
 
     int size() {
         return values.size();
     }
 
-    long fingerprint(int number, int renaming) {
-        return fingerprints[number * renamings.size() + renaming];
+    long fingerprint(int id, int renaming) {
+        return fingerprints[id * renamings.size() + renaming];
     }
 
-    /**
-     * A 64-bit hash of a text: FNV-1a, finished with SplitMix64. Records print all their components in a fixed order.
-     */
+    /** FNV-1a, finished with SplitMix64. The text identifies a value, since records print all their components. */
     private static long fingerprint(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int k = 0; k < text.length(); k++) {

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The memoized transition function of a single server, over interned states and messages. The core is deterministic, so
+ * The memoized transition function of a single server. Its states and inputs are ints. The core is deterministic, so
  * each pair of state and input is executed only once. It is also checked against the spec only once, because a spec
  * action touches only one server's variables and messages.
  *
@@ -33,15 +33,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * consulted only once.
  */
 final class LocalSteps {
-    /** The inputs that are not messages. Message m is input {@code FIRST_MESSAGE + m}. */
+    /** The codes of the inputs that are not messages. The message with ID m has the code {@code FIRST_MESSAGE + m}. */
     static final int START_ELECTION = 0;
 
     static final int PROPOSE = 1;
     static final int RESTART = 2;
 
-    /**
-     * Input {@code CHANGE_VOTERS + set} requests a set of voters, in which bit k represents the server with index k.
-     */
+    /** Input {@code CHANGE_VOTERS + set} requests a non-empty set of voters, with bit k for the server at index k. */
     static final int CHANGE_VOTERS = 2;
 
     static final int FIRST_MESSAGE = CHANGE_VOTERS + (1 << 5);
@@ -54,12 +52,12 @@ final class LocalSteps {
     /**
      * A server's step for an input.
      *
-     * @param next the number of its next state; -1 if that is out of bounds
-     * @param failure what is wrong with the step; null if nothing
+     * @param next the ID of its next state; -1 if that state is out of bounds, or the step is wrong
+     * @param failure what is wrong with the step; null if it is correct
      */
     record LocalStep(int next, @Nullable String failure) {}
 
-    /** The core's step, with the server after it; null if the core failed. */
+    /** The outcome of executing the core. If it threw, {@code after} is null and {@code error} says why. */
     private record CoreStep(@Nullable RaftNode after, Ready ready, String error) {}
 
     private static final Ready RESTARTED = new Ready(Action.RESTART, null, null, List.of(), 1, List.of());
@@ -70,32 +68,32 @@ final class LocalSteps {
     final Interner<NodeState> states;
     final Interner<Message> messages;
 
-    /** For each state, one server per term offset. */
+    /** For each state ID, a server in that state for each of the {@link #TERM_SHIFTS}. */
     private final List<List<RaftNode>> nodes = new ArrayList<>();
 
-    /** For each state, the sets of voters that the core accepts there. */
-    private final Map<Integer, int[]> changes = new HashMap<>();
+    /** A cache for {@link #membershipInputs}. */
+    private final Map<Integer, int[]> membershipInputsByState = new HashMap<>();
 
     private final PairTable<LocalStep> cache = new PairTable<>();
-    private int checked = 0;
+    private int checkedSteps = 0;
 
     LocalSteps(Bounds bounds, List<Renaming> renamings, StepCheck check) {
         this.bounds = bounds;
         this.renamings = renamings;
         this.check = check;
-        this.states = new Interner<>(renamings, Renaming::of);
-        this.messages = new Interner<>(renamings, Renaming::of);
+        this.states = new Interner<>(renamings, Renaming::rename);
+        this.messages = new Interner<>(renamings, Renaming::rename);
     }
 
     /** The number of distinct steps taken, up to renaming of servers and shifts of terms. */
-    int size() {
-        return checked;
+    int checkedSteps() {
+        return checkedSteps;
     }
 
     /** The initial state of the server with this index. A shifted server has seen that many terms without a leader. */
     int initial(int node) {
         Setup setup = bounds.setup();
-        return state(IntStream.of(TERM_SHIFTS)
+        return internState(IntStream.of(TERM_SHIFTS)
                 .mapToObj(shift -> RaftNode.restart(
                         setup.config(node + 1), setup.from(shift, 0).durableState()))
                 .toList());
@@ -103,7 +101,7 @@ final class LocalSteps {
 
     /** The input in which a message arrives. */
     int input(Message message) {
-        return FIRST_MESSAGE + messages.of(message);
+        return FIRST_MESSAGE + messages.intern(message);
     }
 
     /** The message that arrives in an input; null if there is none. */
@@ -113,20 +111,20 @@ final class LocalSteps {
     }
 
     /** The single-voter membership changes that the leader accepts in this state. It may reject any of them. */
-    int[] changes(int state) {
-        return changes.computeIfAbsent(
+    int[] membershipInputs(int state) {
+        return membershipInputsByState.computeIfAbsent(
                 state,
-                at -> IntStream.range(CHANGE_VOTERS + 1, CHANGE_VOTERS + (1 << bounds.nodes()))
-                        .filter(input -> isAccepted(nodes.get(at).get(0), input))
+                key -> IntStream.range(CHANGE_VOTERS + 1, CHANGE_VOTERS + (1 << bounds.nodes()))
+                        .filter(input -> isAccepted(nodes.get(key).get(0), input))
                         .toArray());
     }
 
     private boolean isAccepted(RaftNode leader, int input) {
-        Voters now = leader.voters();
+        Voters current = leader.voters();
         Voters target = Voters.of(voters(input));
         try {
-            return !now.equals(target)
-                    && now.next(voters(input)).equals(target)
+            return !current.equals(target)
+                    && current.next(voters(input)).equals(target)
                     && Reconfiguration.changeVoters(leader.copy(), target).action() != null;
         } catch (InvalidInputException e) {
             return false;
@@ -141,19 +139,19 @@ final class LocalSteps {
                 .toList();
     }
 
-    private int renamed(int input, Renaming names) {
+    private int renameInput(int input, Renaming names) {
         if (input <= CHANGE_VOTERS) {
             return input;
         }
         int set = 0;
         for (String voter : voters(input)) {
-            set |= 1 << bounds.servers().indexOf(names.of(voter));
+            set |= 1 << bounds.servers().indexOf(names.rename(voter));
         }
         return CHANGE_VOTERS + set;
     }
 
-    private int state(List<RaftNode> shifted) {
-        int number = states.of(NodeState.of(shifted.get(0)));
+    private int internState(List<RaftNode> shifted) {
+        int number = states.intern(NodeState.of(shifted.get(0)));
         if (number == nodes.size()) {
             nodes.add(shifted);
         }
@@ -173,7 +171,6 @@ final class LocalSteps {
         }
     }
 
-    /** Describes an input of a server. */
     String describe(String server, int input) {
         return switch (input) {
             case START_ELECTION -> server + " StartElection";
@@ -188,24 +185,24 @@ final class LocalSteps {
 
     /** Takes a step under all renamings. If the results differ, the step is wrong under all of them. */
     private LocalStep take(int state, int input) {
-        checked++;
+        checkedSteps++;
         NodeState before = states.get(state);
         Message message = message(input);
         CoreStep coreStep = run(nodes.get(state).get(0), input, message);
-        String failure = failure(nodes.get(state).get(0), input, coreStep);
+        String failure = checkStep(nodes.get(state).get(0), input, coreStep);
         Map<List<Integer>, LocalStep> steps = new LinkedHashMap<>();
         for (Renaming names : renamings) {
-            int renamed = states.of(names.of(before));
-            int otherInput = message == null ? renamed(input, names) : input(names.of(message));
+            int renamed = states.intern(names.rename(before));
+            int otherInput = message == null ? renameInput(input, names) : input(names.rename(message));
             if (!steps.containsKey(List.of(renamed, otherInput))) {
                 LocalStep step = repeat(renamed, otherInput, coreStep, names, failure);
                 failure = step.failure();
                 steps.put(List.of(renamed, otherInput), step);
             }
         }
-        String wrong = failure;
-        if (wrong != null) {
-            steps.replaceAll((key, step) -> new LocalStep(-1, wrong));
+        String finalFailure = failure;
+        if (finalFailure != null) {
+            steps.replaceAll((key, step) -> new LocalStep(-1, finalFailure));
         }
         steps.forEach((key, step) -> cache.put(key.get(0), key.get(1), step));
         return steps.values().iterator().next(); // the identity comes first
@@ -218,7 +215,7 @@ final class LocalSteps {
         for (int k = 0; k < TERM_SHIFTS.length; k++) {
             int shift = TERM_SHIFTS[k];
             Renaming onlyTerms = renamings.get(0).shifted(shift);
-            CoreStep other = run(nodes.get(state).get(k), input, message == null ? null : onlyTerms.of(message));
+            CoreStep other = run(nodes.get(state).get(k), input, message == null ? null : onlyTerms.rename(message));
             if (failure == null && !isEquivalent(coreStep, other, names.shifted(shift))) {
                 String change = shift == 0
                         ? "renamed from " + names.servers() + " to " + names.renamed()
@@ -232,7 +229,7 @@ final class LocalSteps {
             after.add(next);
         }
         boolean outOfBounds = failure != null || isOutOfBounds(after.get(0));
-        return new LocalStep(outOfBounds ? -1 : state(after), failure);
+        return new LocalStep(outOfBounds ? -1 : internState(after), failure);
     }
 
     /** The messages that a server sends in a valid step, and the heartbeats that it can send after it. */
@@ -252,18 +249,18 @@ final class LocalSteps {
             return after == otherAfter;
         }
         Set<Message> sent = new HashSet<>();
-        one.ready().messages().forEach(message -> sent.add(names.of(message)));
-        return names.of(NodeState.of(after)).equals(NodeState.of(otherAfter))
+        one.ready().messages().forEach(message -> sent.add(names.rename(message)));
+        return names.rename(NodeState.of(after)).equals(NodeState.of(otherAfter))
                 && sent.equals(new HashSet<>(other.ready().messages()));
     }
 
     private boolean isOutOfBounds(RaftNode node) {
         return node.currentTerm() > bounds.maxTerm()
                 || node.log().size() > bounds.maxLog()
-                || (bounds.voters() > 0 && changes(node.log()) > Bounds.MAX_CHANGES);
+                || (bounds.voters() > 0 && countChanges(node.log()) > Bounds.MAX_CHANGES);
     }
 
-    private static long changes(List<Entry> log) {
+    private static long countChanges(List<Entry> log) {
         return log.stream().filter(entry -> entry.voters() != null).count();
     }
 
@@ -291,8 +288,8 @@ final class LocalSteps {
         }
     }
 
-    /** Describes what is wrong with a step; null if nothing is, or if it exceeds the bounds. */
-    private @Nullable String failure(RaftNode before, int input, CoreStep coreStep) {
+    /** Describes what is wrong with a step; null if it is correct, or exceeds the bounds. */
+    private @Nullable String checkStep(RaftNode before, int input, CoreStep coreStep) {
         RaftNode after = coreStep.after();
         if (after == null) {
             // The core must handle every input from a correct cluster, without failing or refusing it.
@@ -320,18 +317,18 @@ final class LocalSteps {
         }
         if (failure == null && !states.has(NodeState.of(after))) {
             failure = check.missingAction(after);
-            return failure == null ? stateFailure(after) : failure;
+            return failure == null ? checkNewState(after) : failure;
         }
         return failure;
     }
 
     /** Checks the actions that leave a new state unchanged: heartbeats and rejections of invalid inputs. */
-    private @Nullable String stateFailure(RaftNode node) {
+    private @Nullable String checkNewState(RaftNode node) {
         try {
             String failure = node.isLeader()
                     ? check.mismatch(node, null, null, node, node.copy().sendHeartbeats())
                     : null;
-            return failure == null ? rejectionFailure(node) : failure;
+            return failure == null ? checkRejections(node) : failure;
         } catch (NotEvaluated e) {
             throw e;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
@@ -339,10 +336,8 @@ final class LocalSteps {
         }
     }
 
-    /**
-     * Checks that invalid inputs are rejected without any effect: until the next timeout, two copies must behave alike.
-     */
-    private static @Nullable String rejectionFailure(RaftNode node) {
+    /** Invalid inputs must be rejected without effect: until a timer fires, an untouched copy must behave alike. */
+    private static @Nullable String checkRejections(RaftNode node) {
         RaftNode tested = node.copy();
         tested.tick(); // so that a reset of its clock would show
         RaftNode control = tested.copy();

@@ -20,9 +20,9 @@ final class PairTable<T extends Object> {
     /** The value for a pair. The function may use this table. */
     @SuppressWarnings("unchecked") // only values of T are stored
     T computeIfAbsent(int first, int second, PairFunction<T> function) {
-        Object known = values[slot(key(first, second))];
-        if (known != null) {
-            return (T) known;
+        Object cached = values[slot(key(first, second))];
+        if (cached != null) {
+            return (T) cached;
         }
         T value = function.apply(first, second);
         put(first, second, value);

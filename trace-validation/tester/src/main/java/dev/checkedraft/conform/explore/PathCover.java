@@ -26,8 +26,9 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Generates schedules that cover every single-server transition within given bounds, up to symmetry. The transitions
- * come from exhaustive exploration, so they include every message that a correct server could receive.
+ * Generates schedules for {@code raft conform --cover} that cover every single-server transition within given bounds,
+ * up to symmetry. The transitions come from the {@link Explorer}, so they include every message that a correct server
+ * could receive.
  */
 public final class PathCover {
     /** A step of a test schedule: a decision, or the arrival of a message with this content. */
@@ -43,7 +44,7 @@ public final class PathCover {
     }
 
     /** A server's transition, with a cluster state in which it is enabled. */
-    private record Edge(int at, int node, int state, int input) {}
+    private record Edge(int clusterState, int node, int state, int input) {}
 
     private final Bounds bounds;
     private final Explorer explorer;
@@ -59,24 +60,20 @@ public final class PathCover {
     private PathCover(Bounds bounds) {
         this.bounds = bounds;
         this.renamings = Renaming.all(bounds.servers());
-        this.specStates = new Interner<>(renamings, Renaming::of);
+        this.specStates = new Interner<>(renamings, Renaming::rename);
         this.explorer = new Explorer(bounds);
         this.local = explorer.local;
     }
 
-    /**
-     * Generates the schedules.
-     *
-     * @throws IllegalStateException if a step of the exploration is wrong
-     */
+    /** @throws IllegalStateException if the exploration finds a violation */
     public static Paths of(Bounds bounds) {
         PathCover cover = new PathCover(bounds);
         cover.explorer.listen(cover::addEdges);
-        Exploration found = cover.explorer.run(Long.MAX_VALUE, (states, transitions) -> {});
-        if (found.violation() != null) {
-            throw new IllegalStateException(found.violation());
+        Exploration exploration = cover.explorer.run(Long.MAX_VALUE, (states, transitions) -> {});
+        if (exploration.violation() != null) {
+            throw new IllegalStateException(exploration.violation());
         }
-        return new Paths(bounds.nodes(), found.states(), cover.edges.size(), cover.paths());
+        return new Paths(bounds.nodes(), exploration.states(), cover.edges.size(), cover.paths());
     }
 
     /**
@@ -95,11 +92,11 @@ public final class PathCover {
 
     // Path construction -----------------------------------------------------------------------------------------------
 
-    private void addEdges(int at, int node, int state, int[] inputs) {
+    private void addEdges(int clusterState, int node, int state, int[] inputs) {
         for (int input : inputs) {
             // The next state is -1 if it is out of bounds.
             if (local.step(state, input).next() >= 0) {
-                edges.putIfAbsent(key(state, input), new Edge(at, node, state, input));
+                edges.putIfAbsent(key(state, input), new Edge(clusterState, node, state, input));
             }
         }
     }
@@ -109,16 +106,16 @@ public final class PathCover {
      * spec does not have.
      */
     private long key(int state, int input) {
-        int specState = specStates.of(local.states.get(state).withoutNextIndex());
-        long least = Long.MAX_VALUE;
+        int specState = specStates.intern(local.states.get(state).withoutNextIndex());
+        long minimum = Long.MAX_VALUE;
         for (int k = 0; k < renamings.size(); k++) {
             long message = input < LocalSteps.FIRST_MESSAGE
                     ? input
                     : local.messages.fingerprint(input - LocalSteps.FIRST_MESSAGE, k);
-            least = Math.min(
-                    least, SplitMix64.mix(specStates.fingerprint(specState, k) + 31 * SplitMix64.mix(message)));
+            minimum = Math.min(
+                    minimum, SplitMix64.mix(specStates.fingerprint(specState, k) + 31 * SplitMix64.mix(message)));
         }
-        return least;
+        return minimum;
     }
 
     /** Starts with the deepest steps, since the paths to them cover many others. */
@@ -134,7 +131,10 @@ public final class PathCover {
         return paths;
     }
 
-    /** A state on a path and its outgoing step, preceded by self-loops: sends, then requests, then responses. */
+    /**
+     * A state on a path and its outgoing step. Before that step, the leader's {@code sends} happen, and then the {@code
+     * requests} and {@code responses} arrive. None of these changes a server's state.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Waypoint(int[] state, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
 
@@ -146,36 +146,36 @@ public final class PathCover {
         private final Map<Message, Integer> sent = new HashMap<>();
 
         Path(Edge last) {
-            Deque<Step> steps = explorer.path(last.at());
+            Deque<Step> steps = explorer.path(last.clusterState());
             steps.add(new Step(last.node(), last.input()));
-            int[] now = explorer.initial();
+            int[] current = explorer.initial();
             for (Step step : steps) {
-                waypoints.add(
-                        new Waypoint(now, step, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>()));
-                int before = now[step.node()];
+                waypoints.add(new Waypoint(
+                        current, step, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>()));
+                int before = current[step.node()];
                 int next = local.step(before, step.input()).next();
                 covered.add(key(before, step.input()));
                 recordSent(before, step.input(), waypoints.size());
-                now = next == before ? now : explorer.successor(now, step.node(), step.input(), next);
+                current = next == before ? current : explorer.successor(current, step.node(), step.input(), next);
             }
         }
 
-        /** Records that the messages of a server's step exist from state {@code k} on, except for AppendEntries. */
-        private void recordSent(int state, int input, int k) {
+        /** Records that a step's messages exist from this position on. AppendEntries get explicit sends instead. */
+        private void recordSent(int state, int input, int position) {
             for (Message message : local.sent(state, input)) {
                 if (!(message instanceof AppendEntries)) {
-                    sent.merge(message, k, Math::min);
+                    sent.merge(message, position, Math::min);
                 }
             }
         }
 
         List<Move> moves() {
-            for (int k = 0; k < waypoints.size(); k++) {
-                Message message = local.message(waypoints.get(k).step.input());
+            for (int position = 0; position < waypoints.size(); position++) {
+                Message message = local.message(waypoints.get(position).step.input());
                 if (message != null) {
-                    ensureSent(message, k);
+                    ensureSent(message, position);
                 }
-                addSelfLoops(k);
+                addSelfLoops(position);
             }
             List<Move> moves = new ArrayList<>();
             for (Waypoint waypoint : waypoints) {
@@ -194,37 +194,37 @@ public final class PathCover {
             return moves;
         }
 
-        /** Adds steps that change nothing and are not covered yet. */
-        private void addSelfLoops(int k) {
-            int[] state = waypoints.get(k).state;
+        /** Adds the deliveries at this position that change no state and are not covered yet. */
+        private void addSelfLoops(int position) {
+            int[] state = waypoints.get(position).state;
             for (int node = 0; node < bounds.nodes(); node++) {
-                for (int at = bounds.nodes() + 2; at < state.length; at++) {
-                    for (int input : explorer.network.reactions(state[node], state[at]).selfLoops) {
+                for (int slot = bounds.nodes() + 2; slot < state.length; slot++) {
+                    for (int input : explorer.network.reactions(state[node], state[slot]).selfLoops) {
                         if (covered.add(key(state[node], input))) {
-                            deliver(message(input), k);
+                            deliver(message(input), position);
                         }
                     }
                 }
             }
         }
 
-        private void deliver(Message message, int k) {
-            ensureSent(message, k);
+        private void deliver(Message message, int position) {
+            ensureSent(message, position);
             if (isRequest(message)) {
-                waypoints.get(k).requests.add(message);
-                recordSent(stateOf(message.to(), k), local.input(message), k);
+                waypoints.get(position).requests.add(message);
+                recordSent(stateOf(message.to(), position), local.input(message), position);
             } else {
-                waypoints.get(k).responses.add(message);
+                waypoints.get(position).responses.add(message);
             }
         }
 
-        /** Ensures that a message has been sent before step {@code k}. */
-        private void ensureSent(Message message, int k) {
-            Integer known = sent.get(message);
-            if (known != null && known <= k) {
+        /** Ensures that a message has been sent before the step at this position. */
+        private void ensureSent(Message message, int position) {
+            Integer firstSent = sent.get(message);
+            if (firstSent != null && firstSent <= position) {
                 return;
             }
-            for (int earlier = k; earlier >= 0; earlier--) {
+            for (int earlier = position; earlier >= 0; earlier--) {
                 if (message instanceof AppendEntries m && couldSend(m, earlier)) {
                     int from = NodeIds.number(m.from());
                     int to = NodeIds.number(m.to());
@@ -242,8 +242,8 @@ public final class PathCover {
             throw new IllegalStateException("internal error: no reachable state sends the message " + message);
         }
 
-        private boolean couldSend(AppendEntries m, int k) {
-            NodeState leader = local.states.get(stateOf(m.from(), k));
+        private boolean couldSend(AppendEntries m, int position) {
+            NodeState leader = local.states.get(stateOf(m.from(), position));
             int prev = (int) m.prevLogIndex();
             List<Entry> log = leader.log();
             return leader.isLeader()
@@ -253,12 +253,12 @@ public final class PathCover {
                     && log.subList(prev, prev + m.entries().size()).equals(m.entries());
         }
 
-        /** A request to which a server gives this response in that state without changing it; null if there is none. */
-        private @Nullable Message requestFor(Message response, int k) {
-            int[] state = waypoints.get(k).state;
-            int responder = stateOf(response.from(), k);
-            for (int at = bounds.nodes() + 2; at < state.length; at++) {
-                for (Message request : explorer.network.facts.get(state[at]).messagesTo(response.from())) {
+        /** A request that elicits this response at this position without a state change; null if there is none. */
+        private @Nullable Message requestFor(Message response, int position) {
+            int[] state = waypoints.get(position).state;
+            int responder = stateOf(response.from(), position);
+            for (int slot = bounds.nodes() + 2; slot < state.length; slot++) {
+                for (Message request : explorer.network.facts.get(state[slot]).messagesTo(response.from())) {
                     int input = local.input(request);
                     if (request.kind().handledBy().sends() == response.kind()
                             && request.from().equals(response.to())
@@ -271,8 +271,8 @@ public final class PathCover {
             return null;
         }
 
-        private int stateOf(String server, int k) {
-            return waypoints.get(k).state[NodeIds.number(server) - 1];
+        private int stateOf(String server, int position) {
+            return waypoints.get(position).state[NodeIds.number(server) - 1];
         }
 
         private Message message(int input) {

@@ -38,8 +38,8 @@ final class ReceivableMessages {
         /** The messages that correctly leave the server's state unchanged. Must not be modified. */
         final int[] selfLoops;
 
-        /** Whether they have already been reported for some state of the cluster. */
-        boolean seen = false;
+        /** Whether the explorer has already passed these reactions to its listener. */
+        boolean isReported = false;
 
         Reactions(int[] inputs, int[] selfLoops) {
             this.inputs = inputs;
@@ -49,16 +49,18 @@ final class ReceivableMessages {
 
     private final LocalSteps local;
     final Interner<HistoryFact> facts;
-    private final Map<Object, Integer> keyNumbers = new HashMap<>();
-    private int[] keys = new int[1 << 10];
-    private final PairTable<int[]> replies = new PairTable<>();
-    private final Map<Integer, int[]> own = new HashMap<>();
-    private final PairTable<Integer> joined = new PairTable<>();
+    private final Map<Object, Integer> keyIds = new HashMap<>();
+    private int[] keyIdByFact = new int[1 << 10];
+    private final PairTable<int[]> replyFactsCache = new PairTable<>();
+    private final Map<Integer, int[]> ownFactsByState = new HashMap<>();
+    private final PairTable<Integer> joinedFacts = new PairTable<>();
     private final PairTable<Reactions> reactions = new PairTable<>();
 
+    /** The facts that {@link #factsAfter} is building, in the first {@link #length} positions. */
     private int[] buffer = new int[64];
+
     private int length = 0;
-    private boolean[] fresh = new boolean[64];
+    private boolean[] isChanged = new boolean[64];
 
     ReceivableMessages(LocalSteps local, List<Renaming> renamings) {
         this.local = local;
@@ -90,28 +92,28 @@ final class ReceivableMessages {
      * Updates the facts after a server's step.
      *
      * @param state the state array, with the servers' states first and the facts so far last
-     * @param from the index of the first fact
-     * @param changed the server
-     * @return the facts, in ascending order
+     * @param firstFact the index of the first fact
+     * @param changedNode the index of the server that took the step
+     * @return the fact IDs, in ascending order
      */
-    int[] after(int[] state, int from, int nodes, int changed) {
-        length = state.length - from;
+    int[] factsAfter(int[] state, int firstFact, int nodes, int changedNode) {
+        length = state.length - firstFact;
         if (buffer.length < length) {
             buffer = new int[2 * length];
-            fresh = new boolean[2 * length];
+            isChanged = new boolean[2 * length];
         }
-        System.arraycopy(state, from, buffer, 0, length);
-        Arrays.fill(fresh, 0, length, false);
-        for (int fact : own.computeIfAbsent(state[changed], this::ownFacts)) {
+        System.arraycopy(state, firstFact, buffer, 0, length);
+        Arrays.fill(isChanged, 0, length, false);
+        for (int fact : ownFactsByState.computeIfAbsent(state[changedNode], this::ownFacts)) {
             add(fact);
         }
-        int requests = length;
-        for (int k = 0; k < requests; k++) {
+        int requestCount = length;
+        for (int k = 0; k < requestCount; k++) {
             int fact = buffer[k];
-            boolean isFresh = fresh[k];
+            boolean isNewOrChanged = isChanged[k];
             for (int node = 0; node < nodes; node++) {
-                if (node == changed || isFresh) {
-                    for (int reply : replies.computeIfAbsent(state[node], fact, this::replyFacts)) {
+                if (node == changedNode || isNewOrChanged) {
+                    for (int reply : replyFactsCache.computeIfAbsent(state[node], fact, this::replyFacts)) {
                         add(reply);
                     }
                 }
@@ -123,89 +125,92 @@ final class ReceivableMessages {
     }
 
     private void add(int fact) {
-        int key = keys[fact];
+        int key = keyIdByFact[fact];
         for (int k = 0; k < length; k++) {
-            if (keys[buffer[k]] == key) {
-                int both = buffer[k] == fact ? fact : joined.computeIfAbsent(buffer[k], fact, this::join);
-                fresh[k] |= both != buffer[k];
+            if (keyIdByFact[buffer[k]] == key) {
+                int both = buffer[k] == fact ? fact : joinedFacts.computeIfAbsent(buffer[k], fact, this::join);
+                isChanged[k] |= both != buffer[k];
                 buffer[k] = both;
                 return;
             }
         }
         if (length == buffer.length) {
             buffer = Arrays.copyOf(buffer, 2 * length);
-            fresh = Arrays.copyOf(fresh, 2 * length);
+            isChanged = Arrays.copyOf(isChanged, 2 * length);
         }
-        fresh[length] = true;
+        isChanged[length] = true;
         buffer[length++] = fact;
     }
 
     private int join(int one, int other) {
-        return number(facts.get(one).join(facts.get(other)));
+        return intern(facts.get(one).join(facts.get(other)));
     }
 
-    private int number(HistoryFact fact) {
-        int number = facts.of(fact);
-        if (number >= keys.length) {
-            keys = Arrays.copyOf(keys, 2 * keys.length);
+    private int intern(HistoryFact fact) {
+        int id = facts.intern(fact);
+        if (id >= keyIdByFact.length) {
+            keyIdByFact = Arrays.copyOf(keyIdByFact, 2 * keyIdByFact.length);
         }
-        keys[number] = keyNumbers.computeIfAbsent(fact.key(), key -> keyNumbers.size());
-        return number;
+        keyIdByFact[id] = keyIds.computeIfAbsent(fact.key(), key -> keyIds.size());
+        return id;
     }
 
     // Deriving facts --------------------------------------------------------------------------------------------------
 
     /** The facts that follow from a server's state alone. */
     private int[] ownFacts(int state) {
-        return factsOf(local.states.get(state)).mapToInt(this::number).toArray();
+        return factsOf(local.states.get(state)).mapToInt(this::intern).toArray();
     }
 
-    private static Stream<HistoryFact> factsOf(NodeState s) {
-        String vote = s.votedFor();
-        if (vote != null && !vote.equals(s.id())) {
-            return Stream.of(new Voted(s.currentTerm(), s.id(), vote, true));
+    private static Stream<HistoryFact> factsOf(NodeState node) {
+        String vote = node.votedFor();
+        if (vote != null && !vote.equals(node.id())) {
+            return Stream.of(new Voted(node.currentTerm(), node.id(), vote, true));
         }
-        if (s.isCandidate()) {
+        if (node.isCandidate()) {
             // A candidate's log does not change, so it is the one in the request.
-            return Stream.of(requestedVotes(s, s.log().size()));
+            return Stream.of(requestedVotes(node, node.log().size()));
         }
-        return s.isLeader() ? leaderFacts(s) : Stream.empty();
+        return node.isLeader() ? leaderFacts(node) : Stream.empty();
     }
 
     /** Includes the vote requests, because a sole voter sends them but becomes leader in the same step. */
-    private static Stream<HistoryFact> leaderFacts(NodeState s) {
-        HistoryFact led = new Leadership(s.currentTerm(), s.id(), s.log(), s.commitIndex());
-        int before = 0;
-        while (before < s.log().size() && s.log().get(before).term() < s.currentTerm()) {
-            before++;
+    private static Stream<HistoryFact> leaderFacts(NodeState node) {
+        HistoryFact leadership = new Leadership(node.currentTerm(), node.id(), node.log(), node.commitIndex());
+        int lastIndex = 0;
+        while (lastIndex < node.log().size() && node.log().get(lastIndex).term() < node.currentTerm()) {
+            lastIndex++;
         }
-        return Stream.of(requestedVotes(s, before), led);
+        return Stream.of(requestedVotes(node, lastIndex), leadership);
     }
 
-    private static HistoryFact requestedVotes(NodeState s, int lastIndex) {
-        return new RequestedVotes(s.currentTerm(), s.id(), lastIndex, termAt(s.log(), lastIndex));
+    private static HistoryFact requestedVotes(NodeState node, int lastIndex) {
+        return new RequestedVotes(node.currentTerm(), node.id(), lastIndex, termAt(node.log(), lastIndex));
     }
 
     /** The facts about replies that follow from a server's state and a request. */
     private int[] replyFacts(int state, int request) {
         return repliesOf(local.states.get(state), facts.get(request))
-                .mapToInt(this::number)
+                .mapToInt(this::intern)
                 .toArray();
     }
 
-    private static Stream<? extends HistoryFact> repliesOf(NodeState s, HistoryFact request) {
-        if (request instanceof RequestedVotes m && !m.from().equals(s.id()) && m.term() <= s.currentTerm()) {
-            return isRejected(s, m) ? Stream.of(new Voted(s.currentTerm(), s.id(), m.from(), false)) : Stream.empty();
+    private static Stream<? extends HistoryFact> repliesOf(NodeState node, HistoryFact request) {
+        if (request instanceof RequestedVotes m && !m.from().equals(node.id()) && m.term() <= node.currentTerm()) {
+            return isRejected(node, m)
+                    ? Stream.of(new Voted(node.currentTerm(), node.id(), m.from(), false))
+                    : Stream.empty();
         }
-        if (request instanceof Leadership m && !m.from().equals(s.id()) && m.term() <= s.currentTerm()) {
-            boolean old = m.term() < s.currentTerm();
-            if (!old && s.isCandidate()) {
+        if (request instanceof Leadership m && !m.from().equals(node.id()) && m.term() <= node.currentTerm()) {
+            boolean isStale = m.term() < node.currentTerm();
+            if (!isStale && node.isCandidate()) {
                 return Stream.empty(); // it becomes a follower first
             }
             SortedSet<Long> acknowledged = new TreeSet<>();
             SortedSet<Long> rejected = new TreeSet<>();
             for (long prev = m.log().size(); prev >= 0; prev--) {
-                boolean matches = !old && prev <= s.log().size() && termAt(s.log(), prev) == termAt(m.log(), prev);
+                boolean matches =
+                        !isStale && prev <= node.log().size() && termAt(node.log(), prev) == termAt(m.log(), prev);
                 if (matches || !acknowledged.isEmpty()) {
                     acknowledged.add(prev);
                 }
@@ -213,19 +218,19 @@ final class ReceivableMessages {
                     rejected.add(prev);
                 }
             }
-            AppendResponses accepts = new AppendResponses(m.term(), s.id(), m.from(), true, acknowledged);
-            AppendResponses rejects = new AppendResponses(s.currentTerm(), s.id(), m.from(), false, rejected);
+            AppendResponses accepts = new AppendResponses(m.term(), node.id(), m.from(), true, acknowledged);
+            AppendResponses rejects = new AppendResponses(node.currentTerm(), node.id(), m.from(), false, rejected);
             return Stream.of(accepts, rejects).filter(fact -> !fact.indexes().isEmpty());
         }
         return Stream.empty();
     }
 
-    private static boolean isRejected(NodeState s, RequestedVotes m) {
-        long lastTerm = termAt(s.log(), s.log().size());
+    private static boolean isRejected(NodeState node, RequestedVotes m) {
+        long lastTerm = termAt(node.log(), node.log().size());
         boolean upToDate =
-                m.lastLogTerm() == lastTerm ? m.lastLogIndex() >= s.log().size() : m.lastLogTerm() > lastTerm;
-        String vote = s.votedFor();
-        return m.term() < s.currentTerm() || !upToDate || (vote != null && !vote.equals(m.from()));
+                m.lastLogTerm() == lastTerm ? m.lastLogIndex() >= node.log().size() : m.lastLogTerm() > lastTerm;
+        String vote = node.votedFor();
+        return m.term() < node.currentTerm() || !upToDate || (vote != null && !vote.equals(m.from()));
     }
 
     private static long termAt(List<Entry> log, long index) {

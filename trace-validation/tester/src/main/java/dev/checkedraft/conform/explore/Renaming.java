@@ -19,7 +19,7 @@ import java.util.TreeMap;
  *
  * @param servers all servers
  * @param renamed their new names, in the same order
- * @param termShift the constant; 0 for facts and histories, of which only the names are changed
+ * @param termShift the offset added to terms; 0 when renaming facts and histories, in which only names change
  */
 record Renaming(List<String> servers, List<String> renamed, long termShift) {
 
@@ -41,70 +41,70 @@ record Renaming(List<String> servers, List<String> renamed, long termShift) {
         }
     }
 
-    Renaming shifted(long by) {
-        return new Renaming(servers, renamed, by);
+    Renaming shifted(long offset) {
+        return new Renaming(servers, renamed, offset);
     }
 
-    String of(String server) {
+    String rename(String server) {
         return renamed.get(servers.indexOf(server));
     }
 
-    NodeState of(NodeState s) {
+    NodeState rename(NodeState state) {
         return new NodeState(
-                of(s.id()),
-                s.currentTerm() + termShift,
-                s.votedFor() == null ? null : of(s.votedFor()),
-                s.role(),
-                s.commitIndex(),
-                s.votesGranted().stream().map(this::of).sorted().toList(),
-                s.votesRefused().stream().map(this::of).sorted().toList(),
-                ofEach(s.matchIndex()),
-                ofEach(s.nextIndex()),
-                ofLog(s.log()));
+                rename(state.id()),
+                state.currentTerm() + termShift,
+                state.votedFor() == null ? null : rename(state.votedFor()),
+                state.role(),
+                state.commitIndex(),
+                state.votesGranted().stream().map(this::rename).sorted().toList(),
+                state.votesRefused().stream().map(this::rename).sorted().toList(),
+                renameKeys(state.matchIndex()),
+                renameKeys(state.nextIndex()),
+                renameLog(state.log()));
     }
 
-    Voters of(Voters voters) {
+    Voters rename(Voters voters) {
         return new Voters(voters.sets().stream()
-                .map(set -> set.stream().map(this::of).toList())
+                .map(set -> set.stream().map(this::rename).toList())
                 .toList());
     }
 
-    List<Entry> ofLog(List<Entry> entries) {
-        return entries.stream().map(this::of).toList();
+    List<Entry> renameLog(List<Entry> entries) {
+        return entries.stream().map(this::rename).toList();
     }
 
-    private Entry of(Entry entry) {
+    private Entry rename(Entry entry) {
         Voters voters = entry.voters();
         long term = entry.term() + termShift;
-        return voters == null ? entry.in(term) : Entry.of(term, of(voters));
+        return voters == null ? entry.in(term) : Entry.of(term, rename(voters));
     }
 
-    private SortedMap<String, Long> ofEach(SortedMap<String, Long> byServer) {
+    private SortedMap<String, Long> renameKeys(SortedMap<String, Long> byServer) {
         SortedMap<String, Long> result = new TreeMap<>();
-        byServer.forEach((server, index) -> result.put(of(server), index));
+        byServer.forEach((server, index) -> result.put(rename(server), index));
         return result;
     }
 
-    /** The term at index 0, which has no entry, remains 0. */
-    Message of(Message message) {
+    /** Renames a message. The term of log index 0, which has no entry, remains 0. */
+    Message rename(Message message) {
         Map<String, Object> fields = message.fields();
         fields.put("term", message.term() + termShift);
-        fields.put("from", of(message.from()));
-        fields.put("to", of(message.to()));
+        fields.put("from", rename(message.from()));
+        fields.put("to", rename(message.to()));
         if (message instanceof RequestVote m && m.lastLogIndex() > 0) {
             fields.put("lastLogTerm", m.lastLogTerm() + termShift);
         } else if (message instanceof AppendEntries m) {
             fields.put("prevLogTerm", m.prevLogIndex() == 0 ? 0L : m.prevLogTerm() + termShift);
-            fields.put("entries", ofLog(m.entries()));
+            fields.put("entries", renameLog(m.entries()));
         }
         return Message.of(message.kind(), fields);
     }
 
-    GlobalHistory of(GlobalHistory history) {
+    GlobalHistory rename(GlobalHistory history) {
         SortedMap<Long, String> leaders = new TreeMap<>();
-        history.leaders().forEach((term, leader) -> leaders.put(term, of(leader)));
+        history.leaders().forEach((term, leader) -> leaders.put(term, rename(leader)));
         List<Committed> committed = history.committed().stream()
-                .map(each -> new Committed(of(each.entry()), each.term()))
+                .map(each -> new Committed(rename(each.entry()), each.term()))
                 .toList();
         return new GlobalHistory(leaders, committed);
     }

@@ -38,12 +38,13 @@ final class SafetyCheck {
         int nodes = before.config().servers().size();
         HardState hardState = before.durableState().hardState();
         List<Entry> committed = before.log().subList(0, (int) before.commitIndex());
-        Ready untilNow = new Ready(null, hardState, new LogChange(1, before.log()), List.of(), 1, committed);
+        // Summarizes everything before the step as one step, so that the checker has a state to compare with.
+        Ready history = new Ready(null, hardState, new LogChange(1, before.log()), List.of(), 1, committed);
         boolean restart = ready.action() == Action.RESTART;
-        Observation last =
+        Observation thisStep =
                 restart ? Observation.restarted(node, nodes, after) : Observation.handled(node, nodes, after, ready);
-        List<Observation> steps = List.of(Observation.handled(node, nodes, before, untilNow), last);
-        String violated = violated(new SafetyChecker(nodes, LOCAL_PROPERTIES, NodeIds::name), steps);
+        List<Observation> steps = List.of(Observation.handled(node, nodes, before, history), thisStep);
+        String violated = firstViolation(new SafetyChecker(nodes, LOCAL_PROPERTIES, NodeIds::name), steps);
         boolean persisted = restart || isPersisted(before.durableState(), ready, after.durableState());
         return violated != null || persisted ? violated : Property.PERSISTED.label();
     }
@@ -60,18 +61,14 @@ final class SafetyCheck {
                 && log.equals(after.log());
     }
 
-    /**
-     * The name of a property that a run violates; null if none.
-     *
-     * @param run for each step, the state of its server after it
-     */
+    /** The name of a property that a run violates; null if none. The run lists the server state after each step. */
     static @Nullable String ofRun(Setup setup, List<NodeState> run) {
-        return violated(
+        return firstViolation(
                 new SafetyChecker(setup),
                 run.stream().map(state -> observe(state, setup.names())).toList());
     }
 
-    /** Any step may have been a restart: {@link #ofStep} has checked that no other one lowers the commit index. */
+    /** Marks each step as a restart, which may lower the commit index. {@link #ofStep} checks that no other does. */
     private static Observation observe(NodeState state, List<String> servers) {
         return new Observation(
                 NodeIds.number(state.id()),
@@ -85,7 +82,7 @@ final class SafetyCheck {
                 null);
     }
 
-    private static @Nullable String violated(SafetyChecker checker, List<Observation> steps) {
+    private static @Nullable String firstViolation(SafetyChecker checker, List<Observation> steps) {
         try {
             steps.forEach(step -> checker.check(0, step));
             return null;

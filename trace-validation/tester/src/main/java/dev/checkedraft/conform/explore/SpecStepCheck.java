@@ -35,17 +35,21 @@ import tlc2.value.impl.ValueExcept;
 import util.UniqueString;
 
 /**
- * Checks single steps of the Java core against {@code spec/Raft.tla}, or against {@code spec/RaftMembership.tla} if the
- * voters may change, with the evaluator used for traces. The rest of the cluster is not needed, because a step reads
- * and changes only the server's own variables, handles one message, and adds the messages it sends.
+ * Checks for the {@link Explorer} that a single step of the Java core is allowed by {@code spec/Raft.tla}, or by {@code
+ * spec/RaftMembership.tla} if the voters may change.
+ *
+ * <p>It converts the step to trace events and the server's previous state to a TLC state, and then evaluates the spec
+ * as trace validation does. The other servers keep their initial states, because a step reads and changes only one
+ * server's variables, handles at most one message, and adds the messages that it sends.
  */
 final class SpecStepCheck implements StepCheck {
     private final SpecEvaluator spec;
-    private final TlcValues cluster;
+    private final TlcValues tlcValues;
 
     SpecStepCheck(Bounds bounds) {
         spec = SpecEvaluator.of(bounds.setup().traceHeader(Map.of(), Set.of()));
-        cluster = spec.cluster();
+        tlcValues = spec.cluster();
+        // The user may have edited the spec. Refuse edits that invalidate the assumptions of the exploration.
         spec.requireLocalActions("the exploration");
         spec.modules().require("initial-state");
         EditedProperties.of(spec).requireUnedited("the exploration has only the original properties: run `raft fuzz`");
@@ -54,14 +58,14 @@ final class SpecStepCheck implements StepCheck {
     @Override
     public @Nullable String mismatch(
             RaftNode before, @Nullable String value, @Nullable Message message, RaftNode after, Ready ready) {
-        String misaddressed = misaddressed(before, message, ready);
-        if (misaddressed != null) {
-            return misaddressed;
+        String addressError = checkAddresses(before, message, ready);
+        if (addressError != null) {
+            return addressError;
         }
-        for (TraceEvent event : events(before, value, message, after, ready)) {
-            // AppendEntries are sent after the rest of the step.
-            boolean sends = event.action().is(Action.SEND_APPEND_ENTRIES);
-            String mismatch = specMismatch(bind(sends ? after : before, event), event);
+        for (TraceEvent event : traceEvents(before, value, message, after, ready)) {
+            // In the spec, sending AppendEntries is a separate action, which starts from the state after the step.
+            boolean isSend = event.action().is(Action.SEND_APPEND_ENTRIES);
+            String mismatch = specMismatch(specStateBefore(isSend ? after : before, event), event);
             if (mismatch != null) {
                 return event.action().label() + " is not a step of the spec: " + mismatch;
             }
@@ -70,10 +74,10 @@ final class SpecStepCheck implements StepCheck {
     }
 
     /**
-     * Describes a message with a wrong recipient; null if there is none. Events contain the recipients of AppendEntries
-     * only, so those of other messages are checked here.
+     * Describes what is wrong with the addresses of the sent messages; null if nothing is. Trace events name the
+     * recipient only for AppendEntries, and have one body for all other messages of a step, so those are checked here.
      */
-    private static @Nullable String misaddressed(RaftNode before, @Nullable Message message, Ready ready) {
+    private static @Nullable String checkAddresses(RaftNode before, @Nullable Message message, Ready ready) {
         List<String> expected = List.of();
         if (ready.action() == Action.START_ELECTION) {
             expected = before.config().peers().stream().sorted().toList();
@@ -87,27 +91,27 @@ final class SpecStepCheck implements StepCheck {
         if (!actual.equals(expected)) {
             return before.id() + " sends to " + actual + ", but the spec sends to " + expected;
         }
-        long contents = sent.stream()
+        long distinctBodies = sent.stream()
                 .map(m -> NamedFields.keepCommon(m.fields()))
                 .distinct()
                 .count();
-        boolean own = ready.messages().stream().allMatch(m -> m.from().equals(before.id()));
-        return own && contents <= 1 ? null : before.id() + " sends " + ready.messages();
+        boolean isFromSelf = ready.messages().stream().allMatch(m -> m.from().equals(before.id()));
+        return isFromSelf && distinctBodies <= 1 ? null : before.id() + " sends " + ready.messages();
     }
 
     /**
-     * Checks the spec's actions that need no message. Sends of AppendEntries that the core deliberately never makes are
-     * excluded: it sends only entries from a follower's nextIndex on, up to the configured maximum, with its own commit
-     * index, whereas the spec's leader may send any slice with any lower commit index.
+     * Checks that the core starts an election or accepts a proposal exactly when the spec allows it. SendAppendEntries
+     * is not checked: the spec's leader may send any slice of its log with any commit index up to its own, whereas the
+     * core sends only entries from nextIndex on, up to the configured maximum, with its actual commit index.
      */
     @Override
     public @Nullable String missingAction(RaftNode node) {
         for (Action action : List.of(Action.START_ELECTION, Action.PROPOSE)) {
             String value = action == Action.PROPOSE ? LocalSteps.VALUE : null;
             TraceEvent event = new TraceEvent(action, node.id(), null, null, value, Map.of());
-            boolean allowed =
-                    !spec.enumeratedSteps(action.label(), bind(node, event)).isEmpty();
-            if (allowed != isTaken(node.copy(), value)) {
+            boolean allowed = !spec.enumeratedSteps(action.label(), specStateBefore(node, event))
+                    .isEmpty();
+            if (allowed != coreTakesAction(node.copy(), value)) {
                 return "the spec " + (allowed ? "allows " : "forbids ") + action.label() + " of a " + node.role()
                         + ", the core does not";
             }
@@ -115,27 +119,28 @@ final class SpecStepCheck implements StepCheck {
         return null;
     }
 
-    private static boolean isTaken(RaftNode node, @Nullable String value) {
+    /** Whether the core accepts a proposal or, if the value is null, starts an election. */
+    private static boolean coreTakesAction(RaftNode node, @Nullable String value) {
         try {
             Ready ready = value == null ? node.startElection() : node.propose(value);
             return ready.action() != null;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return false; // rejected, or the core failed, which its own step will report
+            return false; // the core rejected the input, or threw, which the explorer reports when it takes this step
         }
     }
 
     /** The step as trace events, with the server's whole state in each. */
-    private static List<TraceEvent> events(
+    private static List<TraceEvent> traceEvents(
             RaftNode before, @Nullable String value, @Nullable Message message, RaftNode after, Ready ready) {
         List<TraceEvent> events = new ArrayList<>();
         new Tracer(before.id(), before.config().peers(), events::add).handled(after, message, value, ready);
-        Map<String, Object> whole = state(after);
-        events.replaceAll(
-                e -> new TraceEvent(e.action(), e.node(), e.msg(), e.sent(), e.value(), e.voters(), whole, Set.of()));
+        Map<String, Object> fullState = stateFields(after);
+        events.replaceAll(e ->
+                new TraceEvent(e.action(), e.node(), e.msg(), e.sent(), e.value(), e.voters(), fullState, Set.of()));
         return events;
     }
 
-    private static Map<String, Object> state(RaftNode node) {
+    private static Map<String, Object> stateFields(RaftNode node) {
         return StateFields.of(node, node.config().peers())
                 .log(new LogChange(1, node.log()))
                 .map();
@@ -144,48 +149,47 @@ final class SpecStepCheck implements StepCheck {
     // States and steps of the spec ------------------------------------------------------------------------------------
 
     /** Describes how an event differs from the steps that the spec allows in this state; null if it is one of them. */
-    private @Nullable String specMismatch(TLCState bound, TraceEvent event) {
-        if (!spec.isFixed() || spec.hasEditedActions()) {
-            return isStep(bound, event)
+    private @Nullable String specMismatch(TLCState specState, TraceEvent event) {
+        boolean hasMembershipChanges = !spec.isFixed();
+        if (hasMembershipChanges || spec.hasEditedActions()) {
+            return matchesSpecStep(specState, event)
                     ? null
                     : "the spec does not allow this " + event.action().label() + " in this state";
         }
-        if (!spec.stepsByTlc(bound).isEmpty()) {
+        if (!spec.stepsByTlc(specState).isEmpty()) {
             return null;
         }
-        List<TLCState> allowed = spec.enumeratedSteps(event.action().label(), bound);
+        List<TLCState> allowed = spec.enumeratedSteps(event.action().label(), specState);
         return allowed.isEmpty()
                 ? "the spec does not allow " + event.action().label() + " in this state"
                 : "the spec's " + event.action().label() + " leads to a different state: " + allowed.get(0);
     }
 
-    /**
-     * Compares a step like an event of a trace, for membership changes and edited actions.
-     */
-    private boolean isStep(TLCState before, TraceEvent event) {
-        EventValues values = new EventValues(event, cluster);
+    /** Whether any spec step from this state matches the event. It compares them in Java, as trace validation does. */
+    private boolean matchesSpecStep(TLCState before, TraceEvent event) {
+        EventValues values = new EventValues(event, tlcValues);
         SetEnumValue messages = Variables.messages(before);
         RecordValue handled = messages.size() == 0 ? null : (RecordValue) messages.elems.elementAt(0);
-        Agreement agreement = new Agreement(cluster, Set.of());
+        Agreement agreement = new Agreement(tlcValues, Set.of());
         for (TLCState after : spec.steps(
                 values, before, handled, new ReplayTool.Visits(spec.branches().size()))) {
             List<PackedMessage> sent = new ArrayList<>();
-            SetEnumValue all = Variables.messages(after);
-            for (int k = 0; k < all.elems.size(); k++) {
-                RecordValue message = (RecordValue) all.elems.elementAt(k);
+            SetEnumValue messagesAfter = Variables.messages(after);
+            for (int k = 0; k < messagesAfter.elems.size(); k++) {
+                RecordValue message = (RecordValue) messagesAfter.elems.elementAt(k);
                 if (handled == null || !message.equals(handled)) {
-                    sent.add(cluster.packet(message));
+                    sent.add(tlcValues.packet(message));
                 }
             }
-            if (agreement.holds(values, before, after, sent) && hasUsualRecipients(values, sent)) {
+            if (agreement.holds(values, before, after, sent) && hasExpectedRecipients(values, sent)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Whether the spec sends to the servers that {@link #misaddressed} expects. An edited one may not. */
-    private boolean hasUsualRecipients(EventValues values, List<PackedMessage> sent) {
+    /** Whether the spec sends to the servers that {@link #checkAddresses} expects. An edited spec may not. */
+    private boolean hasExpectedRecipients(EventValues values, List<PackedMessage> sent) {
         List<Integer> actual = sent.stream()
                 .map(message -> message.get(PackedMessage.TO))
                 .sorted()
@@ -194,7 +198,7 @@ final class SpecStepCheck implements StepCheck {
         return sent.stream().allMatch(message -> message.get(PackedMessage.FROM) == values.nodeIndex)
                 && switch (values.event.action()) {
                     case START_ELECTION ->
-                        actual.equals(IntStream.range(0, cluster.servers().size())
+                        actual.equals(IntStream.range(0, tlcValues.servers().size())
                                 .filter(server -> server != values.nodeIndex)
                                 .boxed()
                                 .toList());
@@ -205,42 +209,47 @@ final class SpecStepCheck implements StepCheck {
                 };
     }
 
-    /** A state of the spec with this server, the event, and the message that the event handles. */
-    private TLCState bind(RaftNode before, TraceEvent event) {
+    /** The spec state in which to evaluate an event. Its network holds only the message that the event handles. */
+    private TLCState specStateBefore(RaftNode before, TraceEvent event) {
         Value messages = SetEnumValue.EmptySet;
         Map<String, Object> msg = event.msg();
         TraceMessage kind = msg == null ? null : TraceMessage.named(String.valueOf(msg.get("type")));
         if (kind != null && !event.action().is(Action.SEND_APPEND_ENTRIES)) {
-            PackedMessage packet = cluster.pattern(PackedMessage.Kind.of(kind), msg);
-            messages = new SetEnumValue(new Value[] {cluster.message(packet)}, true);
+            PackedMessage packet = tlcValues.pattern(PackedMessage.Kind.of(kind), msg);
+            messages = new SetEnumValue(new Value[] {tlcValues.message(packet)}, true);
         }
         return Variables.bind(
-                stateOf(event.node(), state(before)), cluster.event(event, cluster.observes(Set.of()), true), messages);
+                initialStateWith(event.node(), stateFields(before)),
+                tlcValues.event(event, tlcValues.observes(Set.of()), true),
+                messages);
     }
 
-    private TLCState stateOf(String node, Map<String, Object> fields) {
+    /** The spec's initial state, with one server's variables replaced by these fields. */
+    private TLCState initialStateWith(String node, Map<String, Object> fields) {
         TLCState state = spec.initial().copy();
+        // The event only serves to convert the fields to TLC values.
         TraceEvent restart = new TraceEvent(Action.RESTART, node, null, null, null, fields);
-        Value reported = Variables.at(cluster.event(restart, cluster.observes(Set.of()), false), "state");
+        Value reported = Variables.at(tlcValues.event(restart, tlcValues.observes(Set.of()), false), "state");
         for (Map.Entry<String, Object> field : fields.entrySet()) {
             String name = field.getKey();
-            Value all = Variables.value(state, name);
+            Value byServer = Variables.value(state, name);
             Value value = Variables.at(reported, name);
             if (field.getValue() instanceof LogChange) {
                 value = Variables.at(value, "entries");
             } else if (field.getValue() instanceof Map<?, ?> indexes) {
-                Value row = Variables.at(all, node);
+                Value byPeer = Variables.at(byServer, node);
                 for (Object peer : indexes.keySet()) {
-                    row = with(row, String.valueOf(peer), Variables.at(value, String.valueOf(peer)));
+                    byPeer = except(byPeer, String.valueOf(peer), Variables.at(value, String.valueOf(peer)));
                 }
-                value = row;
+                value = byPeer;
             }
-            state.bind(UniqueString.uniqueStringOf(name), with(all, node, value));
+            state.bind(UniqueString.uniqueStringOf(name), except(byServer, node, value));
         }
         return state;
     }
 
-    private static Value with(Value function, String argument, Value value) {
+    /** The TLA+ expression {@code [function EXCEPT ![argument] = value]}. */
+    private static Value except(Value function, String argument, Value value) {
         return function.takeExcept(new ValueExcept(new Value[] {new StringValue(argument)}, value));
     }
 }

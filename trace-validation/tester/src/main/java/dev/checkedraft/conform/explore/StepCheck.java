@@ -9,23 +9,17 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 @FunctionalInterface
 interface StepCheck {
     /**
-     * Checks a step.
+     * Compares a step with the spec, given the server {@code before} and {@code after} it.
      *
-     * @param before the server before the step
      * @param value the value proposed; null if none
      * @param message the message handled; null if none
-     * @param after the server after the step
      * @param ready the server's output; its action distinguishes a restart ({@code Restart}) from other steps
      * @return null if it is a step of the spec; otherwise a one-line description of the mismatch
      */
     @Nullable
     String mismatch(RaftNode before, @Nullable String value, @Nullable Message message, RaftNode after, Ready ready);
 
-    /**
-     * Checks that the core can take every local action that the spec enables.
-     *
-     * @return null if it can; otherwise a one-line description of the first step that it cannot take
-     */
+    /** Describes a local action that the spec enables but the core cannot take, or vice versa; null if none. */
     default @Nullable String missingAction(RaftNode node) {
         return null;
     }

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Generates steady load while a node is isolated and then catches up. An implementation that compacts its log
- * automatically needs this many commits to trigger a snapshot transfer.
+ * automatically sends a snapshot only after such a long series of commits.
  */
 public final class CatchUpSteps implements Scheduler {
     private static final int OUTAGES = 2;
@@ -30,30 +30,30 @@ public final class CatchUpSteps implements Scheduler {
         Rng rng = new Rng(seed);
         int timeout = run.setup().maxElectionTimeout();
         run.step(new Timeout(1));
-        int values = load(run, rng, timeout / 2, 0);
+        int proposals = applyLoad(run, rng, timeout / 2, 0);
         for (int outage = 0; outage < OUTAGES; outage++) {
             run.step(new Partition(List.of(1 + rng.below(run.setup().nodes()))));
-            values = load(run, rng, 3 * timeout / 2, values);
+            proposals = applyLoad(run, rng, 3 * timeout / 2, proposals);
             List.copyOf(run.links().inFlight()).forEach(message -> run.step(new Drop(message.ref())));
             run.step(new HealAll());
-            values = load(run, rng, timeout / 2, values);
+            proposals = applyLoad(run, rng, timeout / 2, proposals);
         }
         run.recover();
     }
 
-    /** Sends bursts of requests to all likely leaders, and returns the number of values so far. */
-    private static int load(ClusterRun run, Rng rng, int ticks, int valuesBefore) {
+    /** Sends bursts of requests to all likely leaders for some ticks. Returns the total number of proposals so far. */
+    private static int applyLoad(ClusterRun run, Rng rng, int ticks, int proposalsBefore) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
         double rate = rng.oneOf(0.1, 0.3, 0.6);
-        int values = valuesBefore;
+        int proposals = proposalsBefore;
         for (int tick = 0; tick < ticks; tick++) {
             for (int leader : run.leaders()) {
                 while (rng.chance(rate)) {
-                    run.step(rng.chance(0.2) ? new Read(leader) : new Propose(leader, "v" + ++values));
+                    run.step(rng.chance(0.2) ? new Read(leader) : new Propose(leader, "v" + ++proposals));
                 }
             }
             progress.round();
         }
-        return values;
+        return proposals;
     }
 }

@@ -23,14 +23,14 @@ final class ClockSteps implements Scheduler {
         if (run.level == Level.ELECTION) {
             return;
         }
-        List<NetworkMessage> all = run.messages();
+        List<NetworkMessage> messages = run.messages(); // a live view
         run.recover();
-        int delivered = all.size();
+        int nextMessage = messages.size();
         for (int tick = 0; tick < 2 * maxTimeout; tick++) {
             progress.tickAll();
-            for (; delivered < all.size(); delivered++) {
-                if (all.get(delivered).isInFlight()) {
-                    run.step(new Deliver(all.get(delivered).ref()));
+            for (; nextMessage < messages.size(); nextMessage++) {
+                if (messages.get(nextMessage).isInFlight()) {
+                    run.step(new Deliver(messages.get(nextMessage).ref()));
                 }
             }
         }

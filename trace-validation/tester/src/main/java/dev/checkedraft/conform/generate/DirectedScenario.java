@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
 
 /**
  * Scripted scenarios that need a particular cluster. Unlike the {@link ScenarioPrefixes}, one of these is chosen first,
- * and a setup is then generated to fit it. Seeds depend on the order and number of the constants.
+ * and a setup is then generated to fit it. Seeds depend on the order and number of the constants. Each list of servers
+ * is in {@link Phase} order: the leader, then its peers from "nearest" (contacted first) to "farthest".
  */
 public enum DirectedScenario {
     /** A voter crashes while voting. Its previous candidate then campaigns in the same term with an older log. */
@@ -61,7 +62,7 @@ public enum DirectedScenario {
         return setup.options().contains(feature.label());
     }
 
-    /** If an odd number of voters remains, a minority of them would be a quorum with the removed leader. */
+    /** Needs an odd number of remaining voters, so that a minority plus the removed leader looks like a quorum. */
     private static boolean mayRemoveLeader(Setup setup) {
         int minVoters = setup.options().contains(PortCapabilities.ONE_VOTER) ? 2 : 4;
         return setup.voters() >= minVoters && setup.voters() % 2 == 0;
@@ -114,19 +115,19 @@ public enum DirectedScenario {
 
     private static List<Phase> staleConfiguration(List<Integer> servers, Setup setup, Rng rng) {
         int nonVoters = setup.nodes() - setup.voters();
-        List<Request> first = List.of(COMMIT, nonVoters > 0 ? ADD_NEAREST : REMOVE_FARTHEST);
-        List<Request> second = List.of(COMMIT, nonVoters > 1 ? ADD_NEAREST : REMOVE_FARTHEST);
+        List<Request> firstChange = List.of(COMMIT, nonVoters > 0 ? ADD_NEAREST : REMOVE_FARTHEST);
+        List<Request> secondChange = List.of(COMMIT, nonVoters > 1 ? ADD_NEAREST : REMOVE_FARTHEST);
         // The farthest server must stay a voter, so it swaps places with its neighbor during removals.
         List<Integer> swapped = new ArrayList<>(servers);
         Collections.swap(swapped, servers.size() - 1, servers.size() - 2);
         List<Request> values = Collections.nCopies(3 + rng.below(2), VALUE);
-        Phase late = electionOnly(servers, Election.RESUMED)
+        Phase stale = electionOnly(servers, Election.RESUMED)
                 .with(new Fault(Kind.STALE_REQUESTS, Trigger.CATCH_UP, Target.FARTHEST));
         return List.of(
                 new Phase(servers, Election.NEW, values, Replication.FULL_COMMIT, CatchUp.SNAPSHOT),
-                new Phase(swapped, Election.RESUMED, first, Replication.FULL_COMMIT, CatchUp.EVERYTHING),
-                rng.chance(0.3) ? late.with(new Fault(Kind.RESTART, Trigger.REPLICATION, Target.FARTHEST)) : late,
-                new Phase(swapped, Election.RESUMED, second, Replication.FULL_COMMIT, CatchUp.NOTHING));
+                new Phase(swapped, Election.RESUMED, firstChange, Replication.FULL_COMMIT, CatchUp.EVERYTHING),
+                rng.chance(0.3) ? stale.with(new Fault(Kind.RESTART, Trigger.REPLICATION, Target.FARTHEST)) : stale,
+                new Phase(swapped, Election.RESUMED, secondChange, Replication.FULL_COMMIT, CatchUp.NOTHING));
     }
 
     /** The leader removes itself, or demotes all but three voters. The others then commit without it. */

@@ -25,7 +25,7 @@ import dev.checkedraft.sim.search.Rng;
 
 /**
  * Generates random steps for an existing implementation. It extends the simulator's {@linkplain Plan plans} with
- * crashes between any two effects, proposals to followers, and inputs for optional features.
+ * crashes between any two effects (writes, fsyncs and sends), proposals to followers, and inputs for optional features.
  */
 final class ExistingSteps implements Scheduler {
     /** Few inputs have more effects than this. */
@@ -33,11 +33,10 @@ final class ExistingSteps implements Scheduler {
 
     private final Plan plan;
     private final Rng rng;
-    private final boolean crashes;
+    private final boolean mayCrash;
 
-    /** @param crashes whether servers crash and restart from their disks */
-    ExistingSteps(long seed, Setup setup, int length, boolean crashes) {
-        this.crashes = crashes;
+    ExistingSteps(long seed, Setup setup, int length, boolean mayCrash) {
+        this.mayCrash = mayCrash;
         this.plan = Plan.ofPort(setup, seed, length);
         this.rng = new Rng(~seed);
     }
@@ -49,7 +48,7 @@ final class ExistingSteps implements Scheduler {
     }
 
     private Decision adapt(Decision decision, ClusterRun run) {
-        if (!crashes && (decision instanceof CrashDuring || decision instanceof Crash)) {
+        if (!mayCrash && (decision instanceof CrashDuring || decision instanceof Crash)) {
             return decision instanceof CrashDuring crash ? adapt(crash.input(), run) : new Tick(decision.node());
         }
         if (run.hasOption(Extra.READS) && rng.chance(0.2)) {
@@ -58,28 +57,33 @@ final class ExistingSteps implements Scheduler {
         if (decision instanceof CrashDuring crash) {
             Decision input = adapt(crash.input(), run);
             return input instanceof Decision.Input interrupted && !(interrupted instanceof Send)
-                    ? new CrashWithin(interrupted, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2))
+                    ? randomCrashWithin(interrupted)
                     : new Crash(crash.node());
-        } else if (crashes && decision instanceof Deliver deliver && isSnapshot(deliver, run) && rng.chance(0.3)) {
+        } else if (mayCrash && decision instanceof Deliver deliver && isSnapshot(deliver, run) && rng.chance(0.3)) {
             // Installing a snapshot takes several writes, and snapshots are too rare for other crashes to hit them.
-            return new CrashWithin(deliver, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2));
+            return randomCrashWithin(deliver);
         } else if (run.hasOption(Extra.SNAPSHOTS) && endsOutage(decision)) {
             // Servers that were partitioned or down now need entries that the leaders no longer have.
             run.leaders().forEach(leader -> run.step(new Compact(leader)));
         } else if (decision instanceof Propose propose && rng.chance(0.1)) {
-            return new Propose(anyNode(run), propose.value());
+            return new Propose(randomNode(run), propose.value());
         } else if (decision instanceof Tick
                 || (decision instanceof Send && !run.setup().options().contains(PortCapabilities.SLICES))) {
             if (run.hasOption(Extra.SNAPSHOTS) && rng.chance(0.05)) {
-                return new Compact(anyNode(run));
+                return new Compact(randomNode(run));
             } else if (run.hasOption(Extra.TRANSFER) && rng.chance(0.02)) {
-                return new Transfer(decision.node(), anyNode(run));
+                return new Transfer(decision.node(), randomNode(run));
             } else if (run.hasOption(Extra.READS) && mayRead(decision.node(), run) && rng.chance(0.3)) {
                 return new Read(decision.node());
             }
             return new Tick(decision.node());
         }
         return decision;
+    }
+
+    /** A crash after a random number of the input's effects, which up to two unsynced writes survive. */
+    private CrashWithin randomCrashWithin(Decision.Input input) {
+        return new CrashWithin(input, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2));
     }
 
     private static boolean isSnapshot(Deliver deliver, ClusterRun run) {
@@ -110,7 +114,7 @@ final class ExistingSteps implements Scheduler {
                 || (decision instanceof Heartbeat && rng.chance(0.3));
     }
 
-    private int anyNode(ClusterRun run) {
+    private int randomNode(ClusterRun run) {
         return 1 + rng.below(run.setup().nodes());
     }
 }

@@ -33,20 +33,20 @@ public final class OverlappingChangeSteps implements Scheduler {
     @Override
     public void decide(ClusterRun run) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
-        // Reads and CheckQuorum need the other overlaps.
-        boolean replaces =
+        // Without snapshots, runs with reads or CheckQuorum use only the overlaps that exercise those features.
+        boolean mayOverwrite =
                 run.hasOption(Extra.SNAPSHOTS) || !(run.hasOption(Extra.READS) || run.hasOption(Extra.CHECK_QUORUM));
         for (int k = 0; k < ROUNDS; k++) {
-            runTimeouts(run, progress, 2);
+            runForTimeouts(run, progress, 2);
             // Make all nodes voters, so that many changes are possible.
             makeAllVoters(run, progress);
             makeAllVoters(run, progress);
             int leader = progress.leader();
-            if (leader > 0 && replaces && run.setup().nodes() > 1 && rng.chance(0.5)) {
+            if (leader > 0 && mayOverwrite && run.setup().nodes() > 1 && rng.chance(0.5)) {
                 overwriteChange(run, progress, leader);
             } else if (leader > 0) {
                 changeMembership(run, leader);
-                overlap(run, progress, leader);
+                readOrPartition(run, progress, leader);
             }
             run.recover();
         }
@@ -54,28 +54,28 @@ public final class OverlappingChangeSteps implements Scheduler {
 
     /** Requests that all nodes become voters. With joint consensus, this takes two calls. */
     private static void makeAllVoters(ClusterRun run, ProgressCheck progress) {
-        int all = (1 << run.setup().nodes()) - 1;
+        int allNodesMask = (1 << run.setup().nodes()) - 1;
         if (progress.leader() > 0) {
-            run.step(new ChangeVoters(progress.leader(), NodeIds.members(all << 1)));
+            run.step(new ChangeVoters(progress.leader(), NodeIds.members(allNodesMask << 1)));
         }
         progress.rounds(3 * run.setup().heartbeatInterval());
     }
 
     /** During the change, sends a read or partitions the leader for longer than an election timeout. */
-    private void overlap(ClusterRun run, ProgressCheck progress, int leader) {
+    private void readOrPartition(ClusterRun run, ProgressCheck progress, int leader) {
         if (run.hasOption(Extra.READS) && rng.chance(0.7)) {
             progress.rounds(rng.below(2 * run.setup().heartbeatInterval()));
             run.step(new Read(leader));
         } else {
             run.step(new Partition(rng.chance(0.5) ? List.of(leader) : List.of(leader, randomNode(run))));
-            runTimeouts(run, progress, 2);
+            runForTimeouts(run, progress, 2);
         }
     }
 
     /**
      * A partitioned leader removes a voter, but cannot replicate that entry. The others elect a new leader, which may
      * change its voters, and compacts its log if it can. The old leader then receives the new leader's entries or
-     * snapshot, and starts an election, for which it must use the voters in them, not those of its own lost entry.
+     * snapshot, and starts an election, in which it must use the configuration that it received, not its lost one.
      */
     private void overwriteChange(ClusterRun run, ProgressCheck progress, int leader) {
         int nodes = run.setup().nodes();
@@ -90,22 +90,22 @@ public final class OverlappingChangeSteps implements Scheduler {
             run.step(new Propose(leader, "lost" + k));
         }
         run.step(new ChangeVoters(leader, voters));
-        runTimeouts(run, progress, 2);
-        int next = run.leaders().stream()
+        runForTimeouts(run, progress, 2);
+        int newLeader = run.leaders().stream()
                 .filter(node -> node != leader)
                 .findFirst()
                 .orElse(0);
-        if (next > 0) {
+        if (newLeader > 0) {
             if (hasSnapshots || rng.chance(0.5)) {
-                changeMembership(run, next);
-                runTimeouts(run, progress, 1);
+                changeMembership(run, newLeader);
+                runForTimeouts(run, progress, 1);
             }
-            run.step(new Compact(next));
+            run.step(new Compact(newLeader));
         }
         // Otherwise the old leader could receive the entries, and would need no snapshot.
-        List.copyOf(run.links().inFlight()).forEach(packet -> run.step(new Drop(packet.ref())));
+        List.copyOf(run.links().inFlight()).forEach(message -> run.step(new Drop(message.ref())));
         run.step(new HealAll());
-        runTimeouts(run, progress, 1);
+        runForTimeouts(run, progress, 1);
         if (hasSnapshots || rng.chance(0.5)) {
             run.step(new Partition(List.of(leader, voters.get(rng.below(voters.size())))));
         }
@@ -115,10 +115,10 @@ public final class OverlappingChangeSteps implements Scheduler {
 
     /** Requests a random configuration, often of one or two voters, whose quorums differ most from the old ones. */
     private void changeMembership(ClusterRun run, int leader) {
-        int all = (1 << run.setup().nodes()) - 1;
-        int few = 1 << (leader - 1) | 1 << (randomNode(run) - 1);
-        int voters = rng.chance(0.5) ? few : 1 + rng.below(all);
-        run.step(new ChangeVoters(leader, NodeIds.members(voters << 1)));
+        int allNodesMask = (1 << run.setup().nodes()) - 1;
+        int oneOrTwoMask = 1 << (leader - 1) | 1 << (randomNode(run) - 1);
+        int votersMask = rng.chance(0.5) ? oneOrTwoMask : 1 + rng.below(allNodesMask);
+        run.step(new ChangeVoters(leader, NodeIds.members(votersMask << 1)));
     }
 
     private int randomNode(ClusterRun run) {
@@ -126,7 +126,7 @@ public final class OverlappingChangeSteps implements Scheduler {
     }
 
     /** Runs for this many maximum election timeouts. */
-    private static void runTimeouts(ClusterRun run, ProgressCheck progress, int times) {
+    private static void runForTimeouts(ClusterRun run, ProgressCheck progress, int times) {
         progress.rounds(times * run.setup().maxElectionTimeout() + 5);
     }
 }

@@ -43,14 +43,14 @@ final class PartitionSteps implements Scheduler {
             if (run.hasOption(Extra.PRE_VOTE) && progress.leader() > 0) {
                 advanceFollowerClock(run, progress.leader());
             }
-            int before = progress.leader();
-            partition(run, before);
-            if (before > 0) {
-                // If this fails, the leader must continue to accept proposals.
-                run.step(transfer(before, run));
+            int oldLeader = progress.leader();
+            partition(run, oldLeader);
+            if (oldLeader > 0) {
+                // If this transfer fails, the leader must continue to accept proposals.
+                run.step(randomTransfer(oldLeader, run));
             }
             progress.rounds(settleTicks + rng.below(run.setup().minElectionTimeout()));
-            useOptions(run, progress, k);
+            sendRequestsToLeaders(run, progress, k);
             if (losesMessages && k % 2 == 0) {
                 List.copyOf(run.links().inFlight()).forEach(message -> run.step(new Drop(message.ref())));
             }
@@ -58,7 +58,7 @@ final class PartitionSteps implements Scheduler {
             int leader = progress.leader();
             if (leader > 0) {
                 run.step(new Propose(leader, "v" + k));
-                run.step(transfer(leader, run));
+                run.step(randomTransfer(leader, run));
             }
         }
         run.recover();
@@ -79,7 +79,7 @@ final class PartitionSteps implements Scheduler {
      * Sends a proposal, a read and a compaction to every leader. One of them may have been deposed without noticing,
      * and must not answer the read.
      */
-    private static void useOptions(ClusterRun run, ProgressCheck progress, int value) {
+    private static void sendRequestsToLeaders(ClusterRun run, ProgressCheck progress, int value) {
         List<Integer> leaders = run.leaders();
         leaders.forEach(leader -> run.step(new Propose(leader, "w" + value)));
         progress.rounds(run.setup().heartbeatInterval());
@@ -88,7 +88,7 @@ final class PartitionSteps implements Scheduler {
     }
 
     /** A transfer to any node. This may be the leader itself, which must reject it. */
-    private Transfer transfer(int leader, ClusterRun run) {
+    private Transfer randomTransfer(int leader, ClusterRun run) {
         return new Transfer(leader, 1 + rng.below(run.setup().nodes()));
     }
 

@@ -15,29 +15,29 @@ import java.util.List;
 public final class PathSteps implements Scheduler {
     private final List<Move> moves;
     /** The number of messages on the path that were never sent; 0 for a correct port. */
-    private int missing = 0;
+    private int unsentMessages = 0;
 
     public PathSteps(List<Move> moves) {
         this.moves = moves;
     }
 
-    public int missing() {
-        return missing;
+    public int unsentMessages() {
+        return unsentMessages;
     }
 
     @Override
     public void decide(ClusterRun run) {
-        int id = 0;
+        int stepId = 0;
         for (Move move : moves) {
             Message message = move.arriving();
             Decision decision = move.decision();
             NetworkMessage sent = message == null ? null : run.firstMessage(message);
             if (sent != null) {
-                run.execute(new Item(++id, new Deliver(sent.ref())));
+                run.execute(new Item(++stepId, new Deliver(sent.ref())));
             } else if (decision != null) {
-                run.execute(new Item(++id, decision));
+                run.execute(new Item(++stepId, decision));
             } else {
-                missing++;
+                unsentMessages++;
             }
         }
     }

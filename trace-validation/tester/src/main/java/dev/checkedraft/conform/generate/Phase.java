@@ -28,21 +28,22 @@ record Phase(
         this(servers, election, requests, replication, catchUp, List.of());
     }
 
+    /** How the first server of the phase becomes leader. */
     enum Election {
         /** The server resumes its last campaign or stays leader. If that fails, it starts a new election. */
         RESUMED,
-        /** It starts an election, unless it leads in the highest term. */
+        /** The server starts an election, unless it already leads in the highest term. */
         NEW,
         /** The farthest server campaigns second in the same term. Voters learn the term before they vote. */
         CONTESTED,
-        /** Its vote requests are delivered but the responses are held back, so the phase has no leader. */
+        /** The vote requests are delivered but the responses are held back, so the phase has no leader. */
         RESPONSES_HELD,
-        /** It is the target of a leadership transfer, if the implementation supports that. */
+        /** The server is the target of a leadership transfer, if the implementation supports that. */
         TRANSFERRED,
-        /** The voters crash while handling its request. The farthest server then asks them in the same term. */
+        /** The voters crash while handling the vote request. The farthest server then campaigns in the same term. */
         INTERRUPTED;
 
-        /** Whether the next server campaigns if the first does not win. */
+        /** Whether the next server in the list campaigns if the first does not win. */
         boolean needsWinner() {
             return this != RESPONSES_HELD && this != INTERRUPTED;
         }
@@ -74,15 +75,15 @@ record Phase(
 
     enum CatchUp {
         NOTHING,
-        /** They receive the requests, but their responses are held back. */
+        /** The remaining followers receive the leader's requests, but their responses are held back. */
         RESPONSES_HELD,
-        /** Likewise, but at the end of the phase the responses arrive, followed by the leader's newer messages. */
+        /** Like RESPONSES_HELD, but the responses arrive at the end of the phase, then the leader's newer messages. */
         DELAYED,
         /** The farthest server catches up, but crashes during most inputs. */
         INTERRUPTED,
         /** The leader compacts its log, and then the farthest server catches up. */
         SNAPSHOT,
-        /** They catch up, and all servers learn what is committed. */
+        /** The remaining followers catch up, and all servers learn what is committed. */
         EVERYTHING
     }
 
@@ -156,6 +157,7 @@ record Phase(
         return new Phase(servers, election, List.of(Request.VALUE), Replication.FULL_COMMIT, CatchUp.NOTHING);
     }
 
+    /** The servers with one of them moved to the front. */
     static List<Integer> withFirst(int first, List<Integer> servers) {
         List<Integer> all = new ArrayList<>(servers);
         all.sort(Comparator.comparing(node -> node != first));

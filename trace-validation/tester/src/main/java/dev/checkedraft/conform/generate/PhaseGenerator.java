@@ -29,21 +29,21 @@ final class PhaseGenerator {
     private final Rng rng;
     private final boolean changesMembership;
     private final Request preferredChange;
-    /** Which servers compact; null to vary it. A leader's snapshot masks bugs in a follower's own compaction. */
+    /** Which servers compact their logs; null to draw per fault. A leader's snapshot masks follower compaction bugs. */
     private final @Nullable Target compactionTarget;
 
     private final List<Kind> faultKinds = new ArrayList<>();
     private final List<Integer> formerLeaders = new ArrayList<>();
 
-    @SuppressWarnings("nullness:method.invocation") // change reads only rng, which is set first
+    @SuppressWarnings("nullness:method.invocation") // randomChange reads only rng, which is set first
     PhaseGenerator(Rng rng, Setup setup, boolean hasSnapshots) {
         this.rng = rng;
         // A leader can replicate old entries without one from its own term only if batches are small.
         this.isContended = rng.chance(setup.maxEntries() <= 2 ? 0.5 : 0.2);
         this.changesMembership = setup.voters() > 0;
-        this.preferredChange = change();
+        this.preferredChange = randomChange();
         this.compactionTarget = rng.chance(0.4) ? null : rng.chance(0.6) ? Target.FOLLOWERS : Target.LEADER;
-        // The other kinds need a prefix or directed scenario that sets them up.
+        // The fault kinds outside this range need a prefix or directed scenario that sets them up.
         for (Kind kind : EnumSet.range(Kind.CRASH_WITHIN, Kind.DUPLICATE_EXCHANGE)) {
             boolean compacts = hasSnapshots && (!isContended || rng.chance(0.4));
             if (kind == Kind.COMPACT ? compacts : rng.chance(isContended ? 0.3 : 0.5)) {
@@ -65,20 +65,20 @@ final class PhaseGenerator {
         if (election == Election.CONTESTED && rng.chance(0.5)) {
             faults.add(fault(Kind.RESTART, Trigger.ELECTION));
         }
-        boolean changes = changesMembership && rng.chance(0.6);
+        boolean hasChanges = changesMembership && rng.chance(0.6);
         List<Request> requests =
-                changes ? changes() : Collections.nCopies(rng.oneOf(0, 1, 1, 1, 2, 3, 4), Request.VALUE);
+                hasChanges ? changeRequests() : Collections.nCopies(rng.oneOf(0, 1, 1, 1, 2, 3, 4), Request.VALUE);
         CatchUp catchUp = isContended
                 ? draw(CatchUp.values(), 80, 12, 3, 3, 1, 1)
-                : changes
+                : hasChanges
                         ? draw(CatchUp.values(), 20, 12, 8, 30, 20, 10)
                         : draw(CatchUp.values(), 20, 32, 22, 8, 6, 12);
         return new Phase(servers, election, requests, replication(servers.get(0)), catchUp, faults);
     }
 
-    /** Usually two membership changes, since disjoint quorums take two, followed by a proposal. */
-    private List<Request> changes() {
-        Request change = rng.chance(0.7) ? preferredChange : change();
+    /** One or usually two membership changes, since it takes two to get disjoint quorums, and then a proposal. */
+    private List<Request> changeRequests() {
+        Request change = rng.chance(0.7) ? preferredChange : randomChange();
         List<Request> requests = new ArrayList<>();
         for (int k = rng.oneOf(1, 2, 2, 2); k > 0; k--) {
             // A rejection is not always visible: some implementations append an empty entry instead of the change.
@@ -137,7 +137,7 @@ final class PhaseGenerator {
         return Phase.withFirst(candidates.get(0), servers);
     }
 
-    private Request change() {
+    private Request randomChange() {
         return draw(Request.values(), 0, 0, 30, 27, 16, 27);
     }
 
@@ -152,7 +152,7 @@ final class PhaseGenerator {
     /** Before replication, stale messages mostly target the leader, and restarts mostly spare it. */
     private Fault fault(Kind kind, Trigger trigger) {
         boolean isEarly = trigger.compareTo(kind == Kind.RESTART ? Trigger.CATCH_UP : Trigger.REPLICATION) < 0;
-        Target[] all = Target.values();
+        Target[] targets = Target.values();
         return new Fault(
                 kind,
                 trigger,
@@ -160,18 +160,18 @@ final class PhaseGenerator {
                     case CRASH_WITHIN, COMPACT ->
                         kind == Kind.COMPACT && compactionTarget != null
                                 ? compactionTarget
-                                : draw(all, 33, 5, 5, 35, 22);
-                    case RESTART -> isEarly ? draw(all, 10, 55, 0, 20, 15) : draw(all, 20, 10, 10, 30, 30);
-                    default -> isEarly ? draw(all, 70, 10, 5, 10, 5) : draw(all, 15, 30, 20, 20, 15);
+                                : draw(targets, 33, 5, 5, 35, 22);
+                    case RESTART -> isEarly ? draw(targets, 10, 55, 0, 20, 15) : draw(targets, 20, 10, 10, 30, 30);
+                    default -> isEarly ? draw(targets, 70, 10, 5, 10, 5) : draw(targets, 15, 30, 20, 20, 15);
                 });
     }
 
-    /** A weighted choice. The weights apply to the first constants, in order. */
-    private <T> T draw(T[] constants, int... percent) {
-        int left = rng.below(Arrays.stream(percent).sum());
+    /** Draws an enum constant. The weights are percentages in declaration order; constants without one get 0. */
+    private <T> T draw(T[] constants, int... weights) {
+        int remaining = rng.below(Arrays.stream(weights).sum());
         int index = 0;
-        while (left >= percent[index]) {
-            left -= percent[index++];
+        while (remaining >= weights[index]) {
+            remaining -= weights[index++];
         }
         return constants[index];
     }

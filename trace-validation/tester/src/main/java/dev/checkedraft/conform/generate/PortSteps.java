@@ -20,13 +20,12 @@ import dev.checkedraft.sim.search.Rng;
  * features, and with edge-case values that ports often mishandle.
  */
 public final class PortSteps implements Scheduler {
-    /** One small run in this many has a value of 100 kB. */
+    /** Among runs with up to three nodes, one in this many proposes a value of 100 kB. */
     private static final int LONG_VALUE_EVERY = 20;
 
     private final Plan plan;
     private final Rng rng;
 
-    /** Whether values are often unusual. */
     private final boolean hasUnusualValues;
 
     /** Whether the value of 100 kB is still to be proposed. */
@@ -41,12 +40,12 @@ public final class PortSteps implements Scheduler {
 
     @Override
     public void decide(ClusterRun run) {
-        plan.run(run, decision -> withUnusualValue(withOption(decision, run)));
+        plan.run(run, decision -> withUnusualValue(withOptionalFeature(decision, run)));
         run.recover();
     }
 
     /** Replaces some ticks with inputs for optional features, including invalid transfers to the leader itself. */
-    private Decision withOption(Decision decision, ClusterRun run) {
+    private Decision withOptionalFeature(Decision decision, ClusterRun run) {
         int node = decision.node();
         if (!(decision instanceof Tick)) {
             return decision;
@@ -58,7 +57,6 @@ public final class PortSteps implements Scheduler {
         return run.hasOption(Extra.SNAPSHOTS) && rng.chance(0.4) ? new Compact(node) : decision;
     }
 
-    /** Replaces some proposed values by unusual ones. */
     private Decision withUnusualValue(Decision decision) {
         if (decision instanceof CrashDuring crash && crash.input() instanceof Propose propose) {
             return new CrashDuring(withUnusualValue(propose), crash.sent());
@@ -66,6 +64,7 @@ public final class PortSteps implements Scheduler {
         return decision instanceof Propose propose ? withUnusualValue(propose) : decision;
     }
 
+    /** Appends a suffix that {@link TestValues} expands to an edge-case value. */
     private Propose withUnusualValue(Propose propose) {
         if (needsLongValue) {
             needsLongValue = false;

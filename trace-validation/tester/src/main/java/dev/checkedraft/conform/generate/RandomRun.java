@@ -15,7 +15,7 @@ import java.util.Set;
  * Derives one run's cluster setup and step generator from the seed and the run number.
  *
  * @param number the run number, starting at 1
- * @param isForScenario whether it only supplies the setup for a {@link Scenario}
+ * @param isForScenario whether this run only supplies the setup for a {@link Scenario}
  */
 public record RandomRun(GeneratorOptions options, int number, boolean isForScenario) {
     public RandomRun(GeneratorOptions options, int number) {
@@ -87,14 +87,15 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
                 && draw(Aspect.SHORT_SCENARIOS, 100) < (isPort ? 16 : 55);
     }
 
-    /** A cluster with the usual names, empty logs, and the requested size or mostly three nodes. */
+    /** The base setup: default names, empty logs, and the requested size or mostly three nodes. */
     public Setup setup() {
         int mixedSize = new int[] {4, 3, 3, 2, 3, 5, 3, 4, 3, 1}[draw(Aspect.SIZE, 10)];
         int maxEntries = new int[] {16, 1, 2, 16}[draw(Aspect.MESSAGE_LIMIT, 4)];
+        // Election timeouts are 10 to 20 ticks, and the heartbeat interval is 3.
         return new Setup(options.nodes() > 0 ? options.nodes() : mixedSize, 10, 20, 3, maxEntries, seed() & 0x7fffffff);
     }
 
-    /** A random run beyond the round-robin ones. */
+    /** A run with a random number, beyond the first {@link #ROUND_ROBIN_RUNS}. */
     public static RandomRun any(GeneratorOptions options, Rng rng, boolean isForScenario) {
         return new RandomRun(options, ROUND_ROBIN_RUNS + 1 + rng.below(1_000_000), isForScenario);
     }
@@ -121,7 +122,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
         return options.extras().contains(Extra.MEMBERS) ? setup.voting(setup.nodes() / 2 + 1) : setup;
     }
 
-    /** The setup for an adapter, with the requested features or a random subset. A third change membership. */
+    /** An adapter's setup, with the requested features or a random subset. A third of the runs change membership. */
     public Setup setup(PortCapabilities capabilities) {
         Setup setup = setup();
         List<String> supported = new ArrayList<>(capabilities.with());
@@ -130,7 +131,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
             setup = setup.with(3, setup.maxEntries());
         }
         if (options.strict() && !capabilities.onAppend()) {
-            // Raft.tla does not allow these changes. If --members asks for them, the run reports that.
+            // Strict mode forbids changes that take effect on commit. If --members asks for them, the run says so.
             supported.remove(PortCapabilities.MEMBERS);
         }
         boolean mayShrinkToOne = supported.remove(PortCapabilities.ONE_VOTER);
@@ -197,7 +198,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
             // Without trace validation, a bug shows only as a safety violation, which scenarios reach much sooner.
             if (hasShortScenarios(isPort)
                     || (!run.context.hasStates() && setup.nodes() > 2 && draw(Aspect.SCENARIO, 5) != 1)) {
-                new Scenario(run, seed(), false).play();
+                new Scenario(run, seed(), /* sendsSlices= */ false).play();
                 if (draw(Aspect.KIND, 5) == 2) {
                     run.recover();
                 }
@@ -209,16 +210,19 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
 
     Scheduler randomSteps(Setup setup, boolean isPort) {
         boolean changesMembership = setup.voters() > 0;
-        boolean hasOptions = !Set.of(Extra.MEMBERS).containsAll(options.extras());
+        boolean hasOtherFeatures = !Set.of(Extra.MEMBERS).containsAll(options.extras());
         int kind = draw(Aspect.KIND, 40);
         // A single node may report a commit before its fsync, so by default it gets no crashes.
         boolean isSingleNode = setup.nodes() == 1 && options.nodes() == 0;
+        boolean testsPartitions =
+                isPort ? hasOtherFeatures && kind % 4 == 3 : !changesMembership && (kind % 10 == 4 || isSingleNode);
+        boolean overlapsChanges = changesMembership && (isPort ? kind % (hasOtherFeatures ? 4 : 8) == 1 : kind >= 35);
         if (isPort && kind % 20 == FIRST_TIMER_RUN) {
             return new ClockSteps();
-        } else if (isPort ? hasOptions && kind % 4 == 3 : !changesMembership && (kind % 10 == 4 || isSingleNode)) {
-            return new PartitionSteps(
-                    seed(), isPort ? 4 : 2, !isPort && setup.options().contains(Extra.SNAPSHOTS.label()));
-        } else if (changesMembership && (isPort ? kind % (hasOptions ? 4 : 8) == 1 : kind >= 35)) {
+        } else if (testsPartitions) {
+            boolean losesMessages = !isPort && setup.options().contains(Extra.SNAPSHOTS.label());
+            return new PartitionSteps(seed(), isPort ? 4 : 2, losesMessages);
+        } else if (overlapsChanges) {
             return new OverlappingChangeSteps(seed());
         }
         return isPort

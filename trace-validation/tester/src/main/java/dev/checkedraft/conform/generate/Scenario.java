@@ -36,6 +36,9 @@ import java.util.stream.IntStream;
  * Generates a structured run: a few random {@linkplain Phase phases}, followed by a failover to the most outdated
  * server that can win. Messages left in flight by one phase may arrive in a later one. This produces competing leaders
  * with divergent logs far more often than independent random steps do.
+ *
+ * <p>An applied value is <i>at risk</i> if a server that lacks it could win an election. The tester can see this only
+ * if it knows the logs, which an adapter need not describe.
  */
 public final class Scenario {
     @SuppressWarnings("UnnecessaryLambda") // a named stop condition reads better
@@ -50,7 +53,7 @@ public final class Scenario {
     private final boolean hasReads;
     private final boolean sendsSlices;
 
-    /** Decides whether to use the rarest prefix. */
+    /** Decides whether to open with {@link ScenarioPrefixes#staleRequests}. */
     private final Rng rarePrefixRng;
 
     /** Whether this is a {@link DirectedScenario}, which always campaigns and scripts its own reads. */
@@ -62,21 +65,21 @@ public final class Scenario {
     /** The last value proposed in this phase; empty if there is none or it has been applied. */
     private String pendingValue = "";
     /** The count of applied values when {@link #pendingValue} was last checked. */
-    private long applied = 0;
+    private long lastAppliedCount = 0;
 
     /** @param sendsSlices whether to send synthetic AppendEntries on behalf of leaders */
     public Scenario(ClusterRun run, long seed, boolean sendsSlices) {
         this.run = run;
         this.rng = new Rng(seed);
         this.rarePrefixRng = new Rng(~seed);
-        this.network = new ScenarioNetwork(run, rng, rng.chance(0.06));
+        this.network = new ScenarioNetwork(run, rng, /* duplicatesResponses= */ rng.chance(0.06));
         this.elections = new ScenarioElections(run, network, rng);
         this.generator = new PhaseGenerator(rng, run.setup(), run.hasOption(Extra.SNAPSHOTS));
         this.nodes = IntStream.rangeClosed(1, run.setup().nodes()).boxed().toList();
         this.hasReads = run.hasOption(Extra.READS) && rng.chance(0.55);
         this.sendsSlices = sendsSlices;
         List<Integer> servers = Phase.shuffled(rng, nodes);
-        List<Integer> voters = numbers(run.setup().firstVoters().sets().get(0));
+        List<Integer> voters = nodeNumbers(run.setup().firstVoters().sets().get(0));
         if (rng.chance(0.7)) {
             servers.sort(Comparator.comparing(voters::contains)); // non-voters come first
         }
@@ -103,7 +106,7 @@ public final class Scenario {
         play(directed.phases(run.setup(), rng), 0);
     }
 
-    /** Extends the run by this many phases and a failover. Its last step's messages may be delivered first. */
+    /** Extends the run by this many phases and a failover, sometimes after delivering its latest messages. */
     public void play(int phases) {
         play(phases > 0 ? List.of(phase) : List.of(), Math.max(0, phases - 1));
     }
@@ -131,13 +134,13 @@ public final class Scenario {
         boolean commitsMore = knowsLogs() || rng.chance(phase.replication() == Replication.PARTIAL_COMMIT ? 0.3 : 0.75);
         // A value with the fewest possible replicas is the easiest to lose.
         List<Integer> next = generator.serversAfter(phase);
-        if (commitsMore && leads() && rng.chance(generator.isContended ? 0.15 : 0.6)) {
+        if (commitsMore && hasLeader() && rng.chance(generator.isContended ? 0.15 : 0.6)) {
             play(generator.lastCommit(phase));
         }
         if (commitsMore && run.candidateWithoutLastValue() == 0 && rng.chance(generator.isContended ? 0.35 : 0.6)) {
             play(Phase.commitOneValue(next, Election.NEW));
         }
-        if (network.hasSlowDisks() && leads() && rng.chance(0.7)) {
+        if (network.hasSlowDisks() && hasLeader() && rng.chance(0.7)) {
             // The remaining followers receive the last entries, and campaign before fsyncing them.
             play(new Phase(phase.servers(), Election.RESUMED, List.of(), Replication.NOTHING, CatchUp.EVERYTHING));
             play(new Phase(
@@ -175,7 +178,7 @@ public final class Scenario {
         pendingValue = "";
         network.holdBack();
         contacted = elections.elect(phase, () -> inject(Trigger.TIMEOUT));
-        if (!leads()) {
+        if (!hasLeader()) {
             return false;
         }
         long committed = run.commitIndex(phase.leader());
@@ -198,22 +201,23 @@ public final class Scenario {
 
     /** The servers campaign in turn, the most outdated first. The winner commits a value. */
     private void failOver() {
-        // Without descriptions, a second leader only shows once it has committed, too.
+        // If messages are not described, two leaders in one term show only once both have committed.
         List<Integer> order = Phase.shuffled(rng, nodes);
         order.sort(Comparator.comparing(run::leads));
-        int last = phase.leader();
+        int lastLeader = phase.leader();
         for (int rival : hasSecondLeader() || rng.chance(0.3) ? run.leaders() : List.<Integer>of()) {
-            if (rival != last && run.leads(rival)) {
+            if (rival != lastLeader && run.leads(rival)) {
                 runPhase(Phase.commitOneValue(Phase.withFirst(rival, order), Election.RESUMED));
             }
         }
+        // For each server, how recently it sent or received AppendEntries, as a position in the message order.
         long[] lastHeard = new long[nodes.size() + 1];
         for (NetworkMessage message : network.sent(sent -> sent.kind() == MessageKind.APPEND_ENTRIES)) {
             lastHeard[message.from()] = message.age() + 2;
             lastHeard[message.to()] = message.isDelivered() ? message.age() + 1 : lastHeard[message.to()];
         }
-        int suspect = run.candidateWithoutLastValue();
-        order.sort(Comparator.comparing((Integer node) -> node != suspect)
+        int riskyCandidate = run.candidateWithoutLastValue();
+        order.sort(Comparator.comparing((Integer node) -> node != riskyCandidate)
                 .thenComparing(node -> !(network.hasSlowDisks() && run.hasUnsyncedWrites(node)))
                 .thenComparing(node -> run.likelyVoters(node).size())
                 .thenComparing(node -> lastHeard[node]));
@@ -238,7 +242,7 @@ public final class Scenario {
     // Clients ---------------------------------------------------------------------------------------------------------
 
     private void request(Request request) {
-        if (!leads()) {
+        if (!hasLeader()) {
             return;
         } else if (request == Request.VALUE) {
             pendingValue = "w" + run.context.step(); // equal values would hide a loss
@@ -262,27 +266,27 @@ public final class Scenario {
 
     /** Returns whether the leader has accepted the change, or there is none to make. */
     private boolean changeVoters(Request request) {
-        List<Integer> now = nearestVoters();
+        List<Integer> current = nearestVoters();
         List<Integer> wanted = new ArrayList<>(phase.servers());
-        wanted.retainAll(now);
+        wanted.retainAll(current);
         if (request == Request.REPLACE_VOTERS) {
             wanted = phase.servers().subList(0, Math.min(nodes.size(), rng.oneOf(2, 3, 3)));
         } else if (request == Request.ADD_NEAREST && wanted.size() < nodes.size()) {
             phase.servers().stream()
-                    .filter(node -> !now.contains(node))
+                    .filter(node -> !current.contains(node))
                     .limit(1)
                     .forEach(wanted::add);
         } else if (wanted.size() > 1) {
             wanted.remove(request == Request.REMOVE_LEADER ? 0 : wanted.size() - 1);
         }
-        int last = run.lastIndex(phase.leader());
-        return !network.submit(new ChangeVoters(phase.leader(), wanted)) || run.lastIndex(phase.leader()) > last;
+        int oldLength = run.lastIndex(phase.leader());
+        return !network.submit(new ChangeVoters(phase.leader(), wanted)) || run.lastIndex(phase.leader()) > oldLength;
     }
 
     /** The leader's voters; in joint consensus, the set with the nearer servers. */
     private List<Integer> nearestVoters() {
         List<Integer> voters = Collections.min(
-                run.voters(phase.leader()).stream().map(Scenario::numbers).toList(),
+                run.voters(phase.leader()).stream().map(Scenario::nodeNumbers).toList(),
                 Comparator.comparingDouble(set -> set.stream()
                         .mapToInt(phase.servers()::indexOf)
                         .average()
@@ -301,7 +305,7 @@ public final class Scenario {
     /** Submits reads, possibly with stale messages. Servers with a newer term are usually kept out of reach. */
     private void read(int node) {
         for (int k = hasReads && !isDirected ? rng.oneOf(0, 0, 1, 1, 2) : 0; k > 0; k--) {
-            int first = run.messages().size();
+            int firstNew = run.messages().size();
             if (!network.submit(new Read(node))) {
                 return;
             }
@@ -310,16 +314,16 @@ public final class Scenario {
             if (rng.chance(0.5)) {
                 network.redeliver(List.of(node), rng.oneOf(2, 12, 12), false);
             }
-            network.exchange(first, false, group, NEVER);
+            network.exchange(firstNew, false, group, NEVER);
         }
     }
 
     // Replication -----------------------------------------------------------------------------------------------------
 
-    /** @param committed the leader's commit index at the beginning of the phase */
-    private void replicate(Replication replication, long committed) {
+    /** @param initialCommit the leader's commit index at the beginning of the phase */
+    private void replicate(Replication replication, long initialCommit) {
         int leader = phase.leader();
-        BooleanSupplier hasCommitted = () -> run.commitIndex(leader) > committed;
+        BooleanSupplier hasCommitted = () -> run.commitIndex(leader) > initialCommit;
         BooleanSupplier isComplete = () -> knowsLogs()
                 ? run.commitIndex(leader) >= run.lastIndex(leader)
                 : hasCommitted.getAsBoolean() && !hasPendingValue();
@@ -327,13 +331,14 @@ public final class Scenario {
             case NOTHING -> contacted = 1;
             case MINORITY -> replicateUntil(() -> contacted >= nodes.size() / 2, NEVER);
             case PARTIAL_COMMIT -> {
-                long more = rng.below((int) (knowsLogs() ? Math.max(1, run.lastIndex(leader) - committed - 1) : 3));
-                replicateUntil(hasCommitted, () -> run.commitIndex(leader) > committed + more);
+                long extra =
+                        rng.below((int) (knowsLogs() ? Math.max(1, run.lastIndex(leader) - initialCommit - 1) : 3));
+                replicateUntil(hasCommitted, () -> run.commitIndex(leader) > initialCommit + extra);
             }
             case FULL_COMMIT, ANNOUNCED_COMMIT -> {
                 replicateUntil(isComplete, isComplete);
                 // A server may write or apply only when its clock ticks.
-                for (int k = 0; k < run.setup().heartbeatInterval() && leads() && !isComplete.getAsBoolean(); k++) {
+                for (int k = 0; k < run.setup().heartbeatInterval() && hasLeader() && !isComplete.getAsBoolean(); k++) {
                     nodes.forEach(node -> network.submit(new Tick(node)));
                     exchange(phase.servers(), isComplete);
                 }
@@ -344,11 +349,11 @@ public final class Scenario {
         }
     }
 
-    /** Replicates to one more follower at a time. {@code stops} ends the exchange with a follower early. */
-    private void replicateUntil(BooleanSupplier isEnough, BooleanSupplier stops) {
+    /** Replicates to one more follower at a time. {@code endsExchange} cuts the exchange with a follower short. */
+    private void replicateUntil(BooleanSupplier isEnough, BooleanSupplier endsExchange) {
         contacted = 1;
-        while (contacted < nodes.size() && leads() && !isEnough.getAsBoolean()) {
-            catchUp(phase.servers().subList(0, ++contacted), stops);
+        while (contacted < nodes.size() && hasLeader() && !isEnough.getAsBoolean()) {
+            catchUp(phase.servers().subList(0, ++contacted), endsExchange);
         }
     }
 
@@ -356,13 +361,13 @@ public final class Scenario {
         List<Integer> remaining = phase.servers().subList(contacted, nodes.size());
         int leader = phase.leader();
         int farthest = phase.farthest();
-        switch (!leads() || (remaining.isEmpty() && phase.catchUp() != CatchUp.EVERYTHING)
+        switch (!hasLeader() || (remaining.isEmpty() && phase.catchUp() != CatchUp.EVERYTHING)
                 ? CatchUp.NOTHING
                 : phase.catchUp()) {
             case NOTHING -> {}
             case RESPONSES_HELD, DELAYED -> {
                 if (rng.chance(phase.catchUp() == CatchUp.RESPONSES_HELD ? 0.65 : 0.25)) {
-                    network.submit(new Heartbeat(leader)); // they also learn what is committed
+                    network.submit(new Heartbeat(leader)); // the followers also learn what is committed
                 }
                 network.deliverRequests(leader, rng.chance(0.5) ? remaining : List.of(farthest));
             }
@@ -387,7 +392,7 @@ public final class Scenario {
     /** The leader brings the last server of a group up to date. */
     private void catchUp(List<Integer> group, BooleanSupplier until) {
         int follower = group.get(group.size() - 1);
-        BooleanSupplier isDone = () -> until.getAsBoolean() || !leads();
+        BooleanSupplier isDone = () -> until.getAsBoolean() || !hasLeader();
         if (exchange(group, isDone) && knowsLogs() && run.haveSameLog(phase.leader(), follower)) {
             return;
         }
@@ -417,13 +422,13 @@ public final class Scenario {
     /** Sends and delivers short synthetic AppendEntries, which leave a conflicting log suffix in place. */
     private void sendSlices() {
         int leader = phase.leader();
-        while (sendsSlices && nodes.size() > 1 && leads() && rng.chance(0.5)) {
+        while (sendsSlices && nodes.size() > 1 && hasLeader() && rng.chance(0.5)) {
             int to = Phase.pick(rng, phase.followers());
-            int first = run.messages().size();
-            int after = rng.below(run.lastIndex(leader) + 1);
-            network.submit(new Send(leader, to, after, rng.oneOf(0, 0, 1), run.commitIndex(leader)));
+            int firstNew = run.messages().size();
+            int prevLogIndex = rng.below(run.lastIndex(leader) + 1);
+            network.submit(new Send(leader, to, prevLogIndex, rng.oneOf(0, 0, 1), run.commitIndex(leader)));
             network.exchange(
-                    first, false, List.of(leader, to), () -> run.messages().size() > first + 2);
+                    firstNew, false, List.of(leader, to), () -> run.messages().size() > firstNew + 2);
         }
     }
 
@@ -453,7 +458,7 @@ public final class Scenario {
             }
             case RESTART -> servers.forEach(network::restart);
             case STALE_REQUESTS -> {
-                network.deliverRequests(phase.leader(), rng.chance(0.8) ? servers : List.of()); // they learn its term
+                network.deliverRequests(phase.leader(), rng.chance(0.8) ? servers : List.of()); // to spread the term
                 network.deliverStale(phase.leader(), servers);
             }
             case LATE_TRANSFER -> servers.forEach(this::transferLate);
@@ -461,26 +466,27 @@ public final class Scenario {
             case LATE_MESSAGES -> network.deliverLate(servers, phase.leader());
             case DUPLICATE_MESSAGES -> network.redeliver(servers, rng.oneOf(2, 12, 12), rng.chance(0.55));
             case DUPLICATE_EXCHANGE -> {
-                int first = run.messages().size();
+                int firstNew = run.messages().size();
                 network.redeliver(servers, 1, false);
-                network.exchange(first, false, phase.servers(), () -> run.candidateWithoutLastValue() > 0);
+                network.exchange(firstNew, false, phase.servers(), () -> run.candidateWithoutLastValue() > 0);
             }
         }
     }
 
     private void transferLate(int successor) {
-        int first = run.messages().size();
+        int firstNew = run.messages().size();
         network.submit(new Transfer(phase.leader(), successor));
-        List<NetworkMessage> request = network.inFlight(message -> message.age() >= first && message.to() == successor);
+        List<NetworkMessage> request =
+                network.inFlight(message -> message.age() >= firstNew && message.to() == successor);
         network.holdBack();
         // Deliver the other messages, so that the leader does not step down.
-        for (int tick = 0; tick <= run.setup().minElectionTimeout() && leads(); tick++) {
+        for (int tick = 0; tick <= run.setup().minElectionTimeout() && hasLeader(); tick++) {
             network.submit(new Tick(phase.leader()));
             if (tick % run.setup().heartbeatInterval() == 0) {
                 network.exchange(false, phase.servers(), NEVER);
             }
         }
-        phase.followers().forEach(network::restart); // they forget their leader, and so grant requests
+        phase.followers().forEach(network::restart); // they forget their leader, and so grant vote requests
         network.holdBack();
         network.submit(new Timeout(successor));
         network.deliverRequests(successor, phase.followers());
@@ -488,18 +494,18 @@ public final class Scenario {
     }
 
     private void readIsolated(int node) {
-        int first = run.messages().size();
+        int firstNew = run.messages().size();
         network.submit(new Read(node));
         List<Integer> behind = nodes.stream()
                 .filter(other -> run.currentTerm(other) <= run.currentTerm(node))
                 .toList();
-        network.exchange(first, false, behind, NEVER);
+        network.exchange(firstNew, false, behind, NEVER);
     }
 
     /** Without described logs, only the applied values show the leader's progress. */
     private boolean hasPendingValue() {
-        if (run.counts.applied > applied && !pendingValue.isEmpty()) {
-            applied = run.counts.applied;
+        if (run.counts.applied > lastAppliedCount && !pendingValue.isEmpty()) {
+            lastAppliedCount = run.counts.applied;
             boolean isApplied = run.history.upTo(run.context.step()).stream()
                     .anyMatch(event -> event.applied.stream()
                             .anyMatch(value -> value.value().equals(pendingValue)));
@@ -511,7 +517,7 @@ public final class Scenario {
     /** Whether another server leads in the leader's term. */
     private boolean hasSecondLeader() {
         long term = run.currentTerm(phase.leader());
-        return leads()
+        return hasLeader()
                 && run.leaders().stream()
                                 .filter(node -> run.currentTerm(node) == term)
                                 .count()
@@ -522,7 +528,8 @@ public final class Scenario {
         return network.inFlight(message -> ScenarioNetwork.isBetween(message, phase.leader(), follower));
     }
 
-    private boolean leads() {
+    /** Whether the phase's intended leader is in fact a leader. */
+    private boolean hasLeader() {
         return run.leads(phase.leader());
     }
 
@@ -530,7 +537,7 @@ public final class Scenario {
         return run.lastIndex(phase.leader()) > 0;
     }
 
-    private static List<Integer> numbers(List<String> names) {
+    private static List<Integer> nodeNumbers(List<String> names) {
         return names.stream().map(NodeIds::number).filter(node -> node > 0).toList();
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 
 /** Runs the elections of a {@link Scenario}, by triggering timeouts and choosing which votes to deliver. */
 final class ScenarioElections {
-    private static final int ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final ClusterRun run;
     private final ScenarioNetwork network;
@@ -51,7 +51,7 @@ final class ScenarioElections {
         int highestTermNode = highestTermNode(phase);
         int contacted = 1;
         if (phase.election() == Election.RESUMED) {
-            contacted = collectVotes(phase, true);
+            contacted = collectVotes(phase, /* deliversHeldVotes= */ true);
         } else if (phase.election() == Election.INTERRUPTED) {
             interruptVotes(phase);
             return contacted;
@@ -63,12 +63,12 @@ final class ScenarioElections {
             long term = run.currentTerm(candidate);
             network.submit(new Transfer(former, candidate));
             network.exchange(false, List.of(former, candidate), () -> run.currentTerm(candidate) > term);
-            contacted = collectVotes(phase, false);
+            contacted = collectVotes(phase, /* deliversHeldVotes= */ false);
         }
         contacted = run.leads(candidate) ? contacted : campaign(phase, hasLeases, afterTimeout);
         boolean hasFailed = !run.leads(candidate) && phase.election() != Election.RESPONSES_HELD;
         if (hasFailed && !hasLeases && (run.context.hasStates() ? canWin(candidate) : rng.chance(0.3))) {
-            contacted = campaign(phase, true, afterTimeout);
+            contacted = campaign(phase, /* expiresLeases= */ true, afterTimeout);
             hasLeases = run.leads(candidate);
         }
         return contacted;
@@ -93,14 +93,14 @@ final class ScenarioElections {
                 List<Integer> rivalQuorum = BitSet.valueOf(new long[] {mask}).stream()
                         .mapToObj(likely::get)
                         .toList();
-                List<Integer> all = new ArrayList<>(NodeIds.members((2 << nodes) - 2));
-                all.removeAll(rivalQuorum);
+                List<Integer> others = new ArrayList<>(NodeIds.members((2 << nodes) - 2)); // all nodes
+                others.removeAll(rivalQuorum);
                 if (rivalQuorum.contains(rival)
-                        && all.contains(leader)
+                        && others.contains(leader)
                         && isQuorum(rivalQuorum, rival)
-                        && isQuorum(all, leader)) {
-                    all.addAll(rivalQuorum);
-                    return Phase.withFirst(leader, all);
+                        && isQuorum(others, leader)) {
+                    others.addAll(rivalQuorum);
+                    return Phase.withFirst(leader, others);
                 }
             }
         }
@@ -132,7 +132,7 @@ final class ScenarioElections {
         int contacted = 1;
         // A candidate that is behind first has to learn the term of its voters.
         boolean isBehind = true;
-        for (int attempt = 0; attempt < ATTEMPTS && isBehind && !run.leads(candidate); attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS && isBehind && !run.leads(candidate); attempt++) {
             isBehind = run.currentTerm(highestTermNode(phase)) > run.currentTerm(candidate);
             if (phase.election() == Election.CONTESTED && attempt == 0) {
                 startContestedElection(phase);
@@ -146,7 +146,7 @@ final class ScenarioElections {
                 network.deliverRequests(candidate, phase.followers());
                 break;
             }
-            contacted = collectVotes(phase, false);
+            contacted = collectVotes(phase, /* deliversHeldVotes= */ false);
         }
         return contacted;
     }
@@ -157,26 +157,27 @@ final class ScenarioElections {
         network.tickUnsynced(phase.followers());
         network.restart(phase.leader());
         network.submit(new Timeout(phase.leader()));
-        return collectVotes(phase, true);
+        return collectVotes(phase, /* deliversHeldVotes= */ true);
     }
 
-    private int collectVotes(Phase phase, boolean resumes) {
+    /** Contacts one more voter at a time until the candidate wins. Returns the number of servers contacted. */
+    private int collectVotes(Phase phase, boolean deliversHeldVotes) {
         int candidate = phase.leader();
         int contacted = 1;
         while (contacted < phase.servers().size() && !run.leads(candidate)) {
             int voter = phase.servers().get(contacted++);
-            deliverVotes(message -> resumes && ScenarioNetwork.isBetween(message, candidate, voter));
+            deliverVotes(message -> deliversHeldVotes && ScenarioNetwork.isBetween(message, candidate, voter));
             network.exchange(false, phase.servers().subList(0, contacted), () -> run.leads(candidate));
         }
         return contacted;
     }
 
-    /** All servers time out, and the two candidates do so again. The first one's rejections spread its term. */
+    /** Brings the leader and the farthest server into one term as candidates. The leader's rejections spread it. */
     private void startContestedElection(Phase phase) {
         phase.followers().forEach(node -> network.submit(new Timeout(node)));
         long term = run.currentTerm(highestTermNode(phase)) + 1;
         for (int candidate : List.of(phase.farthest(), phase.leader())) {
-            for (int k = 0; k < ATTEMPTS && run.currentTerm(candidate) < term; k++) {
+            for (int k = 0; k < MAX_ATTEMPTS && run.currentTerm(candidate) < term; k++) {
                 network.holdBack();
                 network.submit(new Timeout(candidate));
             }
@@ -195,7 +196,7 @@ final class ScenarioElections {
         candidates.stream().filter(run::leads).forEach(network::restart);
         long term = run.currentTerm(highestTermNode(phase)) + 1;
         for (int candidate : candidates) {
-            for (int k = 0; k < ATTEMPTS && run.currentTerm(candidate) < term; k++) {
+            for (int k = 0; k < MAX_ATTEMPTS && run.currentTerm(candidate) < term; k++) {
                 network.submit(new Timeout(candidate));
             }
         }
@@ -218,16 +219,16 @@ final class ScenarioElections {
 
     /** Makes the followers forget their leader, through a restart, a forced timeout or elapsed ticks. */
     private void expireLeases(Phase phase) {
-        int method = rng.below(3);
+        int technique = rng.below(3);
         for (int node : phase.followers()) {
             if (run.leads(node) || run.currentTerm(node) == 0) {
                 continue;
-            } else if (method == 0) {
+            } else if (technique == 0) {
                 network.restart(node);
-            } else if (method == 1) {
+            } else if (technique == 1) {
                 network.submit(new Timeout(node));
             }
-            for (int tick = 0; method == 2 && tick <= run.setup().minElectionTimeout(); tick++) {
+            for (int tick = 0; technique == 2 && tick <= run.setup().minElectionTimeout(); tick++) {
                 network.submit(new Tick(node));
             }
         }

@@ -33,7 +33,7 @@ final class ScenarioNetwork {
 
     private static final int MAX_LATE_MESSAGES = 24;
 
-    /** Three writes and their fsyncs: the term, the vote's term and the candidate may be stored separately. */
+    /** Three writes and their fsyncs: a server may store its term, the term of its vote, and its vote separately. */
     private static final int MAX_EFFECTS = 6;
 
     private final ClusterRun run;
@@ -42,7 +42,7 @@ final class ScenarioNetwork {
     private final boolean duplicatesResponses;
     /** The servers with a scheduled crash, and its probability per input. */
     private final Map<Integer, Double> crashChances = new HashMap<>();
-    /** The servers that have unsynced writes for a message, and have sent nothing since. */
+    /** The servers that have handled a message without fsyncing their writes, and have sent nothing since. */
     private final Set<Integer> waitingForDisk = new TreeSet<>();
 
     /** Whether any server has deferred a response until a later fsync. */
@@ -50,7 +50,7 @@ final class ScenarioNetwork {
 
     /** For each message, its sender's term at the end of that step. */
     private final List<Long> terms = new ArrayList<>();
-    /** Messages before this position are held back. */
+    /** Messages before this position in {@link ClusterRun#messages} are held back. */
     private int firstDeliverable = 0;
 
     ScenarioNetwork(ClusterRun run, Rng rng, boolean duplicatesResponses) {
@@ -62,10 +62,10 @@ final class ScenarioNetwork {
 
     /** Submits an input and returns whether it applied. A server that crashes or stops is restarted. */
     boolean submit(Input input) {
-        int effectCount = rng.oneOf(1, 1, 1, 1, 1, 2, 2, 3, 4);
+        int effectsBeforeCrash = rng.oneOf(1, 1, 1, 1, 1, 2, 2, 3, 4);
         boolean crashes =
                 rng.chance(crashChances.getOrDefault(input.node(), 0.0)) && crashChances.remove(input.node()) != null;
-        return submit(input, crashes, effectCount);
+        return submit(input, crashes, effectsBeforeCrash);
     }
 
     /** Submits an input, and crashes the server after one of its first writes or fsyncs. */
@@ -73,13 +73,13 @@ final class ScenarioNetwork {
         submit(input, true, 1 + rng.below(MAX_EFFECTS));
     }
 
-    private boolean submit(Input input, boolean crashes, int effectCount) {
+    private boolean submit(Input input, boolean crashes, int effectsBeforeCrash) {
         int node = input.node();
         int sentBefore = run.messages().size();
         // Adapters support only CrashWithin, and ports only CrashDuring.
         boolean applies = (crashes && run.level == Level.ALL)
-                ? run.step(new CrashWithin(input, effectCount, rng.chance(0.85) ? effectCount : 0))
-                        || run.step(new CrashDuring(input, effectCount - 1))
+                ? run.step(new CrashWithin(input, effectsBeforeCrash, rng.chance(0.85) ? effectsBeforeCrash : 0))
+                        || run.step(new CrashDuring(input, effectsBeforeCrash - 1))
                 : run.step(input);
         if (!run.isUp(node)) {
             run.step(new Restart(node));
@@ -146,8 +146,8 @@ final class ScenarioNetwork {
     boolean exchange(int first, boolean onlyNewest, List<Integer> group, BooleanSupplier until) {
         int deliveries = 0;
         for (; deliveries < MAX_DELIVERIES && !until.getAsBoolean(); deliveries++) {
-            NetworkMessage next = next(first, onlyNewest, group);
-            next = next == null && tickUnsynced(group) ? next(first, onlyNewest, group) : next;
+            NetworkMessage next = nextMessage(first, onlyNewest, group);
+            next = next == null && tickUnsynced(group) ? nextMessage(first, onlyNewest, group) : next;
             if (next == null || !submit(new Deliver(next.ref()))) {
                 break;
             } else if (duplicatesResponses && next.to() == group.get(0) && !until.getAsBoolean()) {
@@ -158,11 +158,11 @@ final class ScenarioNetwork {
     }
 
     /** The oldest deliverable message. Those to the group's first server take priority. */
-    private @Nullable NetworkMessage next(int first, boolean onlyNewest, List<Integer> group) {
+    private @Nullable NetworkMessage nextMessage(int first, boolean onlyNewest, List<Integer> group) {
         boolean[][] hasNewer = new boolean[run.setup().nodes() + 1][run.setup().nodes() + 1];
         NetworkMessage next = null;
-        for (int age = run.messages().size() - 1; age >= first; age--) {
-            NetworkMessage message = run.messages().get(age);
+        for (int position = run.messages().size() - 1; position >= first; position--) {
+            NetworkMessage message = run.messages().get(position);
             boolean mayArrive = message.isInFlight()
                     && group.contains(message.from())
                     && group.contains(message.to())
@@ -175,7 +175,7 @@ final class ScenarioNetwork {
         return next;
     }
 
-    /** Delivers messages but not their responses. Stops once a value is at risk, since more might repair that. */
+    /** Delivers messages but not their responses. Stops once an applied value can be lost, as more could mask that. */
     void deliver(List<NetworkMessage> messages) {
         boolean wasSafe = run.candidateWithoutLastValue() == 0;
         messages.stream()
@@ -226,7 +226,7 @@ final class ScenarioNetwork {
         Map<List<Object>, NetworkMessage> last = new LinkedHashMap<>();
         for (NetworkMessage old : sent(message ->
                 message.age() < firstDeliverable && message.from() == sender && receivers.contains(message.to()))) {
-            last.put(List.of(old.to(), kindOf(old)), old);
+            last.put(List.of(old.to(), typeKey(old)), old);
         }
         for (NetworkMessage old : Phase.shuffled(rng, last.values()).stream()
                 .limit(MAX_LATE_MESSAGES)
@@ -239,8 +239,8 @@ final class ScenarioNetwork {
         }
     }
 
-    /** A key for the message's type. For an undescribed message, the set of words in its payload approximates it. */
-    private static Object kindOf(NetworkMessage message) {
+    /** A key for the message's type. If the adapter does not describe it, the words in its payload approximate it. */
+    private static Object typeKey(NetworkMessage message) {
         ReportedMessage description = message.description;
         return description == null
                 ? Stream.of(String.valueOf(message.payload).split("\\P{Alpha}+"))

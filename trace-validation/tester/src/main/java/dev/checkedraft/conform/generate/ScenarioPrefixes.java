@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Generates scenario prefixes for known hard cases, which independent random phases would rarely produce. */
+/** Generates the opening phases of a {@link Scenario} for known hard cases, which random phases rarely produce. */
 final class ScenarioPrefixes {
     private final Rng rng;
     /** The first leader, followed by the other servers in the order in which it contacts them. */
@@ -33,7 +33,7 @@ final class ScenarioPrefixes {
         List<Phase> phases = new ArrayList<>(hardCase(setup, hasSnapshots));
         if (rng.chance(phases.get(0).election() == Election.CONTESTED ? 0.8 : servers.size() == 3 ? 0.4 : 0.1)) {
             // All servers first commit some entries, which they can compact, and to which old messages can refer.
-            phases.add(0, new Phase(servers, Election.NEW, values(1), Replication.FULL_COMMIT, CatchUp.EVERYTHING));
+            phases.add(0, new Phase(servers, Election.NEW, proposals(1), Replication.FULL_COMMIT, CatchUp.EVERYTHING));
         }
         return phases;
     }
@@ -56,15 +56,15 @@ final class ScenarioPrefixes {
         Replication rivalReplication = rng.oneOf(Replication.NOTHING, Replication.MINORITY, Replication.MINORITY);
         Replication finalReplication =
                 maxEntries <= 2 && rng.chance(0.5) ? Replication.PARTIAL_COMMIT : Replication.FULL_COMMIT;
-        List<Integer> withOthers = new ArrayList<>(servers);
-        Collections.swap(withOthers, 1, servers.size() - 2);
-        CatchUp far = finalReplication == Replication.FULL_COMMIT && servers.size() == 3 && rng.chance(0.6)
+        List<Integer> reelectionOrder = new ArrayList<>(servers);
+        Collections.swap(reelectionOrder, 1, servers.size() - 2);
+        CatchUp catchUp = finalReplication == Replication.FULL_COMMIT && servers.size() == 3 && rng.chance(0.6)
                 ? CatchUp.RESPONSES_HELD
                 : CatchUp.NOTHING;
         return List.of(
-                new Phase(servers, Election.NEW, values(2 + rng.below(2)), Replication.MINORITY, CatchUp.NOTHING),
-                new Phase(rivalOrder, Election.NEW, values(rng.below(2)), rivalReplication, CatchUp.NOTHING),
-                new Phase(withOthers, Election.NEW, values(1), finalReplication, far)
+                new Phase(servers, Election.NEW, proposals(2 + rng.below(2)), Replication.MINORITY, CatchUp.NOTHING),
+                new Phase(rivalOrder, Election.NEW, proposals(rng.below(2)), rivalReplication, CatchUp.NOTHING),
+                new Phase(reelectionOrder, Election.NEW, proposals(1), finalReplication, catchUp)
                         .with(new Fault(Kind.DUPLICATE_MESSAGES, Trigger.REQUEST, Target.LEADER))
                         .with(new Fault(Kind.DUPLICATE_EXCHANGE, Trigger.CATCH_UP, Target.FARTHEST)));
     }
@@ -74,28 +74,29 @@ final class ScenarioPrefixes {
      * re-election. The others then commit without it, so it must not serve reads.
      */
     List<Phase> staleRequests(boolean hasSnapshots) {
-        CatchUp far =
+        CatchUp catchUp =
                 hasSnapshots && rng.chance(0.7) ? CatchUp.SNAPSHOT : rng.oneOf(CatchUp.NOTHING, CatchUp.RESPONSES_HELD);
-        Phase first = new Phase(servers, Election.NEW, values(2 + rng.below(3)), Replication.ANNOUNCED_COMMIT, far);
-        Phase end = rng.chance(0.7)
+        Phase first =
+                new Phase(servers, Election.NEW, proposals(2 + rng.below(3)), Replication.ANNOUNCED_COMMIT, catchUp);
+        Phase losesLeadership = rng.chance(0.7)
                 ? new Phase(servers, Election.RESUMED, List.of(), Replication.NOTHING, CatchUp.NOTHING)
                         .with(new Fault(Kind.RESTART, Trigger.CATCH_UP, Target.LEADER))
                 : Phase.commitOneValue(Phase.withFirst(servers.get(1), servers), Election.NEW);
-        List<Integer> withoutLeader = new ArrayList<>(servers);
-        Collections.rotate(withoutLeader, -1);
+        List<Integer> leaderLast = new ArrayList<>(servers);
+        Collections.rotate(leaderLast, -1);
         Trigger arrival = rng.oneOf(
                 Trigger.TIMEOUT, Trigger.ELECTION, Trigger.REPLICATION, Trigger.REPLICATION, Trigger.CATCH_UP);
         return List.of(
                 first,
-                end,
+                losesLeadership,
                 new Phase(
                                 servers,
                                 Election.NEW,
-                                values(1),
+                                proposals(1),
                                 Replication.FULL_COMMIT,
                                 rng.oneOf(CatchUp.NOTHING, CatchUp.RESPONSES_HELD))
                         .with(new Fault(Kind.STALE_REQUESTS, arrival, Target.FOLLOWERS)),
-                Phase.commitOneValue(withoutLeader, Election.NEW));
+                Phase.commitOneValue(leaderLast, Election.NEW));
     }
 
     /** Two servers campaign in one term. The voters compact and restart between the two requests. */
@@ -107,11 +108,11 @@ final class ScenarioPrefixes {
 
     /** Two successive leaders each start a membership change as soon as elected. Only the second commits. */
     private List<Phase> competingChanges() {
-        Request first = rng.oneOf(Request.ADD_NEAREST, Request.REMOVE_FARTHEST, Request.REMOVE_FARTHEST);
+        Request firstChange = rng.oneOf(Request.ADD_NEAREST, Request.REMOVE_FARTHEST, Request.REMOVE_FARTHEST);
         List<Integer> reversed = new ArrayList<>(servers);
         Collections.reverse(reversed);
         return List.of(
-                new Phase(servers, Election.NEW, List.of(first), Replication.NOTHING, CatchUp.NOTHING),
+                new Phase(servers, Election.NEW, List.of(firstChange), Replication.NOTHING, CatchUp.NOTHING),
                 new Phase(
                         reversed,
                         Election.NEW,
@@ -125,24 +126,25 @@ final class ScenarioPrefixes {
         Request change = setup.nodes() - setup.voters() >= 2 && rng.chance(0.7)
                 ? Request.ADD_NEAREST
                 : rng.oneOf(Request.REMOVE_FARTHEST, Request.REPLACE_VOTERS);
-        CatchUp far = hasSnapshots && rng.chance(0.4) ? CatchUp.SNAPSHOT : CatchUp.INTERRUPTED;
+        CatchUp catchUp = hasSnapshots && rng.chance(0.4) ? CatchUp.SNAPSHOT : CatchUp.INTERRUPTED;
+        List<Request> twoChanges = List.of(COMMIT, change, COMMIT, change);
         return List.of(
-                new Phase(servers, Election.NEW, List.of(COMMIT, change, COMMIT, change), Replication.FULL_COMMIT, far),
+                new Phase(servers, Election.NEW, twoChanges, Replication.FULL_COMMIT, catchUp),
                 Phase.commitOneValue(servers, Election.RESUMED));
     }
 
     /** A snapshot overlaps the lagging followers' logs. The leader then needs those followers for a quorum. */
     private List<Phase> overlappingSnapshot() {
-        List<Integer> farFirst = new ArrayList<>(servers);
-        Collections.reverse(farFirst.subList(1, servers.size()));
-        Phase needed = Phase.commitOneValue(farFirst, Election.RESUMED);
+        List<Integer> farthestFirst = new ArrayList<>(servers);
+        Collections.reverse(farthestFirst.subList(1, servers.size()));
+        Phase commitWithLaggards = Phase.commitOneValue(farthestFirst, Election.RESUMED);
         return switch (rng.below(3)) {
             // The delayed responses commit the rest, and the leader's snapshot is then behind the follower's log.
             case 0 ->
                 List.of(new Phase(
                                 servers,
                                 Election.NEW,
-                                values(2 + rng.below(3)),
+                                proposals(2 + rng.below(3)),
                                 Replication.PARTIAL_COMMIT,
                                 CatchUp.DELAYED)
                         .with(new Fault(Kind.COMPACT, Trigger.CATCH_UP, Target.LEADER)));
@@ -152,20 +154,20 @@ final class ScenarioPrefixes {
                         new Phase(
                                         servers,
                                         Election.NEW,
-                                        values(1 + rng.below(2)),
+                                        proposals(1 + rng.below(2)),
                                         Replication.FULL_COMMIT,
                                         CatchUp.RESPONSES_HELD)
                                 .with(new Fault(Kind.COMPACT, Trigger.CATCH_UP, Target.FOLLOWERS)),
-                        needed);
+                        commitWithLaggards);
             // The snapshot arrives again, after the follower has acknowledged later entries.
             default ->
                 List.of(
-                        new Phase(servers, Election.NEW, values(1), Replication.FULL_COMMIT, CatchUp.SNAPSHOT),
-                        needed.with(new Fault(Kind.DUPLICATE_MESSAGES, Trigger.CATCH_UP, Target.QUORUM)));
+                        new Phase(servers, Election.NEW, proposals(1), Replication.FULL_COMMIT, CatchUp.SNAPSHOT),
+                        commitWithLaggards.with(new Fault(Kind.DUPLICATE_MESSAGES, Trigger.CATCH_UP, Target.QUORUM)));
         };
     }
 
-    private static List<Request> values(int count) {
+    private static List<Request> proposals(int count) {
         return Collections.nCopies(count, VALUE);
     }
 }
