@@ -7,7 +7,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Shrinks a failing input sequence by delta debugging (Zeller and Hildebrandt, 2002). */
 final class InputShrinker {
-    /** Runs candidates. */
+    /** Tests whether a shorter input sequence still fails. */
     interface Trial {
         /** Returns the inputs up to the failing one; null if none fails. */
         @Nullable
@@ -22,17 +22,17 @@ final class InputShrinker {
     /** Returns the shortest failing sequence found. The last input is never removed. */
     static List<String> shrink(List<String> inputs, BooleanSupplier shouldStop, Trial trial) {
         List<String> best = inputs;
-        int before;
+        int sizeBefore;
         do {
-            before = best.size();
-            for (int length = before / 2; length > 0; length = length > SMALL_CHUNK ? length / 2 : length - 1) {
+            sizeBefore = best.size();
+            for (int length = sizeBefore / 2; length > 0; length = length > SMALL_CHUNK ? length / 2 : length - 1) {
                 best = removeChunks(best, length, shouldStop, trial);
             }
-        } while (best.size() < before);
+        } while (best.size() < sizeBefore);
         return best;
     }
 
-    /** Goes backwards, because later inputs depend on earlier ones. */
+    /** Tries to remove each chunk of this length, starting at the end, because later inputs depend on earlier ones. */
     private static List<String> removeChunks(List<String> inputs, int length, BooleanSupplier shouldStop, Trial trial) {
         List<String> best = inputs;
         int end = best.size() - 1;
@@ -41,7 +41,8 @@ final class InputShrinker {
             candidate.subList(Math.max(0, end - length), end).clear();
             List<String> failingPrefix = trial.failingPrefix(candidate);
             best = failingPrefix == null ? best : failingPrefix;
-            end = Math.min(end - (failingPrefix == null && length <= SMALL_CHUNK ? 1 : length), best.size() - 1);
+            int stride = failingPrefix == null && length <= SMALL_CHUNK ? 1 : length;
+            end = Math.min(end - stride, best.size() - 1);
         }
         return best;
     }

@@ -14,7 +14,7 @@ public final class Lockstep {
     /** The default number of boundary and random inputs for a port with all features. */
     public static final long DEFAULT_INPUTS = 500_000;
 
-    /** A default run has one round of {@link BoundaryCases} for each boundary. */
+    /** The budget that pays for one round of {@link BoundaryCases}. The default budget pays for all rounds. */
     private static final long INPUTS_PER_ROUND = DEFAULT_INPUTS / BoundaryCases.ROUNDS;
 
     /**
@@ -34,11 +34,11 @@ public final class Lockstep {
      */
     public static Result check(ServerPort port, Feature feature, Set<Feature> features, long inputBudget, long seed) {
         RandomCases randomCases = new RandomCases(feature, feature.withEarlier(features), seed);
-        Result result = compare(port, DirectedCases.of(feature, features), 0);
+        Result result = compare(port, DirectedCases.forFeature(feature, features), /* inputsBefore */ 0);
         if (result.difference == null) {
             result = compare(port, DirectedCases.nearMatches(feature, features), result.inputs);
         }
-        long directed = result.inputs;
+        long directedInputs = result.inputs;
         BoundaryCases boundaries = new BoundaryCases(feature, feature.withEarlier(features), seed);
         for (long round = 0; result.difference == null && round < boundaryRounds(inputBudget); round++) {
             List<TestCase> cases = boundaries.next().stream()
@@ -47,19 +47,19 @@ public final class Lockstep {
             result = compare(port, cases, result.inputs);
         }
         while (result.difference == null
-                && (result.inputs - directed) * 100 < inputBudget * RandomCases.share(feature)) {
+                && (result.inputs - directedInputs) * 100 < inputBudget * RandomCases.budgetPercent(feature)) {
             result = compare(port, randomCases.next(), result.inputs);
         }
         if (result.difference == null
                 && feature == Feature.CODEC
                 && boundaryRounds(inputBudget) > 0
-                && port.maxLineLength() == ServerPort.LONG_LINE) {
-            result = compare(port, List.of(ServerPort.LONG_LINES), result.inputs);
+                && port.maxLineLength() == ServerPort.LONG_LINE_LENGTH) {
+            result = compare(port, List.of(ServerPort.LONG_LINE_CASE), result.inputs);
         }
         return result;
     }
 
-    /** Whether a run of this size has a round for each boundary. */
+    /** Whether this budget allows a round of {@link BoundaryCases} for each numeric boundary, such as 2^31. */
     public static boolean reachesAllBoundaries(long inputBudget) {
         return boundaryRounds(inputBudget) >= BoundaryCases.ROUNDS;
     }

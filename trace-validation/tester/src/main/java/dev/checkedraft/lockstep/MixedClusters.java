@@ -21,7 +21,7 @@ public final class MixedClusters implements AutoCloseable {
     private final ServerPort port;
     private final Set<Feature> features;
 
-    /** One process for each server of a run. */
+    /** The port's processes, one for each server that needs one. Later runs reuse them. */
     private final List<ServerPort> processes = new ArrayList<>();
 
     private final List<String> transcript = new ArrayList<>();
@@ -35,20 +35,20 @@ public final class MixedClusters implements AutoCloseable {
     /**
      * Runs one cluster.
      *
-     * @throws Violation if it gives a wrong answer, or stalls
+     * @throws Violation if the cluster gives a wrong answer, or stalls
      * @throws BadLineException if an answer of the port is malformed
      * @throws ServerPort.Failed if the port gives no answer
      */
     public void run(long seed) {
         transcript.clear();
-        Map<String, ServerPort> used = new HashMap<>();
+        Map<String, ServerPort> assigned = new HashMap<>();
         SeededRandom choice = new SeededRandom(~seed);
         SimulatedCluster.runToRecovery(new SeededRandom(seed), features, id -> {
             if (choice.oneIn(2)) {
-                return recorded(id + " (Java)", new JavaServer()::answer);
+                return withTranscript(id + " (Java)", new JavaServer()::answer);
             }
-            ServerPort process = used.computeIfAbsent(id, first -> process(used.size()));
-            return recorded(id + " (port)", input -> {
+            ServerPort process = assigned.computeIfAbsent(id, key -> process(assigned.size()));
+            return withTranscript(id + " (port)", input -> {
                 portInputs++;
                 return process.ask(input);
             });
@@ -62,7 +62,7 @@ public final class MixedClusters implements AutoCloseable {
         return processes.get(number);
     }
 
-    private UnaryOperator<String> recorded(String server, UnaryOperator<String> answers) {
+    private UnaryOperator<String> withTranscript(String server, UnaryOperator<String> answers) {
         return input -> {
             transcript.add(server + ": " + input);
             String answer = answers.apply(input);

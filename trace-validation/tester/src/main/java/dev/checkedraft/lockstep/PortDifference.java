@@ -22,17 +22,17 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
     /** The number of input bytes to pipeline. It fits the pipe buffer of every operating system. */
     private static final int BATCH_BYTES = 4_000;
 
-    private static final int REPLAYS = 5;
+    private static final int DETERMINISM_REPLAYS = 5;
 
     /** Runs a test case on a port. Returns the first difference; null if there is none. */
     public static @Nullable PortDifference find(ServerPort port, TestCase testCase) {
-        PortDifference found = find(port, testCase, BATCH_BYTES);
-        if (found == null || !found.hasDied()) {
-            return found;
+        PortDifference batched = find(port, testCase, BATCH_BYTES);
+        if (batched == null || !batched.hasDied()) {
+            return batched;
         }
         // The crash lost the whole batch's answers, so retry without batching.
-        PortDifference exact = find(port, found.testCase, 0);
-        return exact == null ? found : exact;
+        PortDifference unbatched = find(port, batched.testCase, /* batchBytes */ 0);
+        return unbatched == null ? batched : unbatched;
     }
 
     private static @Nullable PortDifference find(ServerPort port, TestCase testCase, int batchBytes) {
@@ -71,7 +71,7 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
         return failure != null && failure.kind() == Failure.Kind.DIED;
     }
 
-    /** Whether the port hung or wrote garbage. This is not shrunk, since each attempt could hit the timeout. */
+    /** Whether the port hung or wrote garbage. Such a case is not shrunk, since each attempt could time out. */
     public boolean breaksProtocol() {
         return failure != null && !hasDied();
     }
@@ -79,34 +79,34 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
     /**
      * Shrinks the case while the port still fails in the same way on the same kind of input.
      *
-     * @param features those that the shorter test case may need
-     * @param shouldStop whether to return the shortest one so far
+     * @param features the features that the shorter test case may use
+     * @param shouldStop whether to give up and return the shortest case so far
      */
     public PortDifference shrink(ServerPort port, Set<Feature> features, BooleanSupplier shouldStop) {
-        List<PortDifference> found = new ArrayList<>(List.of(this));
+        List<PortDifference> shortest = new ArrayList<>(List.of(this));
         if (!breaksProtocol()) {
-            InputShrinker.shrink(testCase.inputs(), shouldStop, fewer -> {
-                PortDifference other = find(port, TestCase.validPrefix(fewer, features));
+            InputShrinker.shrink(testCase.inputs(), shouldStop, candidate -> {
+                PortDifference other = find(port, TestCase.validPrefix(candidate, features));
                 if (other == null || !isSameFailure(other)) {
                     return null;
                 }
-                found.set(0, other);
+                shortest.set(0, other);
                 return other.testCase.inputs();
             });
         }
-        return found.get(0);
+        return shortest.get(0);
     }
 
     /** Whether fresh processes of the port disagree with each other on this case. */
     public boolean isNondeterministic(ServerPort port) {
         Set<String> outcomes = new HashSet<>();
-        for (int k = 0; k < REPLAYS && outcomes.size() < 2 && !breaksProtocol(); k++) {
+        for (int k = 0; k < DETERMINISM_REPLAYS && outcomes.size() < 2 && !breaksProtocol(); k++) {
             try (ServerPort fresh = port.newInstance()) {
-                PortDifference again = find(fresh, testCase);
-                if (again == null) {
+                PortDifference replayed = find(fresh, testCase);
+                if (replayed == null) {
                     outcomes.add("agrees");
-                } else if (!again.breaksProtocol()) { // A timeout may be the machine's fault.
-                    outcomes.add(again.testCase.size() + " " + Line.withoutComment(again.answer));
+                } else if (!replayed.breaksProtocol()) { // A timeout may only mean that the machine is busy.
+                    outcomes.add(replayed.testCase.size() + " " + Line.withoutComment(replayed.answer));
                 }
             }
         }
@@ -116,10 +116,10 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
     private boolean isSameFailure(PortDifference other) {
         return !other.breaksProtocol()
                 && hasDied() == other.hasDied()
-                && lastInput().equals(other.lastInput());
+                && lastCallName().equals(other.lastCallName());
     }
 
-    private String lastInput() {
+    private String lastCallName() {
         return Line.of(testCase.inputs().get(testCase.size() - 1)).head();
     }
 }

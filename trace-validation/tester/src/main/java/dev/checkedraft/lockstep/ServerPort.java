@@ -17,15 +17,18 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The connection to a port of the whole server. Its process starts on demand, and restarts after a failure. */
+/**
+ * The connection to the process under test in {@code raft lockstep}: a port of {@code RaftServer} to another language.
+ * The process starts on demand, and restarts after a failure.
+ */
 public final class ServerPort implements AutoCloseable {
     /** Interpreters, JVMs and build tools may take this long for their first answer. */
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The length of the longest lines, for a port that can read them. */
-    public static final int LONG_LINE = 1_000_000;
+    /** The line length with which a port is probed. If the probe fails, the port gets only shorter lines. */
+    public static final int LONG_LINE_LENGTH = 1_000_000;
 
-    static final TestCase LONG_LINES = LongLines.of(LONG_LINE);
+    static final TestCase LONG_LINE_CASE = LongLines.testCase(LONG_LINE_LENGTH);
 
     /** Thrown if the process hangs, exits or writes an invalid line. The message completes "the port ...". */
     public static final class Failed extends RuntimeException {
@@ -53,59 +56,57 @@ public final class ServerPort implements AutoCloseable {
     }
 
     private final Pipe.Launcher launcher;
-    private final Duration deadline;
+    private final Duration responseTimeout;
     private @Nullable Pipe pipe = null;
 
     /** The answer to {@code features}, which is each process's first input. */
     private String listedFeatures = "";
 
-    /** 0 until it is known. */
+    /** 0 until the port has been probed. */
     private int maxLineLength = 0;
 
     private @Nullable String longLineFailure = null;
 
-    /** @param deadline the response timeout */
-    public ServerPort(Pipe.Launcher launcher, Duration deadline) {
+    public ServerPort(Pipe.Launcher launcher, Duration responseTimeout) {
         this.launcher = launcher;
-        this.deadline = deadline;
+        this.responseTimeout = responseTimeout;
     }
 
     /** The same port in a separate process. */
     ServerPort newInstance() {
-        return new ServerPort(launcher, deadline);
+        return new ServerPort(launcher, responseTimeout);
     }
 
-    /** Asks the port which features it has. */
     public Set<Feature> features() {
-        askAll(List.of());
+        askAll(List.of()); // Starts the process, which lists its features.
         String answer = listedFeatures;
         try {
             return Feature.parse(Line.of(answer).items("features"));
         } catch (BadLineException e) {
-            throw failed(new PortException(
+            throw abort(new PortException(
                     Failure.Kind.MALFORMED,
                     "answered features with \"" + JsonFields.shorten(answer) + "\": " + e.getMessage()));
         }
     }
 
-    /** Probes the maximum line length. A fixed buffer is a limit of the port's driver, not a server bug. */
+    /** Probes the maximum line length. A fixed buffer is a limit of the port's I/O code, not a server bug. */
     public int maxLineLength() {
         if (maxLineLength == 0) {
             longLineFailure = tryLongLines();
-            maxLineLength = longLineFailure == null ? LONG_LINE : TestCase.MAX_INPUT_LENGTH;
+            maxLineLength = longLineFailure == null ? LONG_LINE_LENGTH : TestCase.MAX_INPUT_LENGTH;
             if (longLineFailure != null) {
-                close(); // The rest of that line may still be in its pipe.
+                close(); // The rest of a long line may still be in the pipe.
             }
         }
         return maxLineLength;
     }
 
-    /** Looks only for what a fixed buffer can cause. {@link Lockstep} reports any other wrong answer as a difference. */
+    /** Describes a failure that a fixed line buffer can cause, if any. {@link Lockstep} reports other wrong answers. */
     private @Nullable String tryLongLines() {
         try {
-            for (int k = 0; k < LONG_LINES.size(); k++) {
-                String answer = Line.withoutComment(ask(LONG_LINES.inputs().get(k)));
-                String expected = LONG_LINES.answers().get(k);
+            for (int k = 0; k < LONG_LINE_CASE.size(); k++) {
+                String answer = Line.withoutComment(ask(LONG_LINE_CASE.inputs().get(k)));
+                String expected = LONG_LINE_CASE.answers().get(k);
                 if (!ask("features").equals(listedFeatures)) {
                     return "answered more than once";
                 } else if (expected.startsWith(Line.OK) && isTruncated(answer, expected)) {
@@ -132,24 +133,23 @@ public final class ServerPort implements AutoCloseable {
         return askAll(List.of(input)).get(0);
     }
 
-    /** Sends a batch of inputs and returns their answers. */
     List<String> askAll(List<String> inputs) {
         try {
             Pipe running = pipe;
             if (running == null) {
                 running = launcher.launch();
                 pipe = running;
-                Duration timeout = deadline.compareTo(STARTUP_TIMEOUT) > 0 ? deadline : STARTUP_TIMEOUT;
+                Duration timeout = responseTimeout.compareTo(STARTUP_TIMEOUT) > 0 ? responseTimeout : STARTUP_TIMEOUT;
                 listedFeatures = running.ask("features", timeout);
                 checkIsAnswer("features", listedFeatures);
             }
-            List<String> answers = inputs.isEmpty() ? List.of() : running.askAll(inputs, deadline);
+            List<String> answers = inputs.isEmpty() ? List.of() : running.askAll(inputs, responseTimeout);
             for (int k = 0; k < answers.size(); k++) {
                 checkIsAnswer(inputs.get(k), answers.get(k));
             }
             return answers;
         } catch (PortException e) {
-            throw failed(e);
+            throw abort(e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -167,7 +167,8 @@ public final class ServerPort implements AutoCloseable {
         }
     }
 
-    private Failed failed(PortException cause) {
+    /** Kills the process, and attaches its stderr ({@link Pipe#lastWords}) to the failure. */
+    private Failed abort(PortException cause) {
         Pipe running = pipe;
         pipe = null;
         try {

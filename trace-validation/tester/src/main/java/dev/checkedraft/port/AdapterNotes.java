@@ -41,7 +41,7 @@ public record AdapterNotes(Map<Occasion, String> texts) {
         return new AdapterNotes(texts);
     }
 
-    /** The note for an occasion; empty if there is none. */
+    /** The note to print under this condition, as a list of at most one line. */
     public List<String> on(Occasion occasion) {
         String text = texts.get(occasion);
         return text == null ? List.of() : List.of(text);

@@ -17,21 +17,21 @@ import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A port's answer to an input. It is well-formed: all fields are known and of the right type, and every server named is
- * in the cluster.
+ * A port's answer to an input: what it persisted, sent and applied, and its new state. An answer is well-formed: all
+ * fields are known and of the right type, and every server named is in the cluster.
  *
- * @param saysAction whether the answer says what the port did
- * @param action what the port did; null if nothing, or if the answer does not say
+ * @param saysAction whether the answer has an {@code action} field
+ * @param action the spec action that the port performed; null if none, or if the answer does not say
  * @param persist what the port persisted before sending anything
  * @param send the messages sent, as maps of fields
  * @param apply the entries handed to the state machine; null if none
  * @param state the state fields that the port reports, as in a trace event
- * @param error the reason for refusing the input; null if it was accepted
- * @param reuse whether this process can be started again; relevant in the answer to {@code start}
- * @param numbered whether this process repeats the number of each input; relevant in the answer to {@code start}
+ * @param error the reason for rejecting the input; null if it was accepted
+ * @param reuse whether this process accepts another {@code start}; relevant in the answer to {@code start}
+ * @param numbered whether this process echoes each input's sequence number; relevant in the answer to {@code start}
  * @param protocol the protocol version that the port speaks; relevant in the answer to {@code start}
  * @param with the optional features that the port supports; relevant in the answer to {@code start}
- * @param reads the reads answered now, from the state of the applied entries
+ * @param reads the IDs of the reads that this answer completes, served from the applied entries
  * @param refuses whether a leader may reject proposals for a while; relevant in the answer to {@code start}
  */
 public record Answer(
@@ -73,7 +73,7 @@ public record Answer(
      * The part of the durable state that was persisted.
      *
      * @param currentTerm the term; null if not persisted
-     * @param saysVote whether a vote was persisted
+     * @param saysVote whether {@code votedFor} was persisted, even if it is null
      * @param votedFor the vote; null if none
      * @param log the change to the log; null if none
      * @param snapshot the snapshot with which the log begins from now on; null if it did not change
@@ -84,7 +84,7 @@ public record Answer(
             @Nullable String votedFor,
             @Nullable LogChange log,
             @Nullable Snapshot snapshot) {
-        /** Without a snapshot. */
+        /** Persisted state without a snapshot change. */
         public Persist(
                 @Nullable Long currentTerm, boolean saysVote, @Nullable String votedFor, @Nullable LogChange log) {
             this(currentTerm, saysVote, votedFor, log, null);
@@ -217,9 +217,9 @@ public record Answer(
                 others.put(String.valueOf(peer), index);
             }
         });
-        Map<String, Object> rest = new LinkedHashMap<>(state);
-        rest.put("matchIndex", others);
-        return withEffects(persist, send, apply, rest, reads);
+        Map<String, Object> newState = new LinkedHashMap<>(state);
+        newState.put("matchIndex", others);
+        return withEffects(persist, send, apply, newState, reads);
     }
 
     /** Returns a copy that also sends these {@linkplain OptionMessages optional-feature messages}. */
@@ -256,8 +256,8 @@ public record Answer(
                 refuses);
     }
 
-    /** Adds the handshake fields, process reuse and supported features, unless the answer is an error. */
-    Answer reusable(Set<Extra> extras) {
+    /** Adds the handshake fields (reuse, numbered, protocol and features), unless the answer is an error. */
+    Answer withHandshake(Set<Extra> extras) {
         if (error != null) {
             return this;
         }
@@ -339,11 +339,11 @@ public record Answer(
      * @throws ProtocolException if it is malformed; the message says where
      */
     public static Answer read(String line, List<String> servers) throws ProtocolException {
-        return read(line, 0, servers);
+        return read(line, /* number */ 0, servers);
     }
 
     /**
-     * Parses an answer that repeats the number of its input.
+     * Parses an answer that echoes the sequence number of its input.
      *
      * @param number the input's number; 0 if it had none
      * @throws ProtocolException if it is malformed or answers another input; the message says where
@@ -366,21 +366,21 @@ public record Answer(
         }
         return new Answer(
                 answer.has("action"),
-                action == null ? null : action(action),
-                answer.has("persist") ? persist(answer.object("persist"), servers) : Persist.NOTHING,
+                action == null ? null : parseAction(action),
+                answer.has("persist") ? parsePersist(answer.object("persist"), servers) : Persist.NOTHING,
                 List.copyOf(send),
                 answer.has("apply") ? answer.logChange("apply") : null,
-                answer.has("state") ? state(answer.object("state"), servers) : Map.of(),
+                answer.has("state") ? parseState(answer.object("state"), servers) : Map.of(),
                 error,
                 answer.isTrue("reuse"),
                 answer.isTrue("numbered"),
                 answer.has("protocol") ? (int) answer.number("protocol", 1, PROTOCOL) : 1,
-                answer.has("with") ? extras(answer.strings("with")) : Set.of(),
+                answer.has("with") ? parseExtras(answer.strings("with")) : Set.of(),
                 answer.has("reads") ? answer.numbers("reads") : List.of(),
                 answer.isTrue("refuses"));
     }
 
-    private static Set<Extra> extras(List<String> names) throws ProtocolException {
+    private static Set<Extra> parseExtras(List<String> names) throws ProtocolException {
         try {
             return Extra.named(names);
         } catch (IllegalArgumentException e) {
@@ -388,7 +388,7 @@ public record Answer(
         }
     }
 
-    private static Action action(String label) throws ProtocolException {
+    private static Action parseAction(String label) throws ProtocolException {
         for (Action action : Action.values()) {
             if (action.label().equals(label)) {
                 return action;
@@ -398,22 +398,22 @@ public record Answer(
                 "action must be null or an action of the spec, not " + PortJson.write(JsonFields.shorten(label)));
     }
 
-    private static Persist persist(JsonFields persist, List<String> servers) throws ProtocolException {
+    private static Persist parsePersist(JsonFields persist, List<String> servers) throws ProtocolException {
         persist.only(List.of("currentTerm", "votedFor", "log", "snapshot"));
         return new Persist(
                 persist.has("currentTerm") ? (Long) persist.number("currentTerm", 0) : null,
                 persist.has("votedFor"),
-                vote(persist, "votedFor", servers).orElse(null),
+                parseVote(persist, "votedFor", servers).orElse(null),
                 persist.has("log") ? persist.logChange("log") : null,
                 persist.has("snapshot") ? persist.snapshot("snapshot") : null);
     }
 
-    private static Optional<String> vote(JsonFields fields, String name, List<String> servers)
+    private static Optional<String> parseVote(JsonFields fields, String name, List<String> servers)
             throws ProtocolException {
         return fields.isNull(name) ? Optional.empty() : Optional.of(fields.oneOf(name, servers));
     }
 
-    private static Map<String, Object> state(JsonFields fields, List<String> servers) throws ProtocolException {
+    private static Map<String, Object> parseState(JsonFields fields, List<String> servers) throws ProtocolException {
         fields.only(StateField.NAMES);
         Map<String, Object> state = new LinkedHashMap<>();
         for (StateField field : StateField.values()) {
@@ -423,10 +423,10 @@ public record Answer(
                         name,
                         switch (field.type()) {
                             case NUMBER -> fields.number(name, 0);
-                            case VOTE -> vote(fields, name, servers);
+                            case VOTE -> parseVote(fields, name, servers);
                             case ROLE -> fields.oneOf(name, StateField.ROLES);
-                            case SERVERS -> serverSet(fields, name, servers);
-                            case INDEXES -> indexes(fields.object(name), servers);
+                            case SERVERS -> parseServerSet(fields, name, servers);
+                            case INDEXES -> parseIndexes(fields.object(name), servers);
                             case LOG -> fields.logChange(name);
                         });
             }
@@ -434,13 +434,13 @@ public record Answer(
         return state;
     }
 
-    /** Sorted, so that answers with the same set are equal. */
-    private static List<String> serverSet(JsonFields fields, String name, List<String> servers)
+    /** Parses a set of servers and sorts it, so that answers with the same set are equal. */
+    private static List<String> parseServerSet(JsonFields fields, String name, List<String> servers)
             throws ProtocolException {
-        List<String> named = fields.strings(name);
-        TreeSet<String> set = new TreeSet<>(named);
-        if (set.size() != named.size()) {
-            throw new ProtocolException("state." + name + " names a server twice: " + named);
+        List<String> listed = fields.strings(name);
+        TreeSet<String> set = new TreeSet<>(listed);
+        if (set.size() != listed.size()) {
+            throw new ProtocolException("state." + name + " names a server twice: " + listed);
         }
         for (String server : set) {
             if (!servers.contains(server)) {
@@ -451,7 +451,7 @@ public record Answer(
         return List.copyOf(set);
     }
 
-    private static Map<String, Long> indexes(JsonFields fields, List<String> servers) throws ProtocolException {
+    private static Map<String, Long> parseIndexes(JsonFields fields, List<String> servers) throws ProtocolException {
         fields.only(servers);
         Map<String, Long> indexes = new LinkedHashMap<>();
         for (String server : fields.names()) {

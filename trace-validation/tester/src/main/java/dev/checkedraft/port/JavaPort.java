@@ -35,9 +35,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * The Java core as a port: a known-good implementation for testing the tester and generating test vectors.
  *
- * <p>{@link Guard} decides its reads, as it does for {@code RaftServer}. It cannot wrap that server, because the port
- * protocol gives the tester more control: each option can be disabled, membership changes and leadership transfers
- * start even if peers are unresponsive, and leaving joint consensus takes a separate input.
+ * <p>Like {@code RaftServer}, it uses {@link Guard} for ReadIndex. This class cannot wrap {@code RaftServer}, because
+ * the port protocol gives the tester more control: each option can be disabled, membership changes and leadership
+ * transfers start even if peers are unresponsive, and leaving joint consensus takes a separate input.
  */
 @SuppressWarnings("deprecation") // the protocol needs each option on its own
 public final class JavaPort implements FullPort {
@@ -46,20 +46,19 @@ public final class JavaPort implements FullPort {
     /** One incarnation of the node, and its answer to the last input. */
     private static final class RunningNode implements NodeWithOptions.Host {
         final RaftNode node;
-        final Set<Extra> with;
-        final NodeWithOptions full;
+        final Set<Extra> enabled;
+        final NodeWithOptions options;
 
-        /** The reads that await a confirmation round, and the reads of each unconfirmed round. */
+        // The IDs of the reads that wait for a ReadIndex round to start, and of those in each unconfirmed round.
         final List<Long> unassignedReads = new ArrayList<>();
-
         final Map<Guard.Round, List<Long>> rounds = new LinkedHashMap<>();
         Answer answer = Answer.did(Action.RESTART);
 
-        RunningNode(RaftNode node, Set<Extra> with) {
+        RunningNode(RaftNode node, Set<Extra> enabled) {
             this.node = node;
-            this.with = with;
+            this.enabled = enabled;
             // A leader transfers to the given node even if it has not heard from it, as WRITE-A-PORT.md specifies.
-            full = new NodeWithOptions(
+            options = new NodeWithOptions(
                     node, new PreVoting(node), new CheckQuorum(node), new Transfer(node), new VoterChange(node));
         }
 
@@ -83,11 +82,11 @@ public final class JavaPort implements FullPort {
                 answer = answer.applying(new LogChange(ready.committedFrom(), ready.committed()));
             }
             long applied = Math.max(node.commitIndex(), node.snapshot().index());
-            // Send the snapshot with each message to a node that lacks discarded entries, since it may be lost, too.
+            // A peer that needs compacted entries gets the snapshot with every message, since a snapshot may be lost.
             for (Message message : ready.messages()) {
-                InstallSnapshot needed = Compaction.snapshotFor(node, message.to(), applied);
-                if (needed != null) {
-                    sends(needed, needed.to());
+                InstallSnapshot install = Compaction.snapshotFor(node, message.to(), applied);
+                if (install != null) {
+                    sends(install, install.to());
                 }
             }
         }
@@ -100,9 +99,9 @@ public final class JavaPort implements FullPort {
         /** Asks all peers to confirm that there is no newer term, which pending reads wait for. */
         void requestConfirmation() {
             for (String peer : node.config().peers()) {
-                Guard.Confirm m = Guard.ask(node, peer, 0, 0);
+                Guard.Confirm m = Guard.ask(node, peer, /* promise */ 0, /* now */ 0);
                 if (m != null) {
-                    sends(new Confirm(m.term(), m.from(), peer, m.round(), false), peer);
+                    sends(new Confirm(m.term(), m.from(), peer, m.round(), /* isAnswer */ false), peer);
                 }
             }
         }
@@ -132,16 +131,16 @@ public final class JavaPort implements FullPort {
     }
 
     @Override
-    public Answer start(Config config, DurableState durable, Set<Extra> with) {
+    public Answer start(Config config, DurableState durable, Set<Extra> enabled) {
         try {
-            return run(RaftNode.restart(config, durable), with);
+            return startNode(RaftNode.restart(config, durable), enabled);
         } catch (IllegalArgumentException e) {
             return Answer.refused(String.valueOf(e.getMessage()));
         }
     }
 
-    private Answer run(RaftNode node, Set<Extra> with) {
-        RunningNode started = new RunningNode(node, with);
+    private Answer startNode(RaftNode node, Set<Extra> enabled) {
+        RunningNode started = new RunningNode(node, enabled);
         current = started;
         return started.completeAnswer();
     }
@@ -169,9 +168,10 @@ public final class JavaPort implements FullPort {
     @Override
     public Answer tick() {
         return handle(running -> {
-            boolean stepsDown = running.full.tick(running.with.contains(Extra.PRE_VOTE), running);
-            if (stepsDown && running.with.contains(Extra.CHECK_QUORUM)) {
-                return run(RaftNode.restart(running.node.config(), running.node.durableState()), running.with);
+            boolean stepsDown = running.options.tick(running.enabled.contains(Extra.PRE_VOTE), running);
+            if (stepsDown && running.enabled.contains(Extra.CHECK_QUORUM)) {
+                // The spec models stepping down as a restart.
+                return startNode(RaftNode.restart(running.node.config(), running.node.durableState()), running.enabled);
             }
             boolean hasReads = !running.unassignedReads.isEmpty() || !running.rounds.isEmpty();
             if (hasReads && !running.answer.messages().isEmpty()) {
@@ -193,7 +193,7 @@ public final class JavaPort implements FullPort {
 
     @Override
     public Answer receive(Message message) {
-        return update(running -> running.full.step(message, running));
+        return update(running -> running.options.step(message, running));
     }
 
     @Override
@@ -212,7 +212,7 @@ public final class JavaPort implements FullPort {
     public Answer transfer(String to) {
         return handle(running -> {
             try {
-                running.full.transfer().begin(to);
+                running.options.transfer().begin(to);
             } catch (IllegalStateException e) {
                 return Answer.refused(String.valueOf(e.getMessage()));
             }
@@ -222,12 +222,12 @@ public final class JavaPort implements FullPort {
 
     @Override
     public Answer receive(PreVoting.Message message) {
-        return update(running -> running.full.step(message, running));
+        return update(running -> running.options.step(message, running));
     }
 
     @Override
     public Answer receive(TimeoutNow message) {
-        return update(running -> running.full.step(message, running));
+        return update(running -> running.options.step(message, running));
     }
 
     @Override
@@ -244,6 +244,7 @@ public final class JavaPort implements FullPort {
     @Override
     public Answer receive(Confirm m) {
         return update(running -> {
+            // The port protocol has no leases, so all clock readings and lease durations are 0.
             if (m.isAnswer()) {
                 Guard.confirmed(running.node, new Guard.ConfirmResponse(m.term(), m.from(), m.to(), m.round(), 0, 0));
                 return;
@@ -252,7 +253,8 @@ public final class JavaPort implements FullPort {
             Guard.ConfirmResponse response = Guard.confirm(running.node, request, 0, 0);
             if (response != null) {
                 running.sends(
-                        new Confirm(response.term(), response.from(), m.from(), response.round(), true), m.from());
+                        new Confirm(response.term(), response.from(), m.from(), response.round(), /* isAnswer */ true),
+                        m.from());
             }
         });
     }
@@ -264,6 +266,6 @@ public final class JavaPort implements FullPort {
 
     @Override
     public Answer receive(InstallSnapshot message) {
-        return update(running -> running.full.step(message, running));
+        return update(running -> running.options.step(message, running));
     }
 }

@@ -91,7 +91,7 @@ public final class JsonFields {
         return of(value(name), path(name));
     }
 
-    /** A term or an index. */
+    /** A term or an index: an integer from {@code min} to 2^53 - 1. */
     public long number(String name, int min) throws ProtocolException {
         return number(name, min, MAX_INTEGER);
     }
@@ -101,7 +101,7 @@ public final class JsonFields {
         return object.containsKey(name) ? number(name, 0, Long.MAX_VALUE) : 0;
     }
 
-    /** A number of ticks or of entries. */
+    /** A positive number of ticks or entries. */
     int count(String name) throws ProtocolException {
         return (int) number(name, 1, Integer.MAX_VALUE);
     }
@@ -140,7 +140,6 @@ public final class JsonFields {
         return text;
     }
 
-    /** One of the given strings. */
     public String oneOf(String name, List<String> strings) throws ProtocolException {
         String string = string(name);
         if (!strings.contains(string)) {
@@ -232,7 +231,6 @@ public final class JsonFields {
         return new Snapshot(snapshot.number("index", 1), snapshot.number("term", 1), snapshot.voters("voters"));
     }
 
-    /** A change to a log. */
     public LogChange logChange(String name) throws ProtocolException {
         JsonFields change = object(name).only(List.of("from", "entries"));
         return new LogChange(change.number("from", 1), change.entries("entries"));

@@ -54,29 +54,29 @@ public final class Messages {
      *
      * @throws ProtocolException if it is malformed, or no Raft server could send it
      */
-    static Object toRecord(JsonFields m) throws ProtocolException {
-        Map<String, Object> fields = read(m);
-        String type = m.string("type");
+    static Object toRecord(JsonFields json) throws ProtocolException {
+        Map<String, Object> fields = read(json);
+        String type = json.string("type");
         MessageKind kind = MessageKind.named(type);
         OptionMessages optionMessage = OptionMessages.named(type);
-        long term = m.number("term", 0);
-        String from = m.string("from");
-        String to = m.string("to");
+        long term = json.number("term", 0);
+        String from = json.string("from");
+        String to = json.string("to");
         try {
             if (kind != null) {
                 return Message.of(kind, fields);
             } else if (optionMessage == null) {
-                return new InstallSnapshot(term, from, to, m.snapshot("snapshot"), m.number("leaderCommit", 0));
+                return new InstallSnapshot(term, from, to, json.snapshot("snapshot"), json.number("leaderCommit", 0));
             }
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));
         }
         return switch (optionMessage) {
-            case PRE_VOTE -> new PreVote(term, from, to, m.number("lastLogIndex", 0), m.number("lastLogTerm", 0));
-            case PRE_VOTE_RESPONSE -> new PreVoteResponse(term, from, to, m.flag("voteGranted"));
+            case PRE_VOTE -> new PreVote(term, from, to, json.number("lastLogIndex", 0), json.number("lastLogTerm", 0));
+            case PRE_VOTE_RESPONSE -> new PreVoteResponse(term, from, to, json.flag("voteGranted"));
             case TIMEOUT_NOW -> new TimeoutNow(term, from, to);
-            case CONFIRM -> new Confirm(term, from, to, m.number("round", 0), false);
-            case CONFIRM_RESPONSE -> new Confirm(term, from, to, m.number("round", 0), true);
+            case CONFIRM -> new Confirm(term, from, to, json.number("round", 0), /* isAnswer */ false);
+            case CONFIRM_RESPONSE -> new Confirm(term, from, to, json.number("round", 0), /* isAnswer */ true);
         };
     }
 

@@ -25,12 +25,12 @@ public final class NodeNames {
             String name = NodeIds.name(node);
             String portName = names.get(node - 1);
             toPort.put(name, portName);
+            // If the port answers with the tester's name by mistake, this makes the name invalid and explains why.
             fromPort.putIfAbsent(name, name + " (which is called " + portName + ")");
             fromPort.put(portName, name);
         }
     }
 
-    /** Translates an input to the port's names. */
     public String inputForPort(String input) {
         try {
             return isIdentity ? input : PortJson.write(translate("", PortJson.read(input), toPort));
@@ -50,23 +50,23 @@ public final class NodeNames {
 
     /** Translates the names in a field's value, but not the values that clients have proposed. */
     private static @Nullable Object translate(String field, @Nullable Object value, Map<String, String> names) {
-        StateField known = StateField.named(field);
-        StateField.Type type = known == null ? null : known.type();
+        StateField stateField = StateField.named(field);
+        StateField.Type type = stateField == null ? null : stateField.type();
         if (value instanceof List<?> list) {
-            List<@Nullable Object> all = new ArrayList<>();
-            list.forEach(item -> all.add(translate(field, item, names)));
-            return all;
+            List<@Nullable Object> translated = new ArrayList<>();
+            list.forEach(item -> translated.add(translate(field, item, names)));
+            return translated;
         } else if (value instanceof Map<?, ?> map) {
-            Map<String, @Nullable Object> all = new LinkedHashMap<>();
+            Map<String, @Nullable Object> translated = new LinkedHashMap<>();
             map.forEach((key, item) -> {
                 String name = String.valueOf(key);
                 if (type == StateField.Type.INDEXES) {
-                    all.put(names.getOrDefault(name, name), item);
+                    translated.put(names.getOrDefault(name, name), item);
                 } else {
-                    all.put(name, translate(name, item, names));
+                    translated.put(name, translate(name, item, names));
                 }
             });
-            return all;
+            return translated;
         }
         boolean isName = type == StateField.Type.VOTE || type == StateField.Type.SERVERS || NAME_FIELDS.contains(field);
         return isName && value instanceof String name ? names.getOrDefault(name, name) : value;

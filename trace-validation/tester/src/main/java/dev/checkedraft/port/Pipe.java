@@ -26,11 +26,11 @@ public interface Pipe extends AutoCloseable {
     /**
      * Sends the node an input and waits for its answer.
      *
-     * @param patience the maximum time to wait
+     * @param patience the response timeout
      */
     String ask(String input, Duration patience) throws PortException, InterruptedException;
 
-    /** Sends a batch of inputs and returns their answers in order. */
+    /** Sends a batch of inputs and returns their answers in order. The timeout applies to each answer. */
     default List<String> askAll(List<String> inputs, Duration patience) throws PortException, InterruptedException {
         List<String> answers = new ArrayList<>();
         for (String input : inputs) {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param onAppend whether a membership change takes effect when appended, as opposed to when committed
  * @param orderedLinks whether it needs FIFO links without duplication
  * @param settings opaque text that is passed back in each later {@code start}; may be empty
+ * @param notes extra text for reports
  * @param quorums quorum sizes by voter count; the default is a majority
  */
 public record PortCapabilities(
@@ -31,7 +32,7 @@ public record PortCapabilities(
 
     public static final String MEMBERS = Extra.MEMBERS.label();
 
-    /** The adapter accepts synthetic AppendEntries with any slice of a leader's log. */
+    /** The adapter accepts AppendEntries that the tester synthesizes from any range of a leader's log. */
     public static final String SLICES = "slices";
 
     /** The implementation does not support single-node clusters. */
@@ -66,20 +67,20 @@ public record PortCapabilities(
         this(with, reuse, many, onAppend, orderedLinks, "", AdapterNotes.NONE, Map.of());
     }
 
-    private static Map<Integer, Quorums> quorums(JsonFields bySize) throws ProtocolException {
-        Map<Integer, Quorums> all = new HashMap<>();
-        for (String key : bySize.names()) {
+    private static Map<Integer, Quorums> parseQuorums(JsonFields byVoterCount) throws ProtocolException {
+        Map<Integer, Quorums> quorums = new HashMap<>();
+        for (String key : byVoterCount.names()) {
             if (!key.matches("[1-9][0-9]?")) {
                 throw new ProtocolException(
                         "quorums must have numbers of voters as keys, not " + JsonFields.shorten(key));
             }
             int voters = Integer.parseInt(key);
-            JsonFields sizes = bySize.object(key).only(List.of("election", "commit"));
+            JsonFields sizes = byVoterCount.object(key).only(List.of("election", "commit"));
             // Two election quorums must overlap, and so must an election quorum and a commit quorum.
             int election = (int) sizes.number("election", voters / 2 + 1, voters);
-            all.put(voters, new Quorums(election, (int) sizes.number("commit", voters - election + 1, voters)));
+            quorums.put(voters, new Quorums(election, (int) sizes.number("commit", voters - election + 1, voters)));
         }
-        return all;
+        return quorums;
     }
 
     /** Thrown when a process turns out to be an adapter, or revises its handshake. The test then restarts. */
@@ -126,7 +127,7 @@ public record PortCapabilities(
         boolean reuse = many || fields.isTrue("reuse");
         String settings = fields.has("settings") ? fields.string("settings") : "";
         AdapterNotes notes = fields.has("notes") ? AdapterNotes.read(fields.object("notes")) : AdapterNotes.NONE;
-        Map<Integer, Quorums> quorums = fields.has("quorums") ? quorums(fields.object("quorums")) : Map.of();
+        Map<Integer, Quorums> quorums = fields.has("quorums") ? parseQuorums(fields.object("quorums")) : Map.of();
         try {
             throw new Detected(new PortCapabilities(with, reuse, many, onAppend, ordered, settings, notes, quorums));
         } catch (IllegalArgumentException e) {

@@ -96,7 +96,7 @@ public final class PortJson {
         return column > 0 ? " at column " + column : "";
     }
 
-    /** Returns a parser for text that is only partly in the protocol's format. */
+    /** Returns a streaming parser, for callers that read only some of the values and keep others as raw text. */
     public static JsonParser parser(String text) {
         try {
             return JSON.createParser(text);

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Serves the line protocol for a Java port: parses each input, calls the port and formats its answer. */
+/** Serves the JSON line protocol for a Java port: parses each input, calls the port and formats its answer. */
 public final class PortLines {
     private static final List<String> START_FIELDS = List.of(
             "id",
@@ -34,12 +34,12 @@ public final class PortLines {
             "voters",
             "with");
 
-    private final Supplier<? extends Port> nodes;
+    private final Supplier<? extends Port> factory;
     private @Nullable Port node;
 
-    /** @param nodes supplies a new node for each {@code start} */
-    public PortLines(Supplier<? extends Port> nodes) {
-        this.nodes = nodes;
+    /** @param factory supplies a new node for each {@code start} */
+    public PortLines(Supplier<? extends Port> factory) {
+        this.factory = factory;
     }
 
     /** Answers every line of {@code in} on {@code out}, until the end of {@code in}. */
@@ -51,7 +51,6 @@ public final class PortLines {
         }
     }
 
-    /** Returns the answer to an input. */
     public String answer(String line) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         try {
@@ -71,10 +70,10 @@ public final class PortLines {
                 input.names().stream().filter(name -> !name.equals("number")).toList();
         String kind = kinds.size() == 1 ? kinds.get(0) : "";
         if (kind.equals("start")) {
-            Port started = nodes.get();
+            Port started = factory.get();
             node = started;
             Set<Extra> extras = started instanceof FullPort full ? full.extras() : Set.of();
-            return start(started, input.object("start").only(START_FIELDS)).reusable(extras);
+            return start(started, input.object("start").only(START_FIELDS)).withHandshake(extras);
         }
         Port started = node;
         if (started == null) {
@@ -84,13 +83,13 @@ public final class PortLines {
             case "tick" -> started.tick();
             case "electionTimeout" -> started.electionTimeout();
             case "heartbeat" -> started.heartbeat();
-            case "message" -> message(started, input.object("message"));
+            case "message" -> deliverMessage(started, input.object("message"));
             case "propose" -> started.propose(input.object("propose").string("value"));
-            default -> optionInput(started, kind, input);
+            default -> handleOptionalInput(started, kind, input);
         };
     }
 
-    private static Answer message(Port node, JsonFields fields) throws ProtocolException {
+    private static Answer deliverMessage(Port node, JsonFields fields) throws ProtocolException {
         Object message = Messages.toRecord(fields);
         if (message instanceof Message m) {
             return node.receive(m);
@@ -106,7 +105,7 @@ public final class PortLines {
         return message instanceof TimeoutNow m ? full.receive(m) : full.receive((Confirm) message);
     }
 
-    private static Answer optionInput(Port node, String kind, JsonFields input) throws ProtocolException {
+    private static Answer handleOptionalInput(Port node, String kind, JsonFields input) throws ProtocolException {
         if (node instanceof FullPort full && kind.equals("changeVoters")) {
             return full.changeVoters(input.object(kind).voters("voters"));
         } else if (node instanceof FullPort full && kind.equals("transfer")) {
@@ -146,30 +145,28 @@ public final class PortLines {
         return node instanceof FullPort full ? full.start(config, state, with) : node.start(config, state);
     }
 
-    // Ports in this JVM -----------------------------------------------------------------------------------------------
-
     /** Returns a launcher of nodes that run in this JVM and speak the line protocol. */
-    public static Pipe.Launcher pipes(Supplier<? extends Port> nodes) {
-        return () -> new InProcess(new PortLines(nodes));
+    public static Pipe.Launcher pipes(Supplier<? extends Port> factory) {
+        return () -> new InProcess(new PortLines(factory));
     }
 
-    /** Answers synchronously; an exception ends the node. */
+    /** A pipe that calls the port directly. An exception counts as a crash, with its stack trace as the stderr. */
     private static final class InProcess implements Pipe {
         private static final int MAX_STACK_FRAMES = 6;
 
-        private final PortLines lines;
-        private List<String> lastWords = List.of();
+        private final PortLines portLines;
+        private List<String> stackTrace = List.of();
 
-        InProcess(PortLines lines) {
-            this.lines = lines;
+        InProcess(PortLines portLines) {
+            this.portLines = portLines;
         }
 
         @Override
         public String ask(String input, Duration patience) throws PortException {
             try {
-                return lines.answer(input);
+                return portLines.answer(input);
             } catch (RuntimeException | AssertionError | StackOverflowError e) {
-                lastWords = Stream.of(e.getStackTrace())
+                stackTrace = Stream.of(e.getStackTrace())
                         .limit(MAX_STACK_FRAMES)
                         .map(frame -> "at " + frame)
                         .toList();
@@ -190,7 +187,7 @@ public final class PortLines {
 
         @Override
         public List<String> lastWords() {
-            return lastWords;
+            return stackTrace;
         }
 
         @Override

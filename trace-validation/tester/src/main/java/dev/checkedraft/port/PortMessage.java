@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param fields in the format of {@link Answer} and trace events
  */
 public record PortMessage(Map<String, Object> fields) {
-    /** A placeholder for an absent or undescribed message. */
+    /** A placeholder for an absent message, or one whose fields the adapter does not report. */
     public static final PortMessage NONE = new PortMessage(Map.of());
 
     public static List<PortMessage> all(List<Map<String, Object>> messages) {
@@ -75,8 +75,6 @@ public record PortMessage(Map<String, Object> fields) {
     public String text() {
         return PortText.fields(fields);
     }
-
-    // Conversion to the spec's messages -------------------------------------------------------------------------------
 
     /** The message's type in the spec, which has none for {@link OptionMessages}. */
     public MessageKind kind() {

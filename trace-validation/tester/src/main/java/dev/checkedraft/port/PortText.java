@@ -21,7 +21,7 @@ public final class PortText {
 
     private PortText() {}
 
-    /** The message type for display. A snapshot is shown as such, although it is traced as an AppendEntries. */
+    /** The message type for display. A snapshot is traced as an AppendEntries, but is shown as a snapshot. */
     public static String type(Map<String, Object> message) {
         return message.get("entries") instanceof LogSize ? "a snapshot" : String.valueOf(message.get("type"));
     }
@@ -38,7 +38,7 @@ public final class PortText {
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 
-    /** The adapter's display text in brackets; empty if it supplied none. */
+    /** The text that an adapter supplied for reports, in brackets; empty if it supplied none. */
     public static String remark(String text) {
         return text.isEmpty() ? "" : " [" + JsonFields.shorten(text, MAX_CHARACTERS) + "]";
     }
@@ -60,20 +60,19 @@ public final class PortText {
         }
         try {
             Object json = value instanceof String ? PortJson.read(text) : text;
-            return json instanceof String string ? string : plain(json);
+            return json instanceof String string ? string : withoutQuotes(json);
         } catch (ProtocolException e) {
             return text;
         }
     }
 
-    /** JSON without its quotes. */
-    private static String plain(@Nullable Object json) {
+    private static String withoutQuotes(@Nullable Object json) {
         if (json instanceof Map<?, ?> object) {
             return object.entrySet().stream()
-                    .map(field -> field.getKey() + " " + plain(field.getValue()))
+                    .map(field -> field.getKey() + " " + withoutQuotes(field.getValue()))
                     .collect(Collectors.joining(", ", "{", "}"));
         } else if (json instanceof List<?> array) {
-            return array.stream().map(PortText::plain).collect(Collectors.joining(", ", "[", "]"));
+            return array.stream().map(PortText::withoutQuotes).collect(Collectors.joining(", ", "[", "]"));
         } else if (json instanceof String string) {
             return string.isEmpty()
                     ? "\"\""

@@ -25,13 +25,13 @@ public final class SharedProcess implements Pipe.Launcher {
 
     private final Pipe.Launcher launcher;
 
-    /** Null while there is no server. */
+    /** Null while no server is open. */
     private @Nullable Pipe process = null;
 
     private List<Request> waiting = new ArrayList<>();
-    private int runs = 0;
-    private int servers = 0;
-    private int lastName = 0;
+    private int activeRuns = 0;
+    private int openServers = 0;
+    private int lastServerId = 0;
 
     public SharedProcess(Pipe.Launcher launcher) {
         this.launcher = launcher;
@@ -39,12 +39,11 @@ public final class SharedProcess implements Pipe.Launcher {
 
     /** Registers a run. Until {@link #endRun}, batches wait for an input from it. */
     public synchronized void beginRun() {
-        runs++;
+        activeRuns++;
     }
 
-    /** Unregisters a run. */
     public synchronized void endRun() {
-        runs--;
+        activeRuns--;
     }
 
     @Override
@@ -54,13 +53,13 @@ public final class SharedProcess implements Pipe.Launcher {
             pipe = launcher.launch("the shared process");
             process = pipe;
         }
-        servers++;
-        return new Server(++lastName, pipe);
+        openServers++;
+        return new Server(++lastServerId, pipe);
     }
 
     private synchronized void close(Pipe pipe) {
-        servers--;
-        if (servers == 0) {
+        openServers--;
+        if (openServers == 0) {
             process = null;
             pipe.close();
         }
@@ -69,16 +68,17 @@ public final class SharedProcess implements Pipe.Launcher {
     /** Queues an input. Returns the batch if it is now full, or else an empty list. */
     private synchronized List<Request> add(Request request) {
         waiting.add(request);
-        return waiting.size() < runs ? List.of() : takeWaiting();
+        return waiting.size() < activeRuns ? List.of() : takeWaiting();
     }
 
     private synchronized List<Request> takeWaiting() {
-        List<Request> all = waiting;
+        List<Request> batch = waiting;
         waiting = new ArrayList<>();
-        return all;
+        return batch;
     }
 
-    private static void ask(Pipe pipe, List<Request> requests, Duration patience) {
+    /** Sends a batch. All inputs but the last get {@code "more":true}, so that the adapter need not flush yet. */
+    private static void sendBatch(Pipe pipe, List<Request> requests, Duration timeout) {
         List<String> lines = new ArrayList<>();
         for (Request request : requests) {
             boolean isLast = lines.size() == requests.size() - 1;
@@ -87,7 +87,7 @@ public final class SharedProcess implements Pipe.Launcher {
         try {
             List<String> answers;
             synchronized (pipe) {
-                answers = pipe.askAll(lines, patience);
+                answers = pipe.askAll(lines, timeout);
             }
             for (int k = 0; k < answers.size(); k++) {
                 requests.get(k).answer.complete(answers.get(k));
@@ -99,17 +99,18 @@ public final class SharedProcess implements Pipe.Launcher {
 
     /** The connection to one of the servers. */
     private final class Server implements Pipe {
-        private final int name;
+        private final int id;
         private final Pipe pipe;
 
-        Server(int name, Pipe pipe) {
-            this.name = name;
+        Server(int id, Pipe pipe) {
+            this.id = id;
             this.pipe = pipe;
         }
 
         @Override
-        public String ask(String input, Duration patience) throws PortException, InterruptedException {
-            Request request = new Request("\"server\":" + name + "," + input.substring(1), new CompletableFuture<>());
+        public String ask(String input, Duration timeout) throws PortException, InterruptedException {
+            // The input is queued without its opening brace, so that more fields can be put in front.
+            Request request = new Request("\"server\":" + id + "," + input.substring(1), new CompletableFuture<>());
             List<Request> requests = add(request);
             try {
                 if (requests.isEmpty()) {
@@ -120,12 +121,12 @@ public final class SharedProcess implements Pipe.Launcher {
                     }
                 }
                 if (!requests.isEmpty()) {
-                    SharedProcess.ask(pipe, requests, patience);
+                    sendBatch(pipe, requests, timeout);
                 }
                 return request.answer.get();
             } catch (ExecutionException e) {
-                if (e.getCause() instanceof PortException why) {
-                    throw why;
+                if (e.getCause() instanceof PortException cause) {
+                    throw cause;
                 }
                 throw (InterruptedException) new InterruptedException().initCause(e);
             }
@@ -136,11 +137,11 @@ public final class SharedProcess implements Pipe.Launcher {
         public void checkQuiet() {}
 
         @Override
-        public @Nullable String end(Duration patience) {
+        public @Nullable String end(Duration timeout) {
             return null;
         }
 
-        /** Returns nothing, since the servers share one stderr. */
+        /** Kills the process. Returns no stderr output, since the servers share one stderr. */
         @Override
         public List<String> lastWords() {
             kill();

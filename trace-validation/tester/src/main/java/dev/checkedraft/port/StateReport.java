@@ -28,9 +28,9 @@ public record StateReport(Map<String, Object> fields) {
 
     /** These fields, updated by those of an answer. */
     public StateReport updatedBy(Answer answer) {
-        Map<String, Object> both = new LinkedHashMap<>(fields);
-        answer.state().forEach((field, value) -> both.put(field, overlay(fields.get(field), value)));
-        return new StateReport(both);
+        Map<String, Object> merged = new LinkedHashMap<>(fields);
+        answer.state().forEach((field, value) -> merged.put(field, overlay(fields.get(field), value)));
+        return new StateReport(merged);
     }
 
     /** Adds a log unless one was reported. */
@@ -42,24 +42,24 @@ public record StateReport(Map<String, Object> fields) {
 
     /** The new value of a field. A matchIndex may be reported for some servers only. */
     private static Object overlay(@Nullable Object older, Object newer) {
-        if (!(older instanceof Map<?, ?> before && newer instanceof Map<?, ?> now)) {
+        if (!(older instanceof Map<?, ?> before && newer instanceof Map<?, ?> after)) {
             return newer;
         }
-        Map<@Nullable Object, @Nullable Object> both = new HashMap<>(before);
-        both.putAll(now);
-        return both;
+        Map<@Nullable Object, @Nullable Object> merged = new HashMap<>(before);
+        merged.putAll(after);
+        return merged;
     }
 
-    /** Describes the first field that an answer changes; null if it changes none. */
+    /** Describes the first field that an answer changes, given the current log length; null if it changes none. */
     public @Nullable String describeChange(Answer answer, int logLength) {
         for (Map.Entry<String, Object> field : answer.state().entrySet()) {
             Object before = fields.get(field.getKey());
-            Object now = field.getValue();
-            boolean isSame = now instanceof LogChange change
+            Object after = field.getValue();
+            boolean isSame = after instanceof LogChange change
                     ? change.from() == logLength + 1L && change.entries().isEmpty()
-                    : before == null || overlay(before, now).equals(overlay(now, before));
+                    : before == null || overlay(before, after).equals(overlay(after, before));
             if (!isSame) {
-                return field.getKey() + " from " + PortText.value(before) + " to " + PortText.value(now);
+                return field.getKey() + " from " + PortText.value(before) + " to " + PortText.value(after);
             }
         }
         return null;

@@ -31,7 +31,6 @@ final class Stderr {
         this.listener = listener;
     }
 
-    /** Reads the stream to its end. */
     void drain(InputStream in) {
         byte[] buffer = new byte[8192];
         try (in) {
@@ -76,20 +75,18 @@ final class Stderr {
         }
     }
 
-    /**
-     * Returns the first and last lines once the stream has ended, or after {@code patience} if something keeps it open.
-     */
-    List<String> lines(Duration patience) throws InterruptedException {
-        ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    /** Returns the first and last lines once the stream has ended, or after the timeout if it stays open. */
+    List<String> lines(Duration timeout) throws InterruptedException {
+        ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return lines();
     }
 
     private synchronized List<String> lines() {
         byte[] all = kept.toByteArray();
-        int part = Math.min(all.length, MAX_BYTES);
-        List<String> first = lines(all, 0, part);
-        boolean isShort = part == all.length && first.size() <= 2 * LINES_SHOWN;
-        return isShort ? first : excerpt(first, lines(all, all.length - part, part));
+        int partLength = Math.min(all.length, MAX_BYTES);
+        List<String> first = splitLines(all, 0, partLength);
+        boolean isShort = partLength == all.length && first.size() <= 2 * LINES_SHOWN;
+        return isShort ? first : excerpt(first, splitLines(all, all.length - partLength, partLength));
     }
 
     /** The first and last lines or, for a Go or Rust panic, its message and the top of its stack trace. */
@@ -107,7 +104,7 @@ final class Stderr {
         return excerpt;
     }
 
-    private static List<String> lines(byte[] text, int from, int length) {
+    private static List<String> splitLines(byte[] text, int from, int length) {
         return new String(text, from, length, StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.isBlank())

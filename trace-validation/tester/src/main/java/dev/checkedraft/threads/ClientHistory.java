@@ -9,16 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/**
- * Records what clients and state machines observe, and reports violations. The checks compare the order of events, not
- * times.
- */
+/** Records what clients and state machines observe, and reports violations. Checks use event order, not timestamps. */
 final class ClientHistory {
     private final List<String> servers;
     private final StateMachineCheck machines;
     private final List<String> violations = new ArrayList<>();
 
-    /** For each proposed value, the number of values acknowledged before. These precede it in the log. */
+    /** For each proposed value, the number of writes acknowledged before its proposal. They precede it in the log. */
     private final Map<String, Integer> proposed = new HashMap<>();
 
     private final List<String> acknowledged = new ArrayList<>();
@@ -33,21 +30,22 @@ final class ClientHistory {
 
     ClientHistory(List<String> servers) {
         this.servers = servers;
-        machines = new StateMachineCheck(servers.size(), true);
+        machines = new StateMachineCheck(servers.size(), /* hasSnapshots */ true);
     }
 
-    private int number(String server) {
+    private int nodeNumber(String server) {
         return servers.indexOf(server) + 1;
     }
 
     /** Called when a server's state machine is reset to the empty state. */
     synchronized void reset(String server) {
-        machines.restarted(number(server));
+        machines.restarted(nodeNumber(server));
     }
 
     synchronized void applied(String server, long index, String value) {
         indexes.putIfAbsent(value, index);
-        StateMachineCheck.Problem problem = machines.onApply(number(server), index, value, Long.MAX_VALUE);
+        StateMachineCheck.Problem problem =
+                machines.onApply(nodeNumber(server), index, value, /* commitIndex */ Long.MAX_VALUE);
         if (problem != null) {
             violations.add(server + " " + problem.text());
         }
@@ -64,22 +62,23 @@ final class ClientHistory {
         acknowledged.add(value);
     }
 
-    /** @param writesBefore the value of {@link #acknowledged()} when the read started */
+    /** @param writesBefore the value of {@link #acknowledgedCount} when the read started */
     synchronized void read(String server, int writesBefore, long lastIndex) {
         reads.add(new Read(server, writesBefore, lastIndex));
     }
 
-    /** Reads are checked last, because a write may be acknowledged before it is applied, which reveals its index. */
+    /** Finds stale reads. This waits for the end of the run, since a write's index is unknown until it is applied. */
     private List<String> staleReads() {
-        // No read can include a write that was never applied. But state machines that encode values hide all writes.
-        boolean isVerbatim =
+        // An acknowledged write that was never applied makes every later read stale. But if the state machines apply
+        // values in an encoded form, no write is recognized, so unknown writes are ignored.
+        boolean areValuesPlain =
                 indexes.keySet().stream().allMatch(value -> value.isEmpty() || proposed.containsKey(value));
-        ToLongFunction<String> index = value -> indexes.getOrDefault(value, isVerbatim ? Long.MAX_VALUE : 0);
+        ToLongFunction<String> indexOf = value -> indexes.getOrDefault(value, areValuesPlain ? Long.MAX_VALUE : 0);
         List<String> stale = new ArrayList<>();
         for (Read read : reads) {
             acknowledged.subList(0, read.writesBefore).stream()
-                    .max(Comparator.comparingLong(index))
-                    .filter(value -> index.applyAsLong(value) > read.lastIndex)
+                    .max(Comparator.comparingLong(indexOf))
+                    .filter(value -> indexOf.applyAsLong(value) > read.lastIndex)
                     .map(value -> indexes.containsKey(value)
                             ? "write at index " + indexes.get(value)
                             : "unapplied write " + value)
@@ -89,8 +88,7 @@ final class ClientHistory {
         return stale;
     }
 
-    /** The number of proposed values. */
-    synchronized int proposals() {
+    synchronized int proposalCount() {
         return proposed.size();
     }
 
@@ -117,16 +115,16 @@ final class ClientHistory {
         }
     }
 
-    /** Records an exception of a server that was handling a message. */
+    /** Records an exception that a server threw while handling a message. */
     synchronized void failed(String server, RuntimeException exception) {
         violations.add(server + " failed: " + exception);
     }
 
-    synchronized int acknowledged() {
+    synchronized int acknowledgedCount() {
         return acknowledged.size();
     }
 
-    synchronized int reads() {
+    synchronized int readCount() {
         return reads.size();
     }
 

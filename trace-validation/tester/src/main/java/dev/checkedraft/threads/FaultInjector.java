@@ -5,18 +5,24 @@ import java.util.Random;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Injects faults into a cluster of multi-threaded servers: partitions, delays, crashes, transfers and client load,
- * chosen from a seed.
+ * Drives a {@link ThreadedRun} with client load, partitions, delays, crashes and leadership transfers, chosen from a
+ * seed. Each server is controlled through its environment, {@link Surroundings}.
  */
 final class FaultInjector {
     /** The number of rounds between the start and the end of a fault. */
     private static final int FAULT_ROUNDS = 12;
 
-    /** The number of rounds after which the first leader is reconnected. */
+    /** With {@link Faults#FIRST_ENTRY}, the round in which the first leader is reconnected. */
     private static final int FIRST_LEADER_ROUNDS = 20;
 
-    /** The number of rounds that a step of {@link Faults#TAILS} takes. */
+    /** The number of extra rounds that {@link #leaveUncommittedTail} counts as. */
     private static final int TAIL_ROUNDS = 10;
+
+    // The modes of a network fault.
+    private static final int DROP_INBOUND = 0;
+    private static final int DROP_OUTBOUND = 1;
+    private static final int DELAY_OUTBOUND = 2;
+    private static final int DROP_ALL = 3;
 
     private final ThreadedRun run;
     private final Random random;
@@ -33,8 +39,8 @@ final class FaultInjector {
         }
     }
 
-    /** Runs a round; returns the number of further rounds that it took. */
-    int round(int round) throws IOException {
+    /** Runs one round of client load and faults. Returns the number of extra rounds that it counts as. */
+    int runRound(int round) throws IOException {
         Faults faults = run.faults;
         if (faults == Faults.TAILS || faults == Faults.LOST_WRITES) {
             leaveUncommittedTail(faults == Faults.LOST_WRITES);
@@ -49,27 +55,28 @@ final class FaultInjector {
             heal();
         }
         if (round % FAULT_ROUNDS == 0) {
-            fault(faults);
+            injectOrHeal(faults);
         }
         return 0;
     }
 
-    private void fault(Faults faults) throws IOException {
+    private void injectOrHeal(Faults faults) throws IOException {
         Surroundings randomServer =
                 run.server(run.servers().get(random.nextInt(run.servers().size())));
         boolean targetsLeader = random.nextBoolean();
         boolean prefersPartition = random.nextBoolean();
         int mode = random.nextInt(4);
+        boolean crashesAtWrite = mode < 2;
         Surroundings leader = run.leader();
         Surroundings victim = targetsLeader && leader != null ? leader : randomServer;
         switch (faults) {
-            case PARTITIONS -> partition(victim, mode);
-            case CRASHES -> crashOrRestart(victim, mode);
+            case PARTITIONS -> partitionOrHeal(victim, mode);
+            case CRASHES -> crashOrRestart(victim, crashesAtWrite);
             case SNAPSHOTS -> {
                 if (prefersPartition) {
-                    partition(victim, mode);
+                    partitionOrHeal(victim, mode);
                 } else {
-                    crashOrRestart(victim, mode);
+                    crashOrRestart(victim, crashesAtWrite);
                 }
             }
             case TRANSFERS -> {
@@ -82,7 +89,7 @@ final class FaultInjector {
         }
     }
 
-    private void partition(Surroundings victim, int mode) {
+    private void partitionOrHeal(Surroundings victim, int mode) {
         if (network.isHealed()) {
             disconnect(victim, mode);
         } else {
@@ -90,25 +97,24 @@ final class FaultInjector {
         }
     }
 
-    /** @param mode 0 drops inbound messages, 1 drops outbound ones, 2 delays outbound ones, and 3 drops all */
     private void disconnect(Surroundings victim, int mode) {
         String name = victim.name();
         run.decisions.add(name
                 + switch (mode) {
-                    case 0 -> " receives no messages";
-                    case 1 -> " can send no messages";
-                    case 2 -> " sends with a delay";
+                    case DROP_INBOUND -> " receives no messages";
+                    case DROP_OUTBOUND -> " can send no messages";
+                    case DELAY_OUTBOUND -> " sends with a delay";
                     default -> " is partitioned";
                 });
         for (String other : run.servers()) {
             if (!other.equals(name)) {
-                if (mode == 2) {
+                if (mode == DELAY_OUTBOUND) {
                     network.stall(name, other, 2 * timeout);
                 }
-                if (mode == 0 || mode == 3) {
+                if (mode == DROP_INBOUND || mode == DROP_ALL) {
                     network.cut(other, name);
                 }
-                if (mode == 1 || mode == 3) {
+                if (mode == DROP_OUTBOUND || mode == DROP_ALL) {
                     network.cut(name, other);
                 }
             }
@@ -116,7 +122,7 @@ final class FaultInjector {
     }
 
     private void isolate(Surroundings server) {
-        disconnect(server, 3);
+        disconnect(server, DROP_ALL);
     }
 
     private void heal() {
@@ -124,16 +130,16 @@ final class FaultInjector {
         network.heal();
     }
 
-    /** @param mode 0 or 1: the server crashes at one of its next writes; 2 or 3: it crashes at once */
-    private void crashOrRestart(Surroundings victim, int mode) throws IOException {
+    /** Restarts a server that is down. If there is none, crashes the victim, at once or at one of its next writes. */
+    private void crashOrRestart(Surroundings victim, boolean crashesAtWrite) throws IOException {
         int write = 1 + random.nextInt(5);
-        for (Surroundings server : run.all()) {
+        for (Surroundings server : run.allServers()) {
             if (server.start()) {
                 run.decisions.add(server.name() + " restarts");
                 return;
             }
         }
-        if (mode < 2) {
+        if (crashesAtWrite) {
             run.decisions.add(victim.name() + " will crash within its next " + write + " writes");
             victim.crashAt(write);
         } else {
@@ -156,19 +162,19 @@ final class FaultInjector {
         run.write(4);
         WallClock.sleep(timeout + extraDelay);
         heal();
-        Surroundings next = waitForNextLeader(leader);
-        if (next != null && losesWrites) {
-            loseWrites(leader, next);
+        Surroundings newLeader = waitForNextLeader(leader);
+        if (newLeader != null && losesWrites) {
+            loseWrites(leader, newLeader);
         }
         WallClock.sleep(timeout);
     }
 
     /** Waits for another leader; returns null if there is none after some time. */
-    private @Nullable Surroundings waitForNextLeader(Surroundings before) {
+    private @Nullable Surroundings waitForNextLeader(Surroundings oldLeader) {
         for (int k = 0; k < 40; k++) {
-            Surroundings next = run.leader();
-            if (next != null && next != before) {
-                return next;
+            Surroundings newLeader = run.leader();
+            if (newLeader != null && newLeader != oldLeader) {
+                return newLeader;
             }
             WallClock.sleep(timeout / 15);
         }
@@ -176,12 +182,12 @@ final class FaultInjector {
     }
 
     /**
-     * Lets the new leader reach only the old one, and then isolates it. If it mistakes the old leader's uncommitted
-     * entries for replicas of its own, it acknowledges writes that are then lost.
+     * Lets the new leader reach only the old one, and then isolates the new leader. If it mistakes the old leader's
+     * uncommitted entries for replicas of its own, it acknowledges writes that are then lost.
      */
-    private void loseWrites(Surroundings old, Surroundings next) {
-        for (Surroundings third : run.all()) {
-            if (third != old && third != next) {
+    private void loseWrites(Surroundings oldLeader, Surroundings newLeader) {
+        for (Surroundings third : run.allServers()) {
+            if (third != oldLeader && third != newLeader) {
                 isolate(third);
             }
         }
@@ -190,7 +196,7 @@ final class FaultInjector {
             WallClock.sleep(timeout / 8);
         }
         heal();
-        isolate(next);
+        isolate(newLeader);
         WallClock.sleep(4L * timeout);
         run.write(3);
         WallClock.sleep(timeout);

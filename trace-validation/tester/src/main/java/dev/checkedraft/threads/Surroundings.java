@@ -25,8 +25,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Emitter#observed} derives the events of the trace.
  */
 public final class Surroundings {
-    /** The maximum time to wait for the server to finish handling the previous message, in milliseconds. */
-    private static final int MAX_WAIT = 300;
+    /** The maximum time to wait for the server to finish handling the previous message. */
+    private static final int MAX_WAIT_MILLIS = 300;
 
     /** A write to the disk. */
     public interface Write {
@@ -49,12 +49,12 @@ public final class Surroundings {
     private volatile Machine machine;
 
     /** Held while the server handles a message, so that the response matches the state after it. */
-    private final ReentrantLock inbox = new ReentrantLock();
+    private final ReentrantLock handlerLock = new ReentrantLock();
 
     /** The messages that the server has sent while handling the current one. */
     private final List<PendingMessage> pending = new ArrayList<>();
 
-    private final Object disk = new Object();
+    private final Object diskLock = new Object();
 
     /** The number of writes, counted from now, after which the server crashes; 0 for no crash. */
     private int writesUntilCrash = 0;
@@ -68,8 +68,7 @@ public final class Surroundings {
     /** Whether the server has stopped, and its trace has ended until the next start. */
     private volatile boolean isStopped = true;
 
-    /** The state when it was last observed. */
-    private volatile Map<String, Object> observed = Map.of();
+    private volatile Map<String, Object> lastState = Map.of();
 
     Surroundings(String name, ThreadedRun run, ThreadedServer server, Emitter emitter) {
         this.name = name;
@@ -115,7 +114,7 @@ public final class Surroundings {
      * @throws IOException if the write fails, or if the server is down
      */
     public void write(Write action) throws IOException {
-        synchronized (disk) {
+        synchronized (diskLock) {
             if (writesUntilCrash > 0 && --writesUntilCrash == 0) {
                 isUp = false;
                 isDiskFailed = true;
@@ -134,26 +133,26 @@ public final class Surroundings {
      * @return the response; it fails if the message or the response is lost, or can no longer be sent
      */
     public CompletableFuture<Object> send(String to, Object message, @Nullable MessageFields traced) {
-        CompletableFuture<Object> answer = new CompletableFuture<>();
-        Consumer<IOException> onLoss = answer::completeExceptionally;
-        Runnable deliver = () -> run.server(to).receive(name, message, traced, answer);
-        PendingMessage packet =
-                new PendingMessage(traced, () -> run.network.send(name, to, false, deliver, onLoss), onLoss);
-        if (inbox.isHeldByCurrentThread()) {
-            pending.add(packet);
-            return answer;
+        CompletableFuture<Object> response = new CompletableFuture<>();
+        Consumer<IOException> onLoss = response::completeExceptionally;
+        Runnable deliver = () -> run.server(to).receive(name, message, traced, response);
+        PendingMessage outgoing = new PendingMessage(
+                traced, () -> run.network.send(name, to, /* isResponse */ false, deliver, onLoss), onLoss);
+        if (handlerLock.isHeldByCurrentThread()) {
+            pending.add(outgoing);
+            return response;
         }
         try {
             requireUp();
             if (traced == null) {
-                packet.transmit.run();
+                outgoing.transmit.run();
             } else {
-                whileIdle(() -> trace(null, List.of(packet)));
+                whileIdle(() -> trace(null, List.of(outgoing)));
             }
         } catch (IOException e) {
             onLoss.accept(e);
         }
-        return answer;
+        return response;
     }
 
     // Messages --------------------------------------------------------------------------------------------------------
@@ -164,13 +163,10 @@ public final class Surroundings {
         }
     }
 
-    /**
-     * Runs an action while the server handles no message, so that each change is traced with the message that caused
-     * it.
-     */
+    /** Runs an action between messages, so that each state change is traced with the message that caused it. */
     private void whileIdle(Write action) throws IOException {
         try {
-            if (!inbox.tryLock(MAX_WAIT, TimeUnit.MILLISECONDS)) {
+            if (!handlerLock.tryLock(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                 throw new IOException(name + " is busy");
             }
         } catch (InterruptedException e) {
@@ -180,11 +176,11 @@ public final class Surroundings {
         try {
             action.run();
         } finally {
-            inbox.unlock();
+            handlerLock.unlock();
         }
     }
 
-    /** Traces the current state with the handled message, if any, and the outgoing ones. Then sends those. */
+    /** Traces the current state, the handled message (null for none) and the outgoing messages. Then sends those. */
     private void trace(@Nullable MessageFields handled, List<PendingMessage> sent) throws IOException {
         if (isStopped) {
             throw new IOException(name + " is down");
@@ -202,7 +198,7 @@ public final class Surroundings {
             }
         }
         emitter.observed(state);
-        observed = state.map();
+        lastState = state.map();
         if (leads()) {
             run.onLeader(name);
         }
@@ -216,23 +212,22 @@ public final class Surroundings {
     }
 
     /** Handles an arriving message or response; returns whether the server was up and handled it. */
-    private boolean handleArrival(Write action, CompletableFuture<Object> answer) {
+    private boolean handleArrival(Write action, CompletableFuture<Object> response) {
         try {
             requireUp();
             whileIdle(action);
             return true;
         } catch (IOException e) {
-            answer.completeExceptionally(e);
+            response.completeExceptionally(e);
         } catch (RuntimeException e) {
             run.history.failed(name, e);
-            answer.completeExceptionally(e);
+            response.completeExceptionally(e);
         }
         return false;
     }
 
-    /** Handles a message that arrives from another server. */
     private void receive(
-            String from, Object message, @Nullable MessageFields traced, CompletableFuture<Object> answer) {
+            String from, Object message, @Nullable MessageFields traced, CompletableFuture<Object> response) {
         handleArrival(
                 () -> {
                     trace(null, List.of());
@@ -240,28 +235,28 @@ public final class Surroundings {
                     try {
                         Reply reply = server.receive(message);
                         if (reply != null) {
-                            Consumer<IOException> onLoss = answer::completeExceptionally;
-                            Runnable deliverResponse = () -> run.server(from).receiveResponse(reply, answer);
-                            Runnable transmit = () -> run.network.send(name, from, true, deliverResponse, onLoss);
+                            Consumer<IOException> onLoss = response::completeExceptionally;
+                            Runnable deliverResponse = () -> run.server(from).receiveResponse(reply, response);
+                            Runnable transmit =
+                                    () -> run.network.send(name, from, /* isResponse */ true, deliverResponse, onLoss);
                             pending.add(new PendingMessage(reply.told(), transmit, onLoss));
                         }
                     } finally {
                         trace(traced, List.copyOf(pending)); // without a response if the server failed
                     }
                 },
-                answer);
+                response);
     }
 
-    /** Handles the response to a message that this server has sent. */
-    private void receiveResponse(Reply reply, CompletableFuture<Object> answer) {
+    private void receiveResponse(Reply reply, CompletableFuture<Object> response) {
         MessageFields traced = reply.told();
-        boolean isVote = traced != null
+        boolean isVoteResponse = traced != null
                 && TraceMessage.REQUEST_VOTE_RESPONSE
                         .label()
                         .equals(traced.map().get("type"));
-        // Other responses are not traced, since their state changes are enough.
-        if (handleArrival(() -> trace(isVote ? traced : null, List.of()), answer)) {
-            answer.complete(reply.message());
+        // Only vote responses are traced as messages. For other responses, the state changes are enough.
+        if (handleArrival(() -> trace(isVoteResponse ? traced : null, List.of()), response)) {
+            response.complete(reply.message());
         }
     }
 
@@ -269,47 +264,47 @@ public final class Surroundings {
 
     /** Whether the server was leader when it was last observed. */
     boolean leads() {
-        return isUp && "Leader".equals(observed.get("role"));
+        return isUp && "Leader".equals(lastState.get("role"));
     }
 
     long term() {
-        return observed.get("currentTerm") instanceof Long term ? term : 0;
+        return lastState.get("currentTerm") instanceof Long term ? term : 0;
     }
 
     ThreadedServer server() {
         return server;
     }
 
-    /** Starts the server if it is down; returns whether it was. */
+    /** Starts the server if it is down; returns whether it was down. */
     boolean start() throws IOException {
         if (isUp) {
             return false;
         }
         crash(); // completes a crash that began at a write
-        Map<String, Object> before = observed;
+        Map<String, Object> before = lastState;
         machine = new Machine(name, run.history);
-        synchronized (disk) {
+        synchronized (diskLock) {
             isDiskFailed = false;
         }
         server.start(this);
-        inbox.lock();
+        handlerLock.lock();
         try {
-            StateFields now = server.state();
+            StateFields current = server.state();
             if (!before.isEmpty()) {
-                emitter.restarted(stateAfterRestart(before, now.map()));
+                emitter.restarted(stateAfterRestart(before, current.map()));
             }
-            emitter.observed(now);
-            observed = now.map();
+            emitter.observed(current);
+            lastState = current.map();
             isStopped = false;
             isUp = true;
             return true;
         } finally {
-            inbox.unlock();
+            handlerLock.unlock();
         }
     }
 
-    /** The state right after the restart. The server may have changed its state since. */
-    private static StateFields stateAfterRestart(Map<String, Object> before, Map<String, Object> now) {
+    /** Reconstructs the state right after a restart, since the server's threads may already have changed it. */
+    private static StateFields stateAfterRestart(Map<String, Object> before, Map<String, Object> current) {
         StateFields state = new StateFields().role("Follower");
         if (before.get("currentTerm") instanceof Long term) {
             state.currentTerm(term);
@@ -317,15 +312,15 @@ public final class Surroundings {
         if (before.get("votedFor") instanceof Optional<?> vote) {
             state.votedFor(vote.isPresent() ? (String) vote.get() : null);
         }
-        if (now.get("commitIndex") instanceof Long commit) {
+        if (current.get("commitIndex") instanceof Long commit) {
             state.commitIndex(commit);
         }
-        return now.containsKey("matchIndex") ? state.matchIndex(Map.of()) : state;
+        return current.containsKey("matchIndex") ? state.matchIndex(Map.of()) : state;
     }
 
     /** Schedules a crash at the given write, counted from now. */
     void crashAt(int write) {
-        synchronized (disk) {
+        synchronized (diskLock) {
             writesUntilCrash = write;
         }
     }
@@ -338,17 +333,17 @@ public final class Surroundings {
         if (isStopped) {
             return;
         }
-        synchronized (disk) {
+        synchronized (diskLock) {
             isUp = false;
             isDiskFailed = true;
             writesUntilCrash = 0;
         }
-        inbox.lock();
+        handlerLock.lock();
         try {
             trace(null, List.of());
             isStopped = true;
         } finally {
-            inbox.unlock();
+            handlerLock.unlock();
         }
         server.stop();
     }

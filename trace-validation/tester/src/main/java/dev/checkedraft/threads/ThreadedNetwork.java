@@ -34,16 +34,16 @@ final class ThreadedNetwork implements AutoCloseable {
     private final long seed;
     private final double lossRate;
 
-    /** The delay before a message on a partitioned link is reported as lost, in milliseconds. */
-    private final int lossDelay;
+    /** The delay before a message on a partitioned link is reported as lost. */
+    private final int lossDelayMillis;
 
     private final Map<LinkId, Link> links = new ConcurrentHashMap<>();
-    private final Set<LinkId> cut = ConcurrentHashMap.newKeySet();
+    private final Set<LinkId> cutLinks = ConcurrentHashMap.newKeySet();
 
-    ThreadedNetwork(long seed, double lossRate, int lossDelay) {
+    ThreadedNetwork(long seed, double lossRate, int lossDelayMillis) {
         this.seed = seed;
         this.lossRate = lossRate;
-        this.lossDelay = lossDelay;
+        this.lossDelayMillis = lossDelayMillis;
     }
 
     private Link link(LinkId id) {
@@ -51,8 +51,6 @@ final class ThreadedNetwork implements AutoCloseable {
     }
 
     /**
-     * Sends a message.
-     *
      * @param deliver handles the message at the recipient
      * @param onLoss notifies the sender's transport if the message is lost
      */
@@ -61,10 +59,11 @@ final class ThreadedNetwork implements AutoCloseable {
         try {
             link.thread.execute(() -> {
                 boolean isLate = link.random.nextInt(100) < 3;
-                int delay = link.random.nextInt(3);
+                int jitterMillis = link.random.nextInt(3);
                 boolean isLost = link.random.nextDouble() < lossRate;
-                boolean isCut = cut.contains(new LinkId(from, to, false));
-                if (WallClock.sleep(isCut ? lossDelay : isLate ? 80 : delay) && !isCut && !isLost) {
+                boolean isCut = cutLinks.contains(new LinkId(from, to, /* isResponse */ false));
+                int delayMillis = isCut ? lossDelayMillis : isLate ? 80 : jitterMillis;
+                if (WallClock.sleep(delayMillis) && !isCut && !isLost) {
                     deliver.run();
                 } else {
                     onLoss.accept(new IOException("message lost between " + from + " and " + to));
@@ -82,16 +81,17 @@ final class ThreadedNetwork implements AutoCloseable {
         }
     }
 
+    /** Drops requests and responses in one direction. The request link's ID stands for both links. */
     void cut(String from, String to) {
-        cut.add(new LinkId(from, to, false));
+        cutLinks.add(new LinkId(from, to, /* isResponse */ false));
     }
 
     boolean isHealed() {
-        return cut.isEmpty();
+        return cutLinks.isEmpty();
     }
 
     void heal() {
-        cut.clear();
+        cutLinks.clear();
     }
 
     @Override

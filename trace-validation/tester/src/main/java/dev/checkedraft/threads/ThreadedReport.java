@@ -58,13 +58,13 @@ public record ThreadedReport(
         return failures(judge(header, events, known));
     }
 
-    private List<String> failures(Judgement trace) {
-        return Stream.concat(trace.reasons().stream(), wrong.stream()).toList();
+    private List<String> failures(Judgement judgement) {
+        return Stream.concat(judgement.reasons().stream(), wrong.stream()).toList();
     }
 
     /** Judges a run's trace as {@code raft validate --go-on} does. */
     static Judgement judge(TraceHeader header, List<TraceEvent> events, Set<String> known) {
-        return new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), true)
+        return new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), /* goesOn */ true)
                 .ofEvents(nameOf(header), header, events);
     }
 
@@ -77,15 +77,15 @@ public record ThreadedReport(
     /** The full report, line by line. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        Judgement trace = judge(header, events, Set.of());
-        if (trace.outcome() == Acceptance.Outcome.FAILED || !wrong.isEmpty()) {
+        Judgement judgement = judge(header, events, Set.of());
+        if (judgement.outcome() == Acceptance.Outcome.FAILED || !wrong.isEmpty()) {
             lines.add("does not conform to AnyRaft.tla");
-        } else if (trace.outcome() == Acceptance.Outcome.UNDECIDED) {
+        } else if (judgement.outcome() == Acceptance.Outcome.UNDECIDED) {
             lines.add("undecided: the trace could not be fully checked");
         } else {
             lines.add(acknowledged == 0 ? "undecided: no write was acknowledged" : "conforms to AnyRaft.tla");
         }
-        failures(trace).forEach(failure -> lines.add("  " + failure));
+        failures(judgement).forEach(failure -> lines.add("  " + failure));
         lines.add("  " + events.size() + " events, " + acknowledged + " writes acknowledged, " + reads
                 + " reads answered");
         if (!behind.isEmpty()) {

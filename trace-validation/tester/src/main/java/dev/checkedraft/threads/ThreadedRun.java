@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Runs a cluster of multi-threaded servers under faults and client load, and validates its trace. A seed fixes the decisions
- * about faults and clients, but not the run, which also depends on the scheduling of threads.
+ * Runs a cluster of multi-threaded servers under faults and client load, and validates its trace. A seed fixes the
+ * choice of faults and client requests, but not the run, which also depends on thread scheduling.
  *
  * <pre>{@code
  * new ThreadedRun(Faults.CRASHES, 3, seed, 150, MyServer::new).live(40).mustConform();
@@ -28,7 +28,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class ThreadedRun {
     /** The maximum time for all servers to catch up at the end, in election timeouts. */
-    private static final int SETTLE_TIMEOUTS = 20;
+    private static final int CATCH_UP_TIMEOUTS = 20;
 
     final Faults faults;
     final int timeout;
@@ -65,8 +65,9 @@ public final class ThreadedRun {
         Map<String, String> about = Map.of("faults", faults.name(), "seed", Long.toString(seed));
         header = new TraceHeader(
                 TraceHeader.ANY_RAFT, names, instances.get(0).observes(), about, Set.of(), null, Map.of());
-        network = new ThreadedNetwork(
-                seed, faults == Faults.CALM ? 0 : 0.02, faults == Faults.FIRST_ENTRY ? timeout / 2 : 10);
+        double lossRate = faults == Faults.CALM ? 0 : 0.02;
+        int lossDelayMillis = faults == Faults.FIRST_ENTRY ? timeout / 2 : 10;
+        network = new ThreadedNetwork(seed, lossRate, lossDelayMillis);
         history = new ClientHistory(names);
         isolatesFirstLeader = new AtomicBoolean(faults == Faults.FIRST_ENTRY);
         for (int k = 0; k < size; k++) {
@@ -76,7 +77,7 @@ public final class ThreadedRun {
     }
 
     /**
-     * Runs the cluster, ends it, and checks its trace and what clients observed.
+     * Runs the cluster, shuts it down, and checks its trace and what clients observed.
      *
      * @param rounds the number of rounds, of about a third of an election timeout each
      * @throws IOException if a server does not start or stop
@@ -89,9 +90,9 @@ public final class ThreadedRun {
             }
             FaultInjector faultInjector = new FaultInjector(this, new Random(seed));
             for (int round = 1; round <= rounds; round++) {
-                round += faultInjector.round(round);
+                round += faultInjector.runRound(round);
             }
-            behind = settle();
+            behind = awaitCatchUp();
         } finally {
             for (Surroundings server : servers.values()) {
                 server.crash();
@@ -106,8 +107,8 @@ public final class ThreadedRun {
         Judgement trace = ThreadedReport.judge(header, recorded, Set.of());
         return new ThreadedReport(
                 List.copyOf(decisions),
-                history.acknowledged(),
-                history.reads(),
+                history.acknowledgedCount(),
+                history.readCount(),
                 behind,
                 history.violations(),
                 trace.verdict(),
@@ -116,19 +117,19 @@ public final class ThreadedRun {
                 recorded);
     }
 
-    /** Ends all faults, and waits until all servers have applied a new write. Returns those that have not in time. */
-    private List<String> settle() throws IOException {
+    /** Ends all faults, and waits until all servers have applied a new write. Returns those that time out. */
+    private List<String> awaitCatchUp() throws IOException {
         network.heal();
         for (Surroundings server : servers.values()) {
             server.start();
         }
-        int before = history.proposals();
+        int earlierProposals = history.proposalCount();
         List<String> behind = List.of();
-        for (int k = 0; k < 2 * SETTLE_TIMEOUTS; k++) {
+        for (int k = 0; k < 2 * CATCH_UP_TIMEOUTS; k++) {
             write(1);
             WallClock.sleep(timeout / 2);
             behind = servers().stream()
-                    .filter(name -> !history.hasNewerThan(server(name).machine().values(), before))
+                    .filter(name -> !history.hasNewerThan(server(name).machine().values(), earlierProposals))
                     .toList();
             if (behind.isEmpty()) {
                 break;
@@ -136,8 +137,6 @@ public final class ThreadedRun {
         }
         return behind;
     }
-
-    // Actions on the cluster ------------------------------------------------------------------------------------------
 
     /** The leader of the newest term; null if none is known. */
     @Nullable
@@ -169,7 +168,7 @@ public final class ThreadedRun {
                 try {
                     var unused = server.server().write(value).thenRun(() -> history.acknowledged(value));
                 } catch (IOException e) {
-                    break; // it is no longer leader
+                    break; // The server is no longer leader.
                 }
             }
         }
@@ -179,17 +178,17 @@ public final class ThreadedRun {
     void read() {
         for (Surroundings server : servers.values()) {
             if (server.leads()) {
-                int before = history.acknowledged();
+                int acked = history.acknowledgedCount();
                 try {
-                    var unused = server.server().read().thenAccept(last -> history.read(server.name(), before, last));
+                    var unused = server.server().read().thenAccept(last -> history.read(server.name(), acked, last));
                 } catch (IOException e) {
-                    // It is no longer leader.
+                    // The server is no longer leader.
                 }
             }
         }
     }
 
-    Collection<Surroundings> all() {
+    Collection<Surroundings> allServers() {
         return servers.values();
     }
 

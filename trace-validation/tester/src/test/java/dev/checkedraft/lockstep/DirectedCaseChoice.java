@@ -135,7 +135,7 @@ final class DirectedCaseChoice {
         EditedServer server = new EditedServer(bug.sources(EditedServer.MODULE), temporary);
         Mutant mutant = new Mutant("server-bugs.txt: " + bug.name(), server, MutantSwitch.NONE);
         Predicate<List<String>> killsWithoutSlips =
-                inputs -> DirectedCases.withoutSlips(TestCase.validPrefix(inputs, FEATURES))
+                inputs -> DirectedCases.withoutMisuse(TestCase.validPrefix(inputs, FEATURES))
                         .anyMatch(testCase -> server.upToDifference(testCase) != null);
         for (Predicate<List<String>> isGood : List.<Predicate<List<String>>>of(killsWithoutSlips, inputs -> true)) {
             if (chosen.stream()
@@ -160,8 +160,8 @@ final class DirectedCaseChoice {
                 .toList();
         SeededRandom random = new SeededRandom(chosen.size());
         return IntStream.range(0, VARIATIONS)
-                .mapToObj(
-                        k -> Variations.of(random, seeds.get(k % seeds.size())).inputs())
+                .mapToObj(k ->
+                        Variations.generate(random, seeds.get(k % seeds.size())).inputs())
                 .toList();
     }
 

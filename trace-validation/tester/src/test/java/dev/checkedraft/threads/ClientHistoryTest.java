@@ -43,11 +43,11 @@ class ClientHistoryTest {
 
     @Test
     void readReflectsAcknowledgedWrites() {
-        int before = history.acknowledged();
+        int before = history.acknowledgedCount();
         write("n1", first, 1);
         history.read("n2", before, second.last());
         assertEquals(List.of(), history.violations());
-        history.read("n2", history.acknowledged(), second.last());
+        history.read("n2", history.acknowledgedCount(), second.last());
         assertEquals(
                 List.of(
                         "n2 answered a read with the values up to index 0, after the write at index 1 was acknowledged"),
@@ -67,13 +67,13 @@ class ClientHistoryTest {
     void reportsStaleReadIfAWriteIsAcknowledgedBeforeItIsApplied() {
         String value = history.propose();
         history.acknowledged(value);
-        history.read("n2", history.acknowledged(), 0);
+        history.read("n2", history.acknowledgedCount(), 0);
         assertEquals(
                 List.of(
                         "n2 answered a read with the values up to index 0, after the unapplied write v1 was acknowledged"),
                 history.violations());
         first.apply(1, value);
-        history.read("n1", history.acknowledged(), 1);
+        history.read("n1", history.acknowledgedCount(), 1);
         assertEquals(
                 List.of(
                         "n2 answered a read with the values up to index 0, after the write at index 1 was acknowledged"),
@@ -84,7 +84,7 @@ class ClientHistoryTest {
     void encodedValueIsNotMistakenForAnUnappliedWrite() {
         first.apply(1, "key=" + history.propose());
         history.acknowledged("v1");
-        history.read("n1", history.acknowledged(), 1);
+        history.read("n1", history.acknowledgedCount(), 1);
         assertEquals(List.of(), history.violations());
     }
 }

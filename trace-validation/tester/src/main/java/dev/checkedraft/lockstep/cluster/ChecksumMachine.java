@@ -6,7 +6,7 @@ import dev.checkedraft.core.SplitMix64;
 record ChecksumMachine(long index, long checksum) {
     static final ChecksumMachine EMPTY = new ChecksumMachine(0, 0);
 
-    ChecksumMachine applied(long at, String command) {
-        return new ChecksumMachine(at, SplitMix64.mix(checksum ^ at) + command.hashCode());
+    ChecksumMachine apply(long commandIndex, String command) {
+        return new ChecksumMachine(commandIndex, SplitMix64.mix(checksum ^ commandIndex) + command.hashCode());
     }
 }

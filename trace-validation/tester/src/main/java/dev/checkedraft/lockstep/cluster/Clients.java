@@ -13,66 +13,66 @@ import java.util.TreeMap;
 
 /**
  * Simulates clients and checks linearizability: all state machines apply the same commands, and no request takes effect
- * before an index that a client had already observed when it was submitted.
+ * before an index that some client had already observed when the request was submitted.
  */
 final class Clients {
-    private record Key(String server, int incarnation, long number) {}
+    private record RequestId(String server, int incarnation, long number) {}
 
-    /** @param seen the highest index that a client knew of when the request was made */
-    private record Request(Line input, long seen) {}
+    /** @param observedIndex the highest index that a client knew of when the request was made */
+    private record Request(Line input, long observedIndex) {}
 
-    private final Map<Key, Request> pending = new HashMap<>();
-    private final Map<Long, ChecksumMachine> machines = new HashMap<>();
-    private final NavigableMap<Long, String> commands = new TreeMap<>();
+    private final Map<RequestId, Request> pending = new HashMap<>();
+    private final Map<Long, ChecksumMachine> statesByIndex = new HashMap<>();
+    private final NavigableMap<Long, String> commandsByIndex = new TreeMap<>();
     private final Set<String> applied = new HashSet<>();
     private final Set<String> rejected = new HashSet<>();
-    private final Map<String, Integer> done = new HashMap<>();
-    private long seen = 0;
-    private int values = 0;
+    private final Map<String, Integer> completedByCall = new HashMap<>();
+    private long observedIndex = 0;
+    private int writeCount = 0;
 
-    /** The number of completed requests of this type. */
-    int done(String input) {
-        return done.getOrDefault(input, 0);
+    /** The number of successful requests of this type, such as {@code propose}. */
+    int completedCount(String call) {
+        return completedByCall.getOrDefault(call, 0);
     }
 
     /** The index of the last applied command at or before this index; the index itself if there is none. */
     long lastCommandUpTo(long index) {
-        Long last = commands.floorKey(index);
+        Long last = commandsByIndex.floorKey(index);
         return last == null ? index : last;
     }
 
-    /** Proposes a unique command. */
+    /** Proposes a unique command: a two-byte counter and this many bytes of padding. */
     void write(Host host, int padding) {
-        request(host, "propose " + HexFormat.of().toHexDigits((short) ++values) + "ff".repeat(padding));
+        request(host, "propose " + HexFormat.of().toHexDigits((short) ++writeCount) + "ff".repeat(padding));
     }
 
     void request(Host host, String input) {
-        Key key = new Key(
+        RequestId id = new RequestId(
                 host.id, host.incarnation(), Tokens.number(host.call(input).field("request")));
-        Request before = pending.put(key, new Request(Line.of(input), seen));
-        Violation.unless(before == null, host.id, "assigns the same ID to two requests");
+        Request duplicate = pending.put(id, new Request(Line.of(input), observedIndex));
+        Violation.unless(duplicate == null, host.id, "assigns the same ID to two requests");
     }
 
-    void applied(Host host, ChecksumMachine machine, String command) {
-        ChecksumMachine first = machines.putIfAbsent(machine.index(), machine);
+    void onApply(Host host, ChecksumMachine machine, String command) {
+        ChecksumMachine first = statesByIndex.putIfAbsent(machine.index(), machine);
         Violation.unless(
                 first == null || first.equals(machine), host.id, "applies different commands than another server");
         if (first == null) {
-            commands.put(machine.index(), command);
+            commandsByIndex.put(machine.index(), command);
             Violation.unless(applied.add(command) || command.equals(Tokens.EMPTY), host.id, "applies a write twice");
             Violation.unless(!rejected.contains(command), host.id, "applies a write that was rejected");
         }
     }
 
-    /** @param answer as in an Output: request, outcome, index or reason, and leader */
-    void answered(Host host, List<String> answer) {
-        Request request = pending.remove(new Key(host.id, host.incarnation(), Tokens.number(answer.get(0))));
+    /** @param answer the four parts of an answer in an Output: request ID, outcome, index or reason, and leader */
+    void onAnswer(Host host, List<String> answer) {
+        Request request = pending.remove(new RequestId(host.id, host.incarnation(), Tokens.number(answer.get(0))));
         if (request == null) {
             throw new Violation(host.id + " answers request " + answer.get(0) + ", which is not pending");
         }
         Line input = request.input();
         if (answer.get(1).equals("DONE")) {
-            done.merge(input.head(), 1, Integer::sum);
+            completedByCall.merge(input.head(), 1, Integer::sum);
             checkDone(host, request, Tokens.number(answer.get(2)));
         } else if (answer.get(1).equals("REFUSED") && input.head().equals("propose")) {
             String command = input.argument(0);
@@ -88,12 +88,14 @@ final class Clients {
         Violation.unless(index <= host.machine().index(), host.id, "answers a request before its index is applied");
         if (input.head().equals("propose")) {
             Violation.unless(
-                    input.argument(0).equals(commands.get(index)), host.id, "acknowledges a write that is lost");
-            Violation.unless(index > request.seen(), host.id, "orders a write before one that had already completed");
-            seen = Math.max(seen, index);
+                    input.argument(0).equals(commandsByIndex.get(index)), host.id, "acknowledges a write that is lost");
+            Violation.unless(
+                    index > request.observedIndex, host.id, "orders a write before one that had already completed");
+            observedIndex = Math.max(observedIndex, index);
         } else if (!input.head().equals("transferLeadership")) {
-            Violation.unless(index >= request.seen(), host.id, "answers " + input.head() + " from a stale state");
-            seen = input.head().equals("readIndex") ? Math.max(seen, index) : seen;
+            Violation.unless(
+                    index >= request.observedIndex, host.id, "answers " + input.head() + " from a stale state");
+            observedIndex = input.head().equals("readIndex") ? Math.max(observedIndex, index) : observedIndex;
         }
     }
 }

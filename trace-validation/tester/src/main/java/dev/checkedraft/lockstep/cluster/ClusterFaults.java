@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Chooses and injects the {@link Fault}s of one {@link SimulatedCluster} run. */
 final class ClusterFaults {
-    private static final List<String> KINDS = List.of(
+    private static final List<String> PACKET_KINDS = List.of(
             "RequestVote",
             "RequestVoteResponse",
             "AppendEntries",
@@ -22,14 +22,17 @@ final class ClusterFaults {
     /** A server reminds its host about snapshots after 100 maximum election timeouts, and again after 200. */
     private static final int TIMEOUTS_UNTIL_SECOND_REMINDER = 450;
 
+    private static final int IDLE_STEPS_PER_REQUEST = 1_000;
+
     private final SimulatedCluster cluster;
     private final SeededRandom random;
     private final ClusterSetup setup;
     private final PacketNetwork network;
 
-    /** The enabled faults, repeated by weight. Each run omits half, so that the rest interact more often. */
-    private final List<Fault> chosen = new ArrayList<>();
+    /** The enabled faults, repeated by weight. A run omits about half, so that the rest interact more often. */
+    private final List<Fault> enabled = new ArrayList<>();
 
+    /** @param focus the feature whose faults are always enabled, with the highest weight */
     ClusterFaults(SimulatedCluster cluster, Feature focus) {
         this.cluster = cluster;
         random = cluster.random;
@@ -38,10 +41,10 @@ final class ClusterFaults {
         for (Fault fault : Fault.values()) {
             int weight = fault.feature == focus ? 3 : random.below(2) * (fault.feature == Feature.ELECTIONS ? 1 : 2);
             for (int k = 0; k < weight && setup.has(fault.feature); k++) {
-                chosen.add(fault);
+                enabled.add(fault);
             }
         }
-        chosen.add(Fault.HEAL);
+        enabled.add(Fault.HEAL);
     }
 
     void injectAny() {
@@ -49,7 +52,7 @@ final class ClusterFaults {
             cluster.heal();
             cluster.runUntilLeader();
         }
-        inject(random.pick(chosen));
+        inject(random.pick(enabled));
     }
 
     private void inject(Fault fault) {
@@ -63,8 +66,8 @@ final class ClusterFaults {
             case PARTITION -> isolate(random.nonEmptySubset(setup.servers));
             case CUT_LINKS -> random.nonEmptySubset(setup.servers).forEach(other -> cutOneWay(victim.id, other));
             case ISOLATE_LEADER -> isolate(List.of(leader.id));
-            case LOSE_ONE_KIND -> network.lose(random.pick(KINDS));
-            case HOLD_ONE_KIND -> network.hold(random.pick(KINDS));
+            case LOSE_ONE_KIND -> network.lose(random.pick(PACKET_KINDS));
+            case HOLD_ONE_KIND -> network.hold(random.pick(PACKET_KINDS));
             case STALE_PACKETS -> network.sendStalePackets();
             case PAUSE -> victim.isPaused = victim.isUp();
             case CRASH -> crash(victim);
@@ -72,10 +75,10 @@ final class ClusterFaults {
             case CAMPAIGN ->
                 random.nonEmptySubset(cluster.hosts()).forEach(host -> ifRunning(host, () -> host.call("campaign")));
             case HANG_DISK -> hangDisk(victim);
-            case CHANGE_LOAD -> cluster.stepsPerRequest = random.oneOf(1, 2, 6, 1_000);
-            case WRITE_BURST -> writeSome(leader);
+            case CHANGE_LOAD -> cluster.stepsPerRequest = random.oneOf(1, 2, 6, IDLE_STEPS_PER_REQUEST);
+            case WRITE_BURST -> writeBurst(leader);
             case WRITE_IN_MINORITY -> writeInMinority(leader, anyHost);
-            case READ_BURST -> repeat(() -> request(leader, "readIndex"));
+            case READ_BURST -> burst(() -> request(leader, "readIndex"));
             case RESTART_FOLLOWERS -> restartFollowers(leader);
             case COMPACT -> random.nonEmptySubset(cluster.hosts()).forEach(host -> ifRunning(host, host::compact));
             case LAG_FOLLOWER -> lagFollower(leader, follower);
@@ -94,7 +97,7 @@ final class ClusterFaults {
 
     /** Injects a fault shortly before or after a second one, which may be of the same kind. */
     private void injectWithAnother(Fault fault) {
-        Fault other = random.oneIn(4) ? fault : random.pick(chosen);
+        Fault other = random.oneIn(4) ? fault : random.pick(enabled);
         boolean isFirst = !random.oneIn(3);
         inject(isFirst ? fault : other);
         cluster.runSteps(random.below(random.oneOf(3, 8, 20)));
@@ -111,14 +114,14 @@ final class ClusterFaults {
         ifRunning(host, () -> cluster.clients.request(host, input));
     }
 
-    private void repeat(Runnable action) {
+    private void burst(Runnable action) {
         for (int left = 1 + random.below(8); left > 0; left--) {
             action.run();
         }
     }
 
-    private void writeSome(Host host) {
-        repeat(() -> ifRunning(host, () -> cluster.write(host)));
+    private void writeBurst(Host host) {
+        burst(() -> ifRunning(host, () -> cluster.write(host)));
     }
 
     private void isolate(List<String> side) {
@@ -150,9 +153,9 @@ final class ClusterFaults {
 
     private void writeInMinority(Host leader, Host other) {
         isolate(random.oneIn(2) ? List.of(leader.id) : List.of(leader.id, other.id));
-        writeSome(leader);
+        writeBurst(leader);
         awaitOtherLeader(leader);
-        writeSome(cluster.pickHost(host -> host != leader && SimulatedCluster.leads(host)));
+        writeBurst(cluster.pickHost(host -> host != leader && SimulatedCluster.leads(host)));
         cluster.runSteps(random.below(12));
         network.heal();
     }
@@ -177,11 +180,11 @@ final class ClusterFaults {
     private void lagFollower(Host leader, Host follower) {
         isolate(List.of(follower.id));
         for (int rounds = 1 + random.below(2); rounds > 0; rounds--) {
-            writeSome(leader);
+            writeBurst(leader);
             cluster.runTicks(random.oneOf(3, 3, 2 * setup.timeout()));
             cluster.hosts().forEach(host -> ifRunning(host, host::compact));
         }
-        isolate(List.of());
+        isolate(List.of()); // ends the partition
     }
 
     private void delaySnapshot(Host leader, Host follower) {
@@ -195,12 +198,12 @@ final class ClusterFaults {
     }
 
     private void ignoreSnapshots(Host leader, Host follower) {
-        boolean isCheap = setup.timeout() <= 6 && setup.servers.size() <= 3;
-        if (isCheap && random.oneIn(4)) {
+        boolean isFastToSimulate = setup.timeout() <= 6 && setup.servers.size() <= 3;
+        if (isFastToSimulate && random.oneIn(4)) {
             network.lose("InstallSnapshot");
             leader.ignoresSnapshots = true;
             lagFollower(leader, follower);
-            cluster.stepsPerRequest = 1_000;
+            cluster.stepsPerRequest = IDLE_STEPS_PER_REQUEST;
             cluster.runUntil(() -> !SimulatedCluster.leads(leader), random.below(TIMEOUTS_UNTIL_SECOND_REMINDER));
         }
     }

@@ -12,6 +12,7 @@ public final class ClusterSetup {
     /** The name of a server that never runs. */
     public static final String ABSENT = "z";
 
+    private static final int DEFAULT_MIN_TIMEOUT = 10;
     private static final List<String> PLAIN_NAMES = List.of("a", "b", "c", "d", "e", "f", "g");
 
     /** These sort differently in UTF-16 and UTF-8, and their sets sort differently as strings and as lists. */
@@ -32,11 +33,10 @@ public final class ClusterSetup {
     final long backupIndex;
 
     final long initialTerm;
-
     final long stepNanos;
 
     private final SeededRandom random;
-    private final boolean hasName;
+    private final boolean hasClusterName;
     private final boolean hasSmallLimits;
     private final int minTimeout;
 
@@ -56,12 +56,12 @@ public final class ClusterSetup {
         initialVoters = servers.subList(0, voterCount);
         // With one-nanosecond steps, the clock often lands exactly on a lease's expiry.
         stepNanos = random.oneOf(1L, 1L, 25_000_000L);
-        hasName = backupIndex > 0 || random.oneIn(6);
+        hasClusterName = backupIndex > 0 || random.oneIn(6);
         hasSmallLimits = !random.oneIn(3);
-        minTimeout = mayStall ? random.oneOf(2, 3, 4, 4, 5, 6, 9, 10) : 10;
+        minTimeout = mayStall ? random.oneOf(2, 3, 4, 4, 5, 6, 9, 10) : DEFAULT_MIN_TIMEOUT;
     }
 
-    /** A number just below a common integer limit. */
+    /** A number just below a limit of a common numeric type or encoding, so that a run soon crosses it. */
     private static long largeNumber(SeededRandom random) {
         return (1L << random.oneOf(7, 31, 32, 53, 58)) - 3;
     }
@@ -77,13 +77,13 @@ public final class ClusterSetup {
 
     /** The {@code clusterName} setting with a leading space; empty for the default name. */
     String clusterName() {
-        return hasName ? " clusterName=" + Tokens.ofName("caf\u00E9") : "";
+        return hasClusterName ? " clusterName=" + Tokens.ofName("caf\u00E9") : "";
     }
 
     /** Random settings for one server start, each with a leading space. */
     String settings(long clock) {
         StringBuilder settings = new StringBuilder(clusterName());
-        if (minTimeout != 10 || random.oneIn(2)) {
+        if (minTimeout != DEFAULT_MIN_TIMEOUT || random.oneIn(2)) {
             int shortest = minTimeout + random.below(2) + (random.oneIn(12) ? minTimeout : 0);
             settings.append(" electionTimeout=" + shortest + ":" + (2 * shortest - random.below(shortest / 2 + 1)));
             settings.append(" heartbeatInterval=" + (1 + random.below(Math.min(3, shortest - 1))));
@@ -110,7 +110,7 @@ public final class ClusterSetup {
         if (!hasSmallLimits) {
             return timeout;
         }
-        // Most commands count as 18 bytes.
+        // Most commands count as 18 bytes, so these limits are at or near a small number of commands.
         return timeout + " maxPacketBytes=" + random.oneOf(1, 18, 36, 50)
                 + " maxBytesInFlight=" + (mayStall ? random.oneOf(1, 36, 37, 73, 108, 200) : 200)
                 + " maxWaitingBytes=" + (mayStall ? random.oneOf(32, 54, 96, 500, 500) : 500);

@@ -9,8 +9,7 @@ import java.util.Set;
 
 /** One server's simulated disk. It decodes records with the Java code, even if a port wrote them. */
 public final class Disk {
-    /** @param bytes in hex */
-    private record Written(String bytes, long lastIndex) {}
+    private record Written(String hex, long lastIndex) {}
 
     private final List<Written> records = new ArrayList<>();
     private final Set<Written> obsolete = new HashSet<>();
@@ -29,13 +28,13 @@ public final class Disk {
     }
 
     public List<String> records() {
-        return records.stream().map(Written::bytes).toList();
+        return records.stream().map(Written::hex).toList();
     }
 
     /**
      * Appends a record, and garbage-collects obsolete ones: immediately, late and out of order, or never.
      *
-     * @throws IllegalArgumentException if it cannot be decoded
+     * @throws IllegalArgumentException if the record cannot be decoded
      */
     public void write(String record, boolean replacesEarlier) {
         Save save = Save.decode(Tokens.bytes(record));

@@ -15,6 +15,7 @@ enum Fault {
     /** Some links are cut in one direction. */
     CUT_LINKS(Feature.ELECTIONS),
     ISOLATE_LEADER(Feature.ELECTIONS),
+    /** All packets of one kind are dropped. */
     LOSE_ONE_KIND(Feature.ELECTIONS),
     /** Packets of one kind wait until the next {@link #HEAL}. */
     HOLD_ONE_KIND(Feature.ELECTIONS),

@@ -13,7 +13,10 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Simulates the application around one server: its disk, clock and state machine. It uses only the line protocol. */
+/**
+ * Simulates the application around one server of a {@link SimulatedCluster}: its disk, clock and state machine. It
+ * talks to the server only through the lockstep protocol (LOCKSTEP.md), so the server may be Java or a port.
+ */
 final class Host {
     private static final Line NO_STATUS = Line.of("ok role=FOLLOWER");
 
@@ -23,7 +26,7 @@ final class Host {
     boolean isPaused = false;
     boolean isDiskHanging = false;
 
-    /** Whether it neither reports snapshot transfers nor creates the snapshots that the server requests. */
+    /** Whether the host neither reports snapshot transfers nor creates the snapshots that the server requests. */
     boolean ignoresSnapshots = false;
 
     private final ClusterSetup setup;
@@ -49,10 +52,8 @@ final class Host {
     private Line status = NO_STATUS;
     private boolean hasOutput = false;
 
-    /** The current time, and the time last reported to the server. */
-    private long clock = 0;
-
-    private long reportedClock = 0;
+    private long clockNanos = 0;
+    private long reportedClockNanos = 0;
 
     Host(
             String id,
@@ -80,31 +81,33 @@ final class Host {
         server = servers.next(id);
         incarnation++;
         if (incarnation == 1 && hasAsyncWrites) {
-            create();
+            writeInitialRecord();
         }
-        clock = random.oneIn(8) ? random.oneOf(random.nextLong(), -20L, Long.MAX_VALUE - 20) : random.below(3);
-        reportedClock = clock;
+        // The clock sometimes starts just before it wraps around, as an unsigned or a signed number.
+        clockNanos = random.oneIn(8) ? random.oneOf(random.nextLong(), -20L, Long.MAX_VALUE - 20) : random.below(3);
+        reportedClockNanos = clockNanos;
         hasAsyncWrites |= !disk.isEmpty() && random.oneIn(5);
-        call(startInput() + setup.settings(clock));
+        call(startInput() + setup.settings(clockNanos));
         refreshStatus();
         if (setup.has(Feature.SNAPSHOTS)) {
-            String needed = status.fields().get("snapshot");
-            snapshots.keySet().removeIf(name -> !name.equals(needed));
+            String currentSnapshot = status.fields().get("snapshot");
+            snapshots.keySet().removeIf(name -> !name.equals(currentSnapshot));
         }
     }
 
-    private void create() {
+    /** Writes the initial record, with the backup or the initial term that the setup has chosen. */
+    private void writeInitialRecord() {
         boolean hasBackup = setup.backupIndex > 0 && setup.initialVoters.contains(id);
         String backup =
-                hasBackup ? " " + setup.backupIndex + " " + store(new ChecksumMachine(setup.backupIndex, 0)) : "";
+                hasBackup ? " " + setup.backupIndex + " " + addSnapshot(new ChecksumMachine(setup.backupIndex, 0)) : "";
         byte[] state = Tokens.bytes(
                 call("create " + identity() + backup + setup.clusterName()).field("bytes"));
         for (Field field : Formats.read(state).parts()) {
             if (field.name().equals("currentTerm") && setup.initialTerm > 0) {
-                state = Formats.replaced(state, field.from(), field.to(), Formats.encoded(setup.initialTerm));
+                state = Formats.splice(state, field.from(), field.to(), Formats.varint(setup.initialTerm));
             }
         }
-        write(Tokens.hex(state), false);
+        write(Tokens.hex(state), /* replacesEarlier */ false);
     }
 
     private String identity() {
@@ -155,11 +158,11 @@ final class Host {
 
     // Inputs ----------------------------------------------------------------------------------------------------------
 
-    /** Sends the server an input, which it must accept. */
+    /** Sends the server an input, which it must accept. A clock change is reported first, except for takeOutput. */
     Line call(String input) {
-        if (clock != reportedClock && !input.equals("takeOutput")) {
-            reportedClock = clock;
-            call("clock " + Long.toUnsignedString(clock));
+        if (clockNanos != reportedClockNanos && !input.equals("takeOutput")) {
+            reportedClockNanos = clockNanos;
+            call("clock " + Long.toUnsignedString(clockNanos));
         }
         UnaryOperator<String> running = server;
         if (running == null) {
@@ -175,7 +178,7 @@ final class Host {
     }
 
     void advanceClock() {
-        clock += setup.has(Feature.LEASES) ? Math.round(clockRate * (double) setup.stepNanos) : 0;
+        clockNanos += setup.has(Feature.LEASES) ? Math.round(clockRate * (double) setup.stepNanos) : 0;
     }
 
     void refreshStatus() {
@@ -187,21 +190,22 @@ final class Host {
         call(
                 data == null
                         ? "receive " + envelope.packet()
-                        : "receiveSnapshot " + envelope.packet() + " " + store(data));
+                        : "receiveSnapshot " + envelope.packet() + " " + addSnapshot(data));
     }
 
-    void onTransferEnd(PacketEnvelope envelope) {
+    void onSnapshotTransferEnd(PacketEnvelope envelope) {
         if (isUp() && envelope.incarnation() == incarnation && !ignoresSnapshots) {
             call("reportSnapshot " + envelope.packet());
         }
     }
 
     void compact() {
-        boolean needsNoCopy = isMachineDurable && hasAsyncWrites && random.oneIn(2);
-        call("compact " + machine.index() + (needsNoCopy ? "" : " " + store(machine)));
+        // A durable state machine can take the place of a snapshot.
+        boolean skipsSnapshot = isMachineDurable && hasAsyncWrites && random.oneIn(2);
+        call("compact " + machine.index() + (skipsSnapshot ? "" : " " + addSnapshot(machine)));
     }
 
-    private String store(ChecksumMachine state) {
+    private String addSnapshot(ChecksumMachine state) {
         String name = "s" + ++snapshotCount;
         snapshots.put(name, state);
         return name;
@@ -215,12 +219,12 @@ final class Host {
             return;
         }
         Line output = call("takeOutput");
-        boolean saves = output.fields().containsKey(hasAsyncWrites ? "save" : "record");
-        if (saves) {
+        boolean hasRecord = output.fields().containsKey(hasAsyncWrites ? "save" : "record");
+        if (hasRecord) {
             Violation.unless(pendingOutput == null, id, "issues a second Save before the first is durable");
             pendingOutput = output;
         }
-        if (hasAsyncWrites || !saves) {
+        if (hasAsyncWrites || !hasRecord) {
             processOutput(output);
         }
     }
@@ -255,13 +259,13 @@ final class Host {
     private void processOutput(Line output) {
         output.items("packets").forEach(this::send);
         apply(output);
-        output.items("answers").forEach(answer -> clients.answered(this, Tokens.parts(answer, 4)));
+        output.items("answers").forEach(answer -> clients.onAnswer(this, Tokens.parts(answer, 4)));
         for (String name : output.items("unusedSnapshots")) {
             Violation.unless(snapshots.remove(name) != null, id, "reports an unknown snapshot as unused");
         }
         if (output.has("wantsSnapshot") && !ignoresSnapshots) {
             long index = random.oneIn(2) ? machine.index() : clients.lastCommandUpTo(machine.index());
-            call("offerSnapshot " + index + " " + store(machine));
+            call("offerSnapshot " + index + " " + addSnapshot(machine));
         }
         if (output.has("hasStatus")) {
             refreshStatus();
@@ -290,8 +294,8 @@ final class Host {
             List<String> parts = Tokens.parts(command, 2);
             long index = Tokens.number(parts.get(0));
             Violation.unless(index > machine.index(), id, "delivers a command twice");
-            advanceTo(machine.applied(index, parts.get(1)));
-            clients.applied(this, machine, parts.get(1));
+            advanceTo(machine.apply(index, parts.get(1)));
+            clients.onApply(this, machine, parts.get(1));
         }
         advanceTo(new ChecksumMachine(Tokens.number(output.field("applied")), machine.checksum()));
     }
@@ -323,7 +327,7 @@ final class Host {
         return hasOutput;
     }
 
-    /** Whether it has lost its disk and persisted nothing since. */
+    /** Whether the host has lost its disk and persisted nothing since. */
     boolean hasLostDisk() {
         return hasAsyncWrites && disk.isEmpty();
     }

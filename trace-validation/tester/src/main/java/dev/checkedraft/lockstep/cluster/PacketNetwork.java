@@ -10,20 +10,20 @@ import java.util.Set;
 final class PacketNetwork {
     private record Delivery(PacketEnvelope envelope, long arrival, boolean isLost, boolean isDuplicate) {}
 
+    /** Only a tenth of these packets are kept for redelivery, so that they do not crowd out the rare kinds. */
     private static final Set<String> FREQUENT_KINDS =
             Set.of("AppendEntries", "AppendEntriesResponse", "Confirm", "ConfirmResponse");
 
     private final SeededRandom random;
-    private final Set<List<String>> cuts = new HashSet<>();
+    private final Set<List<String>> cutLinks = new HashSet<>();
     private final List<PacketEnvelope> history = new ArrayList<>();
     private List<Delivery> inFlight = new ArrayList<>();
-    private long now = 0;
-    private int lostPercent = 0;
+    private long currentStep = 0;
+    private int lossPercent = 0;
     private int jitter = 0;
 
-    /** The packet kind to drop and the one to hold back; empty for none. */
+    // The packet kind to drop and the one to hold back; empty for none.
     private String lostKind = "";
-
     private String heldKind = "";
 
     PacketNetwork(SeededRandom random) {
@@ -31,18 +31,18 @@ final class PacketNetwork {
     }
 
     void changeLinkQuality() {
-        lostPercent = random.oneOf(0, 0, 10, 25);
+        lossPercent = random.oneOf(0, 0, 10, 25);
         jitter = random.oneOf(0, 2, 5, 9);
     }
 
     void makeReliable() {
         heal();
-        lostPercent = 0;
+        lossPercent = 0;
         jitter = 0;
     }
 
     void heal() {
-        cuts.clear();
+        cutLinks.clear();
         lostKind = "";
         heldKind = "";
     }
@@ -56,12 +56,12 @@ final class PacketNetwork {
     }
 
     void cut(String from, String to) {
-        cuts.add(List.of(from, to));
+        cutLinks.add(List.of(from, to));
     }
 
     /** Replaces the current partition with one between these servers and the rest. */
     void isolate(List<String> side, List<String> all) {
-        cuts.clear();
+        cutLinks.clear();
         for (String inside : side) {
             for (String outside : all) {
                 if (!side.contains(outside)) {
@@ -76,8 +76,12 @@ final class PacketNetwork {
     void sendStalePackets() {
         for (int k = 0; k < 20 && !history.isEmpty(); k++) {
             PacketEnvelope envelope = history.get(history.size() - 1 - random.mostlyLow(history.size()));
-            inFlight.add(new Delivery(envelope, now + random.below(8), false, true));
+            redeliver(envelope, random.below(8));
         }
+    }
+
+    private void redeliver(PacketEnvelope envelope, int delay) {
+        inFlight.add(new Delivery(envelope, currentStep + delay, /* isLost */ false, /* isDuplicate */ true));
     }
 
     void send(PacketEnvelope envelope) {
@@ -85,33 +89,34 @@ final class PacketNetwork {
             history.add(envelope);
         }
         int transferSteps = envelope.snapshot() == null ? 0 : random.mostlyLow(40);
-        boolean isLost = random.below(100) < lostPercent || envelope.kind().equals(lostKind);
-        inFlight.add(new Delivery(envelope, now + transferSteps + random.below(jitter + 1), isLost, false));
-        if (random.below(200) < lostPercent) {
-            inFlight.add(new Delivery(envelope, now + random.mostlyLow(100), false, true));
+        boolean isLost = random.below(100) < lossPercent || envelope.kind().equals(lostKind);
+        long arrival = currentStep + transferSteps + random.below(jitter + 1);
+        inFlight.add(new Delivery(envelope, arrival, isLost, /* isDuplicate */ false));
+        if (random.below(200) < lossPercent) { // Duplication is half as likely as loss.
+            redeliver(envelope, random.mostlyLow(100));
         }
     }
 
     /** Advances one step and delivers the packets that are due, except to paused hosts. */
     void step(Map<String, Host> hosts) {
-        now++;
-        List<Delivery> due = inFlight;
+        currentStep++;
+        List<Delivery> deliveries = inFlight;
         inFlight = new ArrayList<>();
-        for (Delivery delivery : due) {
+        for (Delivery delivery : deliveries) {
             PacketEnvelope envelope = delivery.envelope();
             Host to = hosts.get(envelope.to());
-            if (delivery.arrival() >= now || envelope.kind().equals(heldKind) || (to != null && to.isPaused)) {
+            if (delivery.arrival() >= currentStep || envelope.kind().equals(heldKind) || (to != null && to.isPaused)) {
                 inFlight.add(delivery);
                 continue;
             }
             if (!delivery.isLost()
                     && to != null
                     && to.isRunning()
-                    && !cuts.contains(List.of(envelope.from().id, to.id))) {
+                    && !cutLinks.contains(List.of(envelope.from().id, to.id))) {
                 to.receive(envelope);
             }
             if (envelope.snapshot() != null && !delivery.isDuplicate()) {
-                envelope.from().onTransferEnd(envelope);
+                envelope.from().onSnapshotTransferEnd(envelope);
             }
         }
     }

@@ -40,10 +40,10 @@ public final class SeededRandom {
     }
 
     public <T> List<T> shuffled(List<T> items) {
-        List<T> left = new ArrayList<>(items);
+        List<T> remaining = new ArrayList<>(items);
         List<T> shuffled = new ArrayList<>();
-        while (!left.isEmpty()) {
-            shuffled.add(left.remove(below(left.size())));
+        while (!remaining.isEmpty()) {
+            shuffled.add(remaining.remove(below(remaining.size())));
         }
         return shuffled;
     }

@@ -11,11 +11,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A deterministic simulation of a cluster under client load and {@link ClusterFaults}, driven through the line
+ * A deterministic simulation of a cluster under client load and {@link ClusterFaults}, driven through the lockstep
  * protocol. It uses only the given features. A wrong answer or a stall throws a {@link Violation}.
  */
 public final class SimulatedCluster {
-    /** Provides the servers. */
     public interface Servers {
         /** Returns a new incarnation of a server, as a function from input to answer. */
         UnaryOperator<String> next(String id);
@@ -33,14 +32,14 @@ public final class SimulatedCluster {
     int stepsPerRequest = 6;
 
     private final Map<String, Host> hosts = new LinkedHashMap<>();
-    private final int diskSteps;
+    private final int stepsPerDiskWrite;
     private long step = 0;
 
     private SimulatedCluster(SeededRandom random, Set<Feature> features, boolean mayStall, Servers servers) {
         this.random = random;
         setup = new ClusterSetup(random, features, mayStall);
         network = new PacketNetwork(random);
-        diskSteps = random.oneOf(1, 1, 2, 3);
+        stepsPerDiskWrite = random.oneOf(1, 1, 2, 3);
         for (String id : setup.servers) {
             hosts.put(id, new Host(id, setup, random, servers, network, clients));
         }
@@ -53,14 +52,14 @@ public final class SimulatedCluster {
      */
     public static void runWithoutLivenessCheck(
             SeededRandom random, Set<Feature> features, Feature focus, Servers servers) {
-        new SimulatedCluster(random, features, true, servers).runFaults(focus);
+        new SimulatedCluster(random, features, /* mayStall */ true, servers).runFaults(focus);
     }
 
-    /** Runs a cluster with sound settings, which must make progress after its faults. */
+    /** Runs a cluster with reasonable settings, and checks that it makes progress after the faults end. */
     public static void runToRecovery(SeededRandom random, Set<Feature> features, Servers servers) {
-        SimulatedCluster cluster = new SimulatedCluster(random, features, false, servers);
+        SimulatedCluster cluster = new SimulatedCluster(random, features, /* mayStall */ false, servers);
         cluster.runFaults(random.pick(List.copyOf(features)));
-        cluster.recover();
+        cluster.checkRecovery();
     }
 
     private void runFaults(Feature focus) {
@@ -82,8 +81,8 @@ public final class SimulatedCluster {
 
     /** A random matching host, or any host if none matches. */
     Host pickHost(Predicate<Host> preferred) {
-        List<Host> found = hosts().stream().filter(preferred).toList();
-        return random.pick(found.isEmpty() ? hosts() : found);
+        List<Host> matching = hosts().stream().filter(preferred).toList();
+        return random.pick(matching.isEmpty() ? hosts() : matching);
     }
 
     static boolean leads(Host host) {
@@ -109,7 +108,7 @@ public final class SimulatedCluster {
     }
 
     void runUntilLeader() {
-        runUntil(() -> hosts().stream().anyMatch(SimulatedCluster::leads), 4);
+        runUntil(() -> hosts().stream().anyMatch(SimulatedCluster::leads), /* timeouts */ 4);
     }
 
     /** Runs for at most this many election timeouts. Returns whether the condition holds. */
@@ -128,7 +127,7 @@ public final class SimulatedCluster {
             step++;
             hosts.values().forEach(Host::advanceClock);
             network.step(hosts);
-            long phase = step;
+            long phase = step; // Staggers the hosts' ticks.
             for (Host host : hosts.values()) {
                 if (host.isRunning()) {
                     stepHost(host, phase % ClusterSetup.STEPS_PER_TICK == 0);
@@ -142,11 +141,11 @@ public final class SimulatedCluster {
         if (isTickDue) {
             host.call("tick");
         }
-        int steps = host.hasRole("LEADER") ? stepsPerRequest : 20 * stepsPerRequest;
-        if (setup.has(Feature.REPLICATION) && random.oneIn(steps)) {
+        int requestInterval = host.hasRole("LEADER") ? stepsPerRequest : 20 * stepsPerRequest;
+        if (setup.has(Feature.REPLICATION) && random.oneIn(requestInterval)) {
             write(host);
         }
-        if (setup.has(Feature.READS) && random.oneIn(steps)) {
+        if (setup.has(Feature.READS) && random.oneIn(requestInterval)) {
             clients.request(host, "readIndex");
         }
         if (setup.has(Feature.SNAPSHOTS) && random.oneIn(150)) {
@@ -155,10 +154,11 @@ public final class SimulatedCluster {
         if (random.oneIn(host.hasRole("LEADER") ? 4 : 30)) {
             host.refreshStatus();
         }
+        // A host sometimes delays taking an Output, and sometimes takes an empty one.
         if (host.hasOutput() ? !random.oneIn(8) : random.oneIn(30)) {
             host.takeOutput();
         }
-        if (random.oneIn(diskSteps)) {
+        if (random.oneIn(stepsPerDiskWrite)) {
             host.flush();
         }
     }
@@ -173,7 +173,7 @@ public final class SimulatedCluster {
 
     // Liveness check --------------------------------------------------------------------------------------------------
 
-    private void recover() {
+    private void checkRecovery() {
         heal();
         network.makeReliable();
         stepsPerRequest = 6;
@@ -189,19 +189,19 @@ public final class SimulatedCluster {
                 !setup.has(Feature.READS) || completesRequest("readIndex"),
                 "the cluster",
                 "serves no read after the faults have ended");
-        long goal =
+        long highestApplied =
                 hosts().stream().mapToLong(host -> host.machine().index()).max().orElse(0);
         Violation.unless(
-                runUntil(() -> haveVotersReached(goal), RECOVERY_TIMEOUTS),
+                runUntil(() -> haveVotersReached(highestApplied), RECOVERY_TIMEOUTS),
                 "a voter",
                 "does not catch up after the faults have ended");
     }
 
-    private boolean completesRequest(String input) {
+    private boolean completesRequest(String call) {
         // Let earlier requests finish, so that they are not counted.
         runTicks(2 * setup.timeout());
-        int before = clients.done(input);
-        return runUntil(() -> clients.done(input) > before, RECOVERY_TIMEOUTS);
+        int before = clients.completedCount(call);
+        return runUntil(() -> clients.completedCount(call) > before, RECOVERY_TIMEOUTS);
     }
 
     private boolean haveVotersReached(long index) {

@@ -8,9 +8,9 @@ public final class Violation extends RuntimeException {
         super(message);
     }
 
-    static void unless(boolean holds, String server, String problem) {
-        if (!holds) {
-            throw new Violation(server + " " + problem);
+    static void unless(boolean condition, String subject, String problem) {
+        if (!condition) {
+            throw new Violation(subject + " " + problem);
         }
     }
 }

@@ -5,7 +5,10 @@ import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.Save;
 import java.util.List;
 
-/** Handles the stateless protocol calls, which encode and decode packets and records without a server. */
+/**
+ * Handles the stateless calls of the lockstep protocol, which encode and decode packets and records without a server.
+ * Each method is named after its input in LOCKSTEP.md. A record is an encoded {@link Save}.
+ */
 final class CodecCalls {
     private CodecCalls() {}
 
@@ -22,6 +25,7 @@ final class CodecCalls {
         return describe(Ownership.decode(bytes, Save::decode));
     }
 
+    /** Merges a server's records into its complete state. */
     static Reply sum(String records) {
         return describe(Save.sum(records(records)));
     }
@@ -56,6 +60,7 @@ final class CodecCalls {
         return row.index() + ":" + row.term() + ":" + (row.isCommand() ? 1 : 0) + ":" + Ownership.consume(row.bytes());
     }
 
+    /** Parses {@code INDEX:TERM:IS-COMMAND:BYTES}. */
     private static LogEntry parseRow(String token) {
         List<String> parts = Tokens.parts(token, 4);
         return Ownership.decode(

@@ -10,17 +10,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Checks that a server shares no mutable memory with its caller. Answers alone cannot show that, because the driver encodes
+ * Checks that a server shares no mutable memory with its caller: it overwrites the buffers that the caller owns, and
+ * checks that results do not change later. Answers alone cannot show such aliasing, because {@link JavaServer} encodes
  * each result at once, while a real caller keeps it for its disk and network threads.
  */
 final class Ownership {
-    private final Map<String, Runnable> checks = new HashMap<>();
+    private final Map<String, Runnable> rechecks = new HashMap<>();
     private final List<Runnable> overwrites = new ArrayList<>();
+    private final boolean rechecksResults;
 
-    private final boolean keepsResults;
-
-    Ownership(boolean keepsResults) {
-        this.keepsResults = keepsResults;
+    Ownership(boolean rechecksResults) {
+        this.rechecksResults = rechecksResults;
     }
 
     /** Returns a buffer that is overwritten after the current call, as a caller that reuses it would. */
@@ -63,12 +63,12 @@ final class Ownership {
     Reply keep(String name, Supplier<Reply> encoder) {
         release(name);
         Reply reply = encoder.get();
-        if (!keepsResults) {
+        if (!rechecksResults) {
             return reply;
         }
-        String first = reply.toString();
-        checks.put(name, () -> {
-            if (!first.equals(encoder.get().toString())) {
+        String original = reply.toString();
+        rechecks.put(name, () -> {
+            if (!original.equals(encoder.get().toString())) {
                 throw new IllegalStateException("an earlier " + name + " was modified while the caller held it");
             }
         });
@@ -77,13 +77,13 @@ final class Ownership {
 
     /** Encodes a kept result again, and throws an {@link IllegalStateException} if it has changed. */
     void release(String name) {
-        Runnable check = checks.remove(name);
+        Runnable check = rechecks.remove(name);
         if (check != null) {
             check.run();
         }
     }
 
     void forgetResults() {
-        checks.clear();
+        rechecks.clear();
     }
 }

@@ -60,6 +60,7 @@ public final class Tokens {
         return bytes;
     }
 
+    /** Percent-encodes a name. The inverse is {@link #name}. */
     public static String ofName(@Nullable String name) {
         return name == null ? NONE : escaped(name.getBytes(StandardCharsets.UTF_8));
     }

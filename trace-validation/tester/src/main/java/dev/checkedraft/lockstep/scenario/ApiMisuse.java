@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Fuzzes a test case with invalid arguments and settings, clock jumps and forged packets, for the {@code slips}
- * feature. Any input sequence is usable, because the Java server is the oracle.
+ * (API misuse) feature. Any input sequence is usable, because the Java server is the oracle.
  */
 final class ApiMisuse {
     private static final int MAX_INPUTS = 600;
@@ -56,7 +56,7 @@ final class ApiMisuse {
     private final List<String> servers = new ArrayList<>(List.of(ClusterSetup.ABSENT));
     private final List<String> packets = new ArrayList<>();
     private boolean hasAsyncWrites = true;
-    private long applied = 0;
+    private long appliedIndex = 0;
     private long clock = 0;
 
     private ApiMisuse(SeededRandom random) {
@@ -71,20 +71,21 @@ final class ApiMisuse {
         for (int k = 0; k < Math.min(testCase.size(), MAX_INPUTS); k++) {
             Line input = Line.of(testCase.inputs().get(k));
             if (input.startsServer()) {
-                misuse.start(input);
+                misuse.mutateStart(input);
             } else if (input.head().equals("create")) {
-                misuse.create(input);
+                misuse.mutateCreate(input);
             } else {
                 if (k >= firstMistake && random.oneIn(inputsPerMistake)) {
-                    misuse.injectBefore(input);
+                    misuse.insertMistakeBefore(input);
                 }
-                misuse.keep(input, Line.of(testCase.answers().get(k)));
+                misuse.copyUnchanged(input, Line.of(testCase.answers().get(k)));
             }
         }
         return misuse.inputs;
     }
 
-    private void create(Line input) {
+    /** Replaces a create call with one that bootstraps from a backup, with arguments that may be invalid. */
+    private void mutateCreate(Line input) {
         String backup = random.oneOf("0", "1", "" + (1L << 58), "" + ((1L << 58) + 1)) + random.oneOf(" s", " s", " %");
         String id = input.argument(0);
         inputs.add("create " + id + " " + random.oneOf(id, input.argument(1)) + " " + backup
@@ -92,16 +93,17 @@ final class ApiMisuse {
     }
 
     /** Starts the server with one mutated argument, which may be accepted, and then usually with the original. */
-    private void start(Line input) {
+    private void mutateStart(Line input) {
         hasAsyncWrites = !input.head().equals("start");
         servers.add(input.argument(0));
         servers.addAll(Tokens.items(input.argument(1)));
         clock = Tokens.number(input.fields().getOrDefault("clock", "0"));
         Line mutated = Line.of(input.toString());
         boolean hasState = !input.head().equals("rejoin");
+        // The arguments are the server ID (0), the voters (1), the stored state (2) and the applied index (3).
         switch (random.below(hasState ? 9 : 5)) {
-            case 0 -> mutated.tokens().set(0, server());
-            case 1 -> mutated.tokens().set(1, someServers());
+            case 0 -> mutated.tokens().set(0, randomServer());
+            case 1 -> mutated.tokens().set(1, randomServers());
             case 2 -> mutated.fields().remove(random.oneOf("leases", "leases", "clusterName"));
             case 3, 4 ->
                 mutated.fields()
@@ -126,14 +128,14 @@ final class ApiMisuse {
         return random.oneIn(3) ? Corruption.corrupt(random, state) : Corruption.nudge(random, state);
     }
 
-    private void keep(Line input, Line answer) {
+    private void copyUnchanged(Line input, Line answer) {
         inputs.add(input.toString());
         if (hasPacket(input)) {
             packets.add(input.argument(0));
         } else if (input.head().equals("clock")) {
             clock = Tokens.number(input.argument(0));
         } else if (input.head().equals("takeOutput")) {
-            applied = Tokens.number(answer.field("applied"));
+            appliedIndex = Tokens.number(answer.field("applied"));
         }
     }
 
@@ -141,16 +143,16 @@ final class ApiMisuse {
         return input.head().startsWith("receive") || input.head().equals("reportSnapshot");
     }
 
-    private void injectBefore(Line next) {
+    private void insertMistakeBefore(Line next) {
         String packet =
                 packets.isEmpty() ? Tokens.EMPTY : packets.get(packets.size() - 1 - random.mostlyLow(packets.size()));
         String snapshot = random.oneIn(20) ? Tokens.EMPTY : "s" + random.mostlyLow(9);
-        String index = "" + Math.max(0, applied + 1 - random.mostlyLow(8));
+        String index = "" + Math.max(0, appliedIndex + 1 - random.mostlyLow(8));
         switch (random.below(20)) {
             case 0 -> inputs.addAll(Collections.nCopies(1 + random.mostlyLow(20), "tick"));
-            case 1 -> inputs.add("changeVoters " + random.oneOf("", someServers() + " ") + someServers());
-            case 2 -> inputs.add("transferLeadership " + server());
-            case 3 -> inputs.add("setLearners " + someServers());
+            case 1 -> inputs.add("changeVoters " + random.oneOf("", randomServers() + " ") + randomServers());
+            case 2 -> inputs.add("transferLeadership " + randomServer());
+            case 3 -> inputs.add("setLearners " + randomServers());
             case 4 -> inputs.add(random.oneOf("compact ", "offerSnapshot ") + index + " " + snapshot);
             case 5 ->
                 inputs.add(random.oneOf(
@@ -161,7 +163,7 @@ final class ApiMisuse {
             case 6 -> inputs.add("receive " + Corruption.corrupt(random, packet));
             case 7 ->
                 inputs.add(random.oneOf("receiveSnapshot " + packet + " " + snapshot, "reportSnapshot " + packet));
-            case 8 -> moveClock();
+            case 8 -> jumpClockAndBack();
             case 9, 10 -> inputs.add("receive " + packet);
             case 11, 12, 13 -> inputs.add("receive " + Corruption.nudge(random, packet));
             default -> forge(next);
@@ -169,7 +171,7 @@ final class ApiMisuse {
         inputs.add(random.oneOf("status", "takeOutput"));
     }
 
-    private void moveClock() {
+    private void jumpClockAndBack() {
         long jump = random.oneIn(3) ? random.oneOf(-1L, -2L, 1L << 59) : 0;
         inputs.add("clock " + Long.toUnsignedString(clock + jump));
         inputs.add(random.oneOf("status", "status", "readIndex", "tick", "campaign"));
@@ -185,13 +187,13 @@ final class ApiMisuse {
         }
     }
 
-    private String server() {
+    private String randomServer() {
         return random.oneIn(20) ? Tokens.EMPTY : random.pick(servers);
     }
 
-    private String someServers() {
+    private String randomServers() {
         if (random.oneIn(10)) {
-            return random.oneOf(Tokens.NONE, server() + "," + server());
+            return random.oneOf(Tokens.NONE, randomServer() + "," + randomServer());
         }
         return Tokens.list(random.nonEmptySubset(servers.stream().distinct().toList()));
     }

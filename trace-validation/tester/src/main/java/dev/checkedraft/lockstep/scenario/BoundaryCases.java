@@ -19,15 +19,15 @@ public final class BoundaryCases {
         INT32,
         UINT32,
         DOUBLE,
-        /** Numbers jump by about 2^32, which overflows a narrow difference. */
+        /** Numbers jump by about 2^31 or 2^32 within a case, which overflows a difference stored in 32 bits. */
         GAP
     }
 
     public static final int ROUNDS = Boundary.values().length;
 
     private static final long MAX_LEASE_NANOS = 3_600_000_000_000L;
-    private static final int MAX_INPUTS = 400;
-    private static final int JOINT_SCRIPTS = 48;
+    private static final int MAX_CASE_INPUTS = 400;
+    private static final int JOINT_CONSENSUS_SCRIPTS = 48;
     private static final int STATELESS_INPUTS = 300;
 
     /** Long names and commands are slow, so only cases up to this size get them. */
@@ -40,32 +40,30 @@ public final class BoundaryCases {
     private final List<TestCase> sweeps = new ArrayList<>();
     private int round = 0;
 
-    /** The arguments are as for {@link RandomCases}. */
+    /** Tests the feature {@code focus}, with cases that may use all of {@code features}. */
     public BoundaryCases(Feature focus, Set<Feature> features, long seed) {
         this.focus = focus;
         this.features = features;
         random = new SeededRandom(~seed ^ ((long) focus.label().hashCode() << 32));
     }
 
-    /** The test cases of the next round. */
+    /** The test cases of the next round. Each round targets one numeric boundary. */
     public List<TestCase> next() {
         if (round == 0) {
-            sweeps.addAll(Sweeps.of(focus));
-            // A large index needs a snapshot, so the earlier features' cases run again with that feature.
+            sweeps.addAll(Sweeps.forFeature(focus));
+            // Only a log with a snapshot can have large indexes, so SNAPSHOTS also repeats the earlier features' cases.
             for (Feature feature : focus == Feature.SNAPSHOTS ? features : Set.of(focus)) {
-                DirectedCases.of(feature, features).stream()
-                        .filter(testCase -> testCase.size() <= MAX_INPUTS
-                                && (testCase.size() > 1
-                                        || testCase.answers().get(0).startsWith(Line.OK)))
+                DirectedCases.forFeature(feature, features).stream()
+                        .filter(testCase -> testCase.size() <= MAX_CASE_INPUTS && !isSingleRejectedCall(testCase))
                         .forEach(testCase -> directed.add(new CaseProfile(testCase)));
             }
         }
         List<TestCase> cases = new ArrayList<>();
         for (CaseProfile profile : directed) {
             if (!isGapRound() || random.oneIn(2)) { // A gap ends many cases early.
-                ValueMapping mapping = mapping(profile);
+                ValueMapping mapping = randomMapping(profile);
                 cases.add(rewritten(profile, mapping));
-                // A directed case may be a comparison's only test, so rounding must not depend on the seed.
+                // This may be the only test of some comparison, so every seed must run it where doubles round.
                 if (boundary() == Boundary.DOUBLE && raiseBeyondDoubles(mapping)) {
                     cases.add(rewritten(profile, mapping));
                 }
@@ -75,17 +73,17 @@ public final class BoundaryCases {
             if (round == 0) {
                 cases.add(NeededFeatures.prefixWithin(testCase, features));
             }
-            if (testCase.size() <= MAX_INPUTS && random.oneIn(12)) {
+            if (testCase.size() <= MAX_CASE_INPUTS && random.oneIn(12)) {
                 cases.add(rewritten(new CaseProfile(testCase)));
             }
         }
-        for (TestCase testCase : generated()) {
+        for (TestCase testCase : generateCases()) {
             cases.add(rewritten(new CaseProfile(testCase)));
         }
-        // These do not depend on the seed, so that every run checks each use of a quorum.
-        SeededRandom fixed = new SeededRandom(round);
-        for (int k = 0; focus == Feature.VOTERS && k < JOINT_SCRIPTS; k++) {
-            cases.add(withinFeatures(LeaderScript.play(fixed, features)));
+        // The joint consensus scripts have a fixed seed, so that every run checks each quorum calculation.
+        SeededRandom fixedRandom = new SeededRandom(round);
+        for (int k = 0; focus == Feature.VOTERS && k < JOINT_CONSENSUS_SCRIPTS; k++) {
+            cases.add(withinFeatures(LeaderScript.play(fixedRandom, features)));
         }
         round++;
         return focus == Feature.STORAGE
@@ -93,19 +91,23 @@ public final class BoundaryCases {
                 : cases;
     }
 
-    private List<TestCase> generated() {
+    private static boolean isSingleRejectedCall(TestCase testCase) {
+        return testCase.size() <= 1 && !testCase.answers().get(0).startsWith(Line.OK);
+    }
+
+    private List<TestCase> generateCases() {
         return switch (focus) {
-            case CODEC, STORAGE -> validCalls();
+            case CODEC, STORAGE -> validCodecCalls();
             case ELECTIONS ->
                 Stream.concat(
-                                Stream.generate(() -> TestCase.of(ElectionScript.play(random), features))
+                                Stream.generate(() -> TestCase.fromInputs(ElectionScript.play(random), features))
                                         .limit(10),
-                                scripts(10).stream())
+                                leaderScripts(10).stream())
                         .toList();
-            case VOTERS -> scripts(isGapRound() ? 2 : 16);
+            case VOTERS -> leaderScripts(isGapRound() ? 2 : 16);
             case SLIPS, START -> List.of();
-            case REJOIN -> scripts(3);
-            default -> scripts(isGapRound() ? 2 : 8);
+            case REJOIN -> leaderScripts(3);
+            default -> leaderScripts(isGapRound() ? 2 : 8);
         };
     }
 
@@ -117,13 +119,13 @@ public final class BoundaryCases {
         return Boundary.values()[round % ROUNDS];
     }
 
-    private List<TestCase> scripts(int count) {
+    private List<TestCase> leaderScripts(int count) {
         return Stream.generate(() -> LeaderScript.play(random, features))
                 .limit(count)
                 .toList();
     }
 
-    private List<TestCase> validCalls() {
+    private List<TestCase> validCodecCalls() {
         List<TestCase> calls = new ArrayList<>();
         for (TestCase testCase : new RandomCases(focus, features, random.nextLong()).next()) {
             for (int k = 0; k < testCase.size(); k++) {
@@ -143,7 +145,7 @@ public final class BoundaryCases {
         for (String header : testCase.collect("header")) {
             inputs.add("fromTable " + header + " " + Tokens.list(testCase.collect("rows")));
         }
-        return TestCase.of(inputs, features);
+        return TestCase.fromInputs(inputs, features);
     }
 
     /** Shifts numbers from 2^53 to 2^58, where adjacent integers are equal as doubles. Returns whether any moved. */
@@ -161,13 +163,13 @@ public final class BoundaryCases {
     }
 
     private TestCase rewritten(CaseProfile profile) {
-        return rewritten(profile, mapping(profile));
+        return rewritten(profile, randomMapping(profile));
     }
 
     private TestCase rewritten(CaseProfile profile, ValueMapping mapping) {
-        List<String> inputs = CaseRewrite.of(profile.inputs, profile.timedTerms, mapping);
+        List<String> inputs = CaseRewrite.apply(profile.inputs, profile.timeoutTerms, mapping);
         if (inputs.size() > 1 && features.contains(Feature.REPLICATION)) {
-            // A directed case ends as soon as it kills its mutant, so probe a little further.
+            // A directed case ends at the first answer that kills its mutant. Extra calls reveal later effects.
             inputs.addAll(List.of("status", "takeOutput", "saved", "takeOutput"));
         }
         return withinFeatures(TestCase.validPrefix(inputs, features));
@@ -177,14 +179,14 @@ public final class BoundaryCases {
         return features.contains(Feature.SLIPS) ? testCase : NeededFeatures.prefixWithin(testCase, features);
     }
 
-    private ValueMapping mapping(CaseProfile profile) {
+    private ValueMapping randomMapping(CaseProfile profile) {
         ValueMapping mapping = new ValueMapping();
         boolean isStateless = CodecInputs.isCodecCall(profile.inputs.get(0));
         if (profile.canBeShifted()) {
-            mapping.terms = shift(profile.maxTerm);
-            mapping.counters = shift(3);
+            mapping.terms = shiftToBoundary(profile.maxTerm);
+            mapping.counters = shiftToBoundary(/* max */ 3);
             if (isStateless || (features.contains(Feature.SNAPSHOTS) && !profile.isSynchronous)) {
-                mapping.indexes = shift(profile.maxIndex);
+                mapping.indexes = shiftToBoundary(profile.maxIndex);
             }
         }
         boolean isShort = profile.characters <= SHORT_CASE_CHARACTERS;
@@ -214,18 +216,18 @@ public final class BoundaryCases {
         return mapping;
     }
 
-    /** A shift that moves a value up to {@code max}, usually a high one, onto this round's boundary. */
-    private ValueMapping.Shift shift(long max) {
-        long first = max - random.mostlyLow((int) max);
+    /** Picks a value from 1 to {@code max}, usually a high one, and shifts it onto this round's boundary. */
+    private ValueMapping.Shift shiftToBoundary(long max) {
+        long pivot = max - random.mostlyLow((int) max);
         return switch (boundary()) {
-            case INT32 -> new ValueMapping.Shift(0, (1L << 31) - first);
-            case UINT32 -> new ValueMapping.Shift(0, (1L << 32) - first);
+            case INT32 -> new ValueMapping.Shift(0, (1L << 31) - pivot);
+            case UINT32 -> new ValueMapping.Shift(0, (1L << 32) - pivot);
             // Right at 2^53, a double still tells most neighbors apart.
-            case DOUBLE -> new ValueMapping.Shift(0, (1L << random.oneOf(53, 58, 58, 58)) - first);
+            case DOUBLE -> new ValueMapping.Shift(0, (1L << random.oneOf(53, 58, 58, 58)) - pivot);
             case GAP ->
                 random.oneIn(3)
                         ? ValueMapping.Shift.NONE
-                        : new ValueMapping.Shift(first, random.oneOf(1L << 31, (1L << 32) - 1));
+                        : new ValueMapping.Shift(pivot, random.oneOf(1L << 31, (1L << 32) - 1));
         };
     }
 }

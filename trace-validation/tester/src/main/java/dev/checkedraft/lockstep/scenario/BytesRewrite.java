@@ -11,24 +11,24 @@ import java.util.zip.CRC32C;
 /** Re-encodes a packet or record under a {@link ValueMapping}, re-sorting its sets of names. */
 final class BytesRewrite {
     private final ValueMapping mapping;
-    private final long cluster;
+    private final long clusterId;
     private final String kind;
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    private BytesRewrite(ValueMapping mapping, long cluster, String kind) {
+    private BytesRewrite(ValueMapping mapping, long clusterId, String kind) {
         this.mapping = mapping;
-        this.cluster = cluster;
+        this.clusterId = clusterId;
         this.kind = kind;
     }
 
     /** Rewrites hex-encoded bytes. Malformed bytes are returned unchanged. */
-    static String of(String token, ValueMapping mapping, long cluster) {
+    static String apply(String token, ValueMapping mapping, long clusterId) {
         byte[] bytes = Tokens.bytes(token);
         Field root = Formats.read(bytes);
         if (!root.tokenOf(Formats.CORRUPTION).isEmpty()) {
             return token;
         }
-        BytesRewrite rewrite = new BytesRewrite(mapping, cluster, root.name());
+        BytesRewrite rewrite = new BytesRewrite(mapping, clusterId, root.name());
         rewrite.out.write(bytes[0]);
         root.parts().forEach(field -> rewrite.write(field, ""));
         return ForgedPackets.withChecksum(rewrite.out);
@@ -37,9 +37,9 @@ final class BytesRewrite {
     /** The cluster ID in packets: a checksum of the cluster name and the initial voters. */
     static long clusterId(String clusterName, List<String> voters) {
         BytesRewrite identity = new BytesRewrite(new ValueMapping(), 0, "");
-        identity.number(0);
-        identity.text(clusterName);
-        identity.names(voters.stream().map(Tokens::name).sorted().toList());
+        identity.writeNumber(0);
+        identity.writeText(clusterName);
+        identity.writeNames(voters.stream().map(Tokens::name).sorted().toList());
         CRC32C crc = new CRC32C();
         crc.update(identity.out.toByteArray());
         return crc.getValue();
@@ -48,35 +48,36 @@ final class BytesRewrite {
     /** @param group the type of the value that contains the field; empty at the top level */
     private void write(Field field, String group) {
         switch (field.type()) {
-            case "number", "flag" -> number(mapped(field.name(), Tokens.number(field.token()), group));
-            case "text" -> text(field.token());
-            case "name" -> text(field.name().equals("start") ? field.token() : mapping.name(field.token()));
+            case "number", "flag" -> writeNumber(mapNumber(field.name(), Tokens.number(field.token()), group));
+            case "text" -> writeText(field.token());
+            // The field "start" holds the UUID of a rejoin, which is not renamed.
+            case "name" -> writeText(field.name().equals("start") ? field.token() : mapping.name(field.token()));
             case "bytes" -> {
                 byte[] command = Tokens.bytes(mapping.command(field.token()));
-                number(command.length);
+                writeNumber(command.length);
                 out.writeBytes(command);
             }
-            case "names" -> names(renamed(field));
+            case "names" -> writeNames(renamed(field));
             case "voters" -> {
-                number(field.parts().size());
+                writeNumber(field.parts().size());
                 field.parts().stream()
                         .map(this::renamed)
                         .sorted(Comparator.comparing(List<String>::toString))
-                        .forEach(this::names);
+                        .forEach(this::writeNames);
             }
             default -> {
                 if (field.type().equals("entries") || field.type().startsWith("optional")) {
-                    number(field.parts().size());
+                    writeNumber(field.parts().size());
                 }
                 field.parts().forEach(part -> write(part, field.type()));
             }
         }
     }
 
-    private long mapped(String name, long value, String group) {
+    private long mapNumber(String name, long value, String group) {
         return switch (name) {
-            case "cluster" -> cluster;
-            case "currentTerm", "term" -> group.isEmpty() ? mapping.terms.of(value) : mapping.logTerm(value);
+            case "cluster" -> clusterId;
+            case "currentTerm", "term" -> group.isEmpty() ? mapping.terms.apply(value) : mapping.logTerm(value);
             case "lastLogTerm", "prevLogTerm" -> mapping.logTerm(value);
             case "index",
                     "lastIndex",
@@ -85,10 +86,11 @@ final class BytesRewrite {
                     "prevLogIndex",
                     "leaderCommit",
                     "matchIndex",
-                    "from" -> mapping.indexes.of(value);
-            case "barrier", "acknowledged" -> mapping.indexes.unlessZero(value);
-            // A response repeats the server's own counter, which always starts small.
-            case "number", "attempt", "round" -> kind.endsWith("Response") ? value : mapping.counters.unlessZero(value);
+                    "from" -> mapping.indexes.apply(value);
+            case "barrier", "acknowledged" -> mapping.indexes.applyIfNonzero(value);
+            // A response echoes a counter of the server under test, which cannot be shifted.
+            case "number", "attempt", "round" ->
+                kind.endsWith("Response") ? value : mapping.counters.applyIfNonzero(value);
             case "promise" -> mapping.timeScale * value;
             case "stamp" -> mapping.time(value);
             default -> value;
@@ -102,16 +104,16 @@ final class BytesRewrite {
                 .toList();
     }
 
-    private void names(List<String> names) {
-        number(names.size());
-        names.forEach(name -> text(Tokens.ofName(name)));
+    private void writeNames(List<String> names) {
+        writeNumber(names.size());
+        names.forEach(name -> writeText(Tokens.ofName(name)));
     }
 
-    private void text(String token) {
-        out.writeBytes(ForgedPackets.name(token));
+    private void writeText(String token) {
+        out.writeBytes(ForgedPackets.encodeName(token));
     }
 
-    private void number(long value) {
-        out.writeBytes(Formats.encoded(value));
+    private void writeNumber(long value) {
+        out.writeBytes(Formats.varint(value));
     }
 }

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 final class CaseProfile {
     final List<String> inputs;
 
-    /** The terms in which the server's election timer ticks. */
-    final Set<Long> timedTerms = new TreeSet<>();
+    /** The terms in which the server ticks as a non-leader, so that the length of its election timeout matters. */
+    final Set<Long> timeoutTerms = new TreeSet<>();
 
-    /** The length of all inputs and answers. */
+    /** The total length of all inputs and answers. */
     final int characters;
 
     long maxIndex = 1;
@@ -24,7 +24,7 @@ final class CaseProfile {
     long leaseDuration = 0;
     boolean hasDefaultTiming = false;
 
-    /** Whether the case uses {@code start}, which needs a name for each snapshot, so indexes cannot be shifted. */
+    /** Whether the case uses the synchronous API, where each snapshot needs a name, so indexes cannot be shifted. */
     boolean isSynchronous = false;
 
     CaseProfile(TestCase testCase) {
@@ -52,11 +52,11 @@ final class CaseProfile {
             leaseDuration = Tokens.number(Tokens.parts(input.fields().getOrDefault("leases", "0:0"), 2)
                     .get(0));
         } else if (input.head().equals("tick") && status.role() != Status.Role.LEADER) {
-            timedTerms.add(term);
+            timeoutTerms.add(term);
         }
     }
 
-    /** Whether its numbers are still small. */
+    /** Whether the case's terms and indexes are small enough to be shifted to a boundary. */
     boolean canBeShifted() {
         return Math.max(maxIndex, maxTerm) < 1 << 16;
     }

@@ -5,7 +5,7 @@ import dev.checkedraft.lockstep.protocol.Line;
 
 /** Records a test case by submitting inputs to the Java server. */
 final class CaseRecorder {
-    /** For queries, which are not recorded. */
+    /** Calls made directly on this server are not recorded. */
     final JavaServer server = JavaServer.reference();
 
     final TestCase testCase = TestCase.empty();

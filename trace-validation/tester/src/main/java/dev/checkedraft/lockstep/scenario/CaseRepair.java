@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
  * request, which makes its response a forgery. This restores those calls and drops any remaining forgeries.
  */
 final class CaseRepair {
-    /** A request may wait for the Save that is being written, and for the next one. */
+    /** The calls that make the server send its queued requests, which may wait for up to two Saves. */
     private static final List<String> FLUSH = List.of("takeOutput", "saved", "takeOutput", "saved", "takeOutput");
 
     private final CaseRecorder recorder = new CaseRecorder();
@@ -22,16 +22,17 @@ final class CaseRepair {
         history = new PacketHistory(start);
     }
 
-    /** @param inputs the first must start a server */
-    static TestCase of(List<String> inputs) {
+    /** Returns the repaired case. The first input must start a server. */
+    static TestCase repair(List<String> inputs) {
         CaseRepair repair = new CaseRepair(Line.of(inputs.get(0)));
         repair.recorder.submit(inputs.get(0));
-        inputs.subList(1, inputs.size()).forEach(repair::submitWhenValid);
+        inputs.subList(1, inputs.size()).forEach(repair::submitWhenPlausible);
         FLUSH.forEach(repair::submit);
         return repair.recorder.testCase;
     }
 
-    private void submitWhenValid(String text) {
+    /** Submits an input, after as many of the {@link #FLUSH} calls as it takes to make the input plausible. */
+    private void submitWhenPlausible(String text) {
         Line input = Line.of(text);
         for (int k = 0; !history.isPlausible(input); k++) {
             if (k == FLUSH.size()) {
@@ -43,7 +44,10 @@ final class CaseRepair {
         submit(text);
     }
 
-    /** Shrinking also removes the rejections that have raised a leader's attempt number. */
+    /**
+     * Submits an AppendResponse with a lower attempt number, if that makes it plausible. The leader raises this number
+     * when it rewinds after a rejection, and shrinking may have removed such rejections.
+     */
     private void submitForEarlierAttempt(Line input) {
         String packet = input.argument(0);
         Field fields = Formats.read(Tokens.bytes(packet));

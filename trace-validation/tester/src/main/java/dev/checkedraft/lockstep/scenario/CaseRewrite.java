@@ -23,22 +23,22 @@ final class CaseRewrite {
     private static final int MAX_SEEDS = 2_000;
 
     private final ValueMapping mapping;
-    private final Set<Long> timedTerms;
-    private long cluster = 0xffffffffL;
+    private final Set<Long> timeoutTerms;
+    private long clusterId = 0xffffffffL; // until a server starts
     private long clockOrigin = 0;
 
-    private CaseRewrite(ValueMapping mapping, Set<Long> timedTerms) {
+    private CaseRewrite(ValueMapping mapping, Set<Long> timeoutTerms) {
         this.mapping = mapping;
-        this.timedTerms = timedTerms;
+        this.timeoutTerms = timeoutTerms;
     }
 
-    /** @param timedTerms the terms in which the test case depends on the length of the election timeout */
-    static List<String> of(List<String> inputs, Set<Long> timedTerms, ValueMapping mapping) {
-        CaseRewrite rewrite = new CaseRewrite(mapping, timedTerms);
+    /** @param timeoutTerms the terms in which the test case depends on the length of the election timeout */
+    static List<String> apply(List<String> inputs, Set<Long> timeoutTerms, ValueMapping mapping) {
+        CaseRewrite rewrite = new CaseRewrite(mapping, timeoutTerms);
         List<String> rewritten = new ArrayList<>();
         for (String text : inputs) {
             Line input = Line.of(text);
-            rewrite.change(input);
+            rewrite.rewriteInput(input);
             rewritten.add(input.toString());
             if (input.startsServer() && mapping.uptime > 0) {
                 rewritten.add("clock " + rewrite.clockAfter(mapping.uptime));
@@ -47,55 +47,56 @@ final class CaseRewrite {
         return rewritten;
     }
 
-    private void change(Line input) {
+    private void rewriteInput(Line input) {
         if (input.startsServer()) {
-            changeSettings(input);
+            rewriteSettings(input);
         }
         for (int k = 0; k < input.tokens().size(); k++) {
-            input.tokens().set(k, mapped(input.head(), k, input.argument(k)));
+            input.tokens().set(k, mapArgument(input.head(), k, input.argument(k)));
         }
         if (input.startsServer()) {
-            cluster = BytesRewrite.clusterId(
+            clusterId = BytesRewrite.clusterId(
                     input.fields().getOrDefault("clusterName", Tokens.EMPTY), Tokens.items(input.argument(1)));
         }
     }
 
-    private String mapped(String call, int position, String token) {
+    /** Rewrites one argument of a call. LOCKSTEP.md lists the arguments of each call. */
+    private String mapArgument(String call, int position, String token) {
         return switch (call) {
             case "open", "start" ->
                 switch (position) {
-                    case 0, 1 -> names(token);
-                    case 2 -> encoded(token);
-                    default -> index(token);
+                    case 0, 1 -> mapNames(token);
+                    case 2 -> mapBytes(token);
+                    default -> mapIndex(token);
                 };
             case "create", "rejoin", "changeVoters", "setLearners", "transferLeadership" ->
-                position == 2 ? token : names(token);
+                position == 2 ? token : mapNames(token);
             case "packet", "record", "sum", "toTable", "receive", "receiveSnapshot", "reportSnapshot" ->
-                position == 0 ? encoded(token) : names(token);
-            case "compact", "offerSnapshot" -> position == 0 ? index(token) : names(token);
+                position == 0 ? mapBytes(token) : mapNames(token);
+            case "compact", "offerSnapshot" -> position == 0 ? mapIndex(token) : mapNames(token);
             case "propose" -> mapping.command(token);
             case "clock" -> clockAfter(mapping.time(Tokens.number(token) - clockOrigin));
             default -> token;
         };
     }
 
-    private String names(String list) {
+    private String mapNames(String list) {
         return Tokens.list(Tokens.items(list), mapping::name);
     }
 
-    private String encoded(String list) {
-        return Tokens.list(Tokens.items(list), bytes -> BytesRewrite.of(bytes, mapping, cluster));
+    private String mapBytes(String list) {
+        return Tokens.list(Tokens.items(list), bytes -> BytesRewrite.apply(bytes, mapping, clusterId));
     }
 
-    private String index(String token) {
-        return Long.toUnsignedString(mapping.indexes.of(Tokens.number(token)));
+    private String mapIndex(String token) {
+        return Long.toUnsignedString(mapping.indexes.apply(Tokens.number(token)));
     }
 
     private String clockAfter(long nanos) {
         return Long.toUnsignedString(clockOrigin + mapping.clockOffset + nanos);
     }
 
-    private void changeSettings(Line start) {
+    private void rewriteSettings(Line start) {
         Map<String, String> settings = start.fields();
         clockOrigin = Tokens.number(settings.getOrDefault("clock", "0"));
         settings.computeIfPresent(
@@ -106,7 +107,7 @@ final class CaseRewrite {
         for (String limit : BYTE_LIMITS) {
             settings.computeIfPresent(limit, (key, token) -> "" + withPadding(Tokens.number(token)));
         }
-        if (!timedTerms.isEmpty()) {
+        if (!timeoutTerms.isEmpty()) {
             settings.put("seed", Long.toUnsignedString(seedWithSameTimeouts(start)));
         }
         if (mapping.clockOffset != 0) {
@@ -120,7 +121,7 @@ final class CaseRewrite {
         return limit < 1 << 16 ? limit + limit / USUAL_ENTRY_BYTES * mapping.padding : limit;
     }
 
-    /** Election timeouts depend on the name and the term. This finds a seed that preserves as many of them as it can. */
+    /** Finds a seed that preserves the most election timeouts, which depend on the seed, server name and term. */
     private long seedWithSameTimeouts(Line start) {
         List<String> range = Tokens.parts(start.fields().getOrDefault("electionTimeout", "10:20"), 2);
         Config before = config(
@@ -128,19 +129,19 @@ final class CaseRewrite {
                 range,
                 Tokens.number(start.fields().getOrDefault("seed", "0")));
         String id = Tokens.name(mapping.name(start.argument(0)));
-        long best = 0;
+        long bestSeed = 0;
         long mostPreserved = 0;
         for (long seed = mapping.firstSeed;
-                seed - mapping.firstSeed < MAX_SEEDS && mostPreserved < timedTerms.size();
+                seed - mapping.firstSeed < MAX_SEEDS && mostPreserved < timeoutTerms.size();
                 seed++) {
             Config after = config(id, range, seed);
-            long preserved = timedTerms.stream()
-                    .takeWhile(term -> before.electionTimeout(term) == after.electionTimeout(mapping.terms.of(term)))
+            long preserved = timeoutTerms.stream()
+                    .takeWhile(term -> before.electionTimeout(term) == after.electionTimeout(mapping.terms.apply(term)))
                     .count();
-            best = preserved > mostPreserved ? seed : best;
+            bestSeed = preserved > mostPreserved ? seed : bestSeed;
             mostPreserved = Math.max(preserved, mostPreserved);
         }
-        return best;
+        return bestSeed;
     }
 
     private static Config config(String id, List<String> range, long seed) {

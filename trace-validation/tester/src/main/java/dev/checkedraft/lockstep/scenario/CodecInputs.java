@@ -16,7 +16,7 @@ import java.util.TreeMap;
 final class CodecInputs {
     private static final Set<String> CALLS = Set.of("packet", "record", "sum", "toTable", "fromTable");
 
-    private static final int VARIANTS = 12;
+    private static final int CORRUPTIONS_PER_SAMPLE = 12;
     private static final int MAX_SUMMED_RECORDS = 12;
 
     private CodecInputs() {}
@@ -33,17 +33,18 @@ final class CodecInputs {
             for (String key : List.of("packets", "save", "record")) {
                 for (String token : testCase.collect(key)) {
                     String kind = Formats.read(Tokens.bytes(token)).name();
-                    byKind.computeIfAbsent(kind, first -> new ArrayList<>()).add(token);
+                    byKind.computeIfAbsent(kind, unused -> new ArrayList<>()).add(token);
                 }
             }
         }
         List<String> inputs = new ArrayList<>();
         byKind.forEach((kind, tokens) -> {
             String call = kind.startsWith("record") ? "record " : "packet ";
-            for (int k = 0; k < (call.equals("record ") || kind.equals("Append") ? 20 : 4); k++) {
+            int samples = call.equals("record ") || kind.equals("Append") ? 20 : 4;
+            for (int k = 0; k < samples; k++) {
                 String token = longerOf(random.pick(tokens), random.pick(tokens));
                 inputs.add(call + token);
-                for (int variant = 0; variant < VARIANTS; variant++) {
+                for (int variant = 0; variant < CORRUPTIONS_PER_SAMPLE; variant++) {
                     inputs.add(call + Corruption.corrupt(random, token));
                 }
             }
@@ -67,12 +68,12 @@ final class CodecInputs {
         List<String> inputs = new ArrayList<>();
         Disk disk = new Disk(random);
         for (String record : written) {
-            disk.write(record, false);
+            disk.write(record, /* replacesEarlier */ false);
             List<String> records = disk.records();
             if (records.size() <= MAX_SUMMED_RECORDS && random.oneIn(3)) {
                 inputs.add("sum " + Tokens.list(records));
                 inputs.add("sum " + Tokens.list(corrupted(random, records)));
-                addTables(
+                addTableCalls(
                         random,
                         random.oneIn(4) ? record : Tokens.hex(disk.state().encode()),
                         inputs);
@@ -96,7 +97,7 @@ final class CodecInputs {
         return records;
     }
 
-    private static void addTables(SeededRandom random, String record, List<String> inputs) {
+    private static void addTableCalls(SeededRandom random, String record, List<String> inputs) {
         inputs.add("toTable " + record);
         Line table = Line.of(JavaServer.reference().answer("toTable " + record));
         if (!table.isOk()) {
@@ -116,6 +117,7 @@ final class CodecInputs {
         }
     }
 
+    /** Changes at most one part of a row, {@code INDEX:TERM:IS-COMMAND:BYTES}. */
     private static String corruptedRow(SeededRandom random, String row) {
         List<String> parts = new ArrayList<>(Tokens.parts(row, 4));
         switch (random.below(5)) {

@@ -21,38 +21,39 @@ public final class DirectedCases {
     /** The generated cases: one input per line, with a blank line between cases. */
     public static final String RESOURCE = "directed-cases.txt";
 
+    /** A case and the features that it needs. It needs {@code SLIPS} if it misuses the API or forges a packet. */
     private record Directed(TestCase testCase, Set<Feature> needed) {
         Directed(TestCase testCase) {
             this(testCase, NeededFeatures.of(testCase));
         }
 
-        static Directed of(List<String> inputs) {
+        static Directed fromInputs(List<String> inputs) {
             return new Directed(TestCase.validPrefix(inputs, EnumSet.allOf(Feature.class)));
         }
 
-        boolean needsSlips() {
+        boolean hasMisuse() {
             return needed.contains(Feature.SLIPS);
         }
 
-        Stream<Directed> withoutSlips() {
+        Stream<Directed> withoutMisuse() {
             Directed repaired =
-                    needsSlips() && testCase.size() > 1 ? new Directed(CaseRepair.of(testCase.inputs())) : this;
-            return repaired.needsSlips() ? Stream.empty() : Stream.of(repaired);
+                    hasMisuse() && testCase.size() > 1 ? new Directed(CaseRepair.repair(testCase.inputs())) : this;
+            return repaired.hasMisuse() ? Stream.empty() : Stream.of(repaired);
         }
     }
 
     private static final List<Directed> STORED =
-            read(RESOURCE).map(Directed::of).toList();
+            read(RESOURCE).map(Directed::fromInputs).toList();
 
     /** Cases that mutation testing does not generate. */
     private static final List<Directed> HANDWRITTEN = Stream.concat(
                     read("written-cases.txt"), InvalidCalls.all().stream())
-            .map(Directed::of)
+            .map(Directed::fromInputs)
             .toList();
 
     private static final List<Directed> REPAIRED = STORED.stream()
-            .filter(Directed::needsSlips)
-            .flatMap(Directed::withoutSlips)
+            .filter(Directed::hasMisuse)
+            .flatMap(Directed::withoutMisuse)
             .toList();
 
     private static final List<Directed> NEAR_MATCHES =
@@ -61,23 +62,23 @@ public final class DirectedCases {
     private DirectedCases() {}
 
     /** The cases whose last required feature is this one, and that need only features the port has. */
-    public static List<TestCase> of(Feature feature, Set<Feature> features) {
+    public static List<TestCase> forFeature(Feature feature, Set<Feature> features) {
         return select(Stream.of(STORED, REPAIRED, HANDWRITTEN).flatMap(List::stream), feature, features);
     }
 
-    /** Like {@link #of}, for the {@link NearMatches}. They are separate, because no random case is derived from them. */
+    /** Like {@link #forFeature}, for the {@link NearMatches}, from which no random cases are derived. */
     public static List<TestCase> nearMatches(Feature feature, Set<Feature> features) {
         return select(NEAR_MATCHES.stream(), feature, features);
     }
 
-    /** Like {@link #of}, but only the cases in {@link #RESOURCE}, without the copies that {@link CaseRepair} makes. */
+    /** Like {@link #forFeature}, but only the cases in {@link #RESOURCE}, without their repaired copies. */
     public static List<TestCase> stored(Feature feature, Set<Feature> features) {
         return select(STORED.stream(), feature, features);
     }
 
     /** The version of a case for ports without {@link Feature#SLIPS}: the original, a repaired copy, or none. */
-    public static Stream<TestCase> withoutSlips(TestCase testCase) {
-        return new Directed(testCase).withoutSlips().map(Directed::testCase);
+    public static Stream<TestCase> withoutMisuse(TestCase testCase) {
+        return new Directed(testCase).withoutMisuse().map(Directed::testCase);
     }
 
     private static List<TestCase> select(Stream<Directed> cases, Feature feature, Set<Feature> features) {

@@ -13,7 +13,6 @@ import java.util.List;
  * ahead of the server's, in all combinations. A cluster without replication rarely or never reaches these states.
  */
 final class ElectionScript {
-
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
     private static final int STEPS = 25;
     private static final String NO_OP_HEX = "00";
@@ -22,14 +21,14 @@ final class ElectionScript {
     private final SeededRandom random;
     private final List<String> voters;
     private final CaseRecorder recorder = new CaseRecorder();
-    private final long cluster;
+    private final long clusterId;
     private long lastIndex = 0;
     private long lastTerm = 0;
 
     private ElectionScript(SeededRandom random) {
         this.random = random;
         voters = NAMES.subList(0, random.oneOf(2, 3, 3, 4, 5));
-        cluster = BytesRewrite.clusterId(Tokens.EMPTY, voters);
+        clusterId = BytesRewrite.clusterId(Tokens.EMPTY, voters);
     }
 
     /** Generates the inputs for one incarnation of server {@code a}. */
@@ -45,26 +44,24 @@ final class ElectionScript {
         return script.recorder.testCase.inputs();
     }
 
+    /** Starts the server from a record with a random term, vote and log. */
     private void open() {
         long term = random.below(5);
         StringBuilder entries = new StringBuilder();
         for (int left = term == 0 ? 0 : random.below(5); left > 0; left--) {
             lastIndex++;
             lastTerm = Math.min(term, Math.max(1, lastTerm + random.below(3)));
-            entries.append(number(lastTerm)).append(random.oneOf(NO_OP_HEX, COMMAND_HEX));
+            entries.append(varintHex(lastTerm)).append(random.oneOf(NO_OP_HEX, COMMAND_HEX));
         }
-        String vote = term == 0 || random.oneIn(2) ? "00" : "01" + Tokens.hex(ForgedPackets.name(random.pick(voters)));
+        String vote =
+                term == 0 || random.oneIn(2) ? "00" : "01" + Tokens.hex(ForgedPackets.encodeName(random.pick(voters)));
         String owner = "a " + Tokens.list(voters);
         byte[] created =
                 Tokens.bytes(Line.of(recorder.server.answer("create " + owner)).field("bytes"));
-        Field currentTerm = Formats.read(created).parts().stream()
-                .filter(field -> field.name().equals("currentTerm"))
-                .findFirst()
-                .orElseThrow();
+        Field currentTerm = Formats.read(created).part("currentTerm");
         // The record's tail: term, vote, no lease promise, last index, entry count and entries.
-        String rest = number(term) + vote + "00" + number(lastIndex) + number(lastIndex) + entries;
-        byte[] state =
-                Formats.replaced(created, currentTerm.from(), created.length - Integer.BYTES, Tokens.bytes(rest));
+        String tail = varintHex(term) + vote + "00" + varintHex(lastIndex) + varintHex(lastIndex) + entries;
+        byte[] state = Formats.splice(created, currentTerm.from(), created.length - Integer.BYTES, Tokens.bytes(tail));
         recorder.submit("open " + owner + " " + Tokens.hex(state) + " 0 electionTimeout=" + random.oneOf("2:3", "3:5")
                 + " heartbeatInterval=1 seed=" + random.below(10));
     }
@@ -92,7 +89,7 @@ final class ElectionScript {
         }
     }
 
-    /** Ticks until a pending Save is about to time out. */
+    /** Ticks until about when a pending Save times out, which takes three maximum election timeouts: 9 or 15 ticks. */
     private void waitForDisk() {
         recorder.submit("takeOutput");
         tick(recorder.isSaving() ? random.oneOf(9, 15) + random.below(3) - 1 : 1);
@@ -107,7 +104,6 @@ final class ElectionScript {
     private void flush() {
         recorder.submit("takeOutput");
         if (recorder.isSaving()) {
-
             recorder.submit("saved");
             recorder.submit("takeOutput");
         }
@@ -130,10 +126,10 @@ final class ElectionScript {
 
     private void receive(long term, String kind, long... fields) {
         String from = random.oneIn(12) ? ClusterSetup.ABSENT : random.pick(voters.subList(1, voters.size()));
-        recorder.submit("receive " + ForgedPackets.packet(cluster, term, from, "a", kind, fields));
+        recorder.submit("receive " + ForgedPackets.packet(clusterId, term, from, "a", kind, fields));
     }
 
-    private static String number(long number) {
-        return Tokens.hex(Formats.encoded(number));
+    private static String varintHex(long number) {
+        return Tokens.hex(Formats.varint(number));
     }
 }

@@ -14,21 +14,21 @@ final class ForgedPackets {
     private ForgedPackets() {}
 
     static String withSender(String packet, String sender) {
-        return with(packet, "from", name(sender));
+        return withField(packet, "from", encodeName(sender));
     }
 
     static String withTerm(String packet, long term) {
-        return with(packet, "term", Formats.encoded(term));
+        return withField(packet, "term", Formats.varint(term));
     }
 
     static String withAttempt(String response, long attempt) {
-        return with(response, "attempt", Formats.encoded(attempt));
+        return withField(response, "attempt", Formats.varint(attempt));
     }
 
-    private static String with(String packet, String name, byte[] value) {
+    private static String withField(String packet, String name, byte[] value) {
         byte[] bytes = Tokens.bytes(packet);
         Field field = Formats.read(bytes).part(name);
-        return Tokens.hex(Formats.replaced(bytes, field.from(), field.to(), value));
+        return Tokens.hex(Formats.splice(bytes, field.from(), field.to(), value));
     }
 
     /** A plausible response to a request; null if the packet is not a request. */
@@ -44,15 +44,15 @@ final class ForgedPackets {
                         request.number("lastLogIndex"),
                         request.number("lastLogTerm"));
             case "Append" -> {
-                long previous = request.number("prevLogIndex");
-                long match =
-                        accepts ? previous + request.part("entries").parts().size() : previous / 2;
-                yield response(request, "AppendResponse", flag, match, request.number("attempt"));
+                long prevLogIndex = request.number("prevLogIndex");
+                long matchIndex =
+                        accepts ? prevLogIndex + request.part("entries").parts().size() : prevLogIndex / 2;
+                yield response(request, "AppendResponse", flag, matchIndex, request.number("attempt"));
             }
             case "Install", "UseSnapshot" -> {
                 long index = request.part("snapshot").number("index");
                 yield accepts
-                        ? response(request, "AppendResponse", flag, index, 0)
+                        ? response(request, "AppendResponse", flag, index, /* attempt */ 0)
                         : response(request, "HasSnapshot", index);
             }
             case "Confirm" -> {
@@ -63,6 +63,7 @@ final class ForgedPackets {
         };
     }
 
+    /** A packet of this kind from the request's recipient to its sender, in the request's term. */
     static String response(Field request, String kind, long... numbers) {
         return packet(
                 request.number("cluster"),
@@ -76,26 +77,26 @@ final class ForgedPackets {
     static String packet(long cluster, long term, String from, String to, String kind, long... numbers) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(PACKET_FORMAT);
-        out.writeBytes(Formats.encoded(cluster));
-        out.writeBytes(Formats.encoded(term));
-        out.writeBytes(name(from));
-        out.writeBytes(name(to));
-        out.writeBytes(Formats.encoded(Formats.packetKind(kind)));
+        out.writeBytes(Formats.varint(cluster));
+        out.writeBytes(Formats.varint(term));
+        out.writeBytes(encodeName(from));
+        out.writeBytes(encodeName(to));
+        out.writeBytes(Formats.varint(Formats.packetKind(kind)));
         for (long number : numbers) {
-            out.writeBytes(Formats.encoded(number));
+            out.writeBytes(Formats.varint(number));
         }
         return withChecksum(out);
     }
 
     /** Appends the checksum and returns the bytes in hex. */
     static String withChecksum(ByteArrayOutputStream out) {
-        return Tokens.hex(Formats.replaced(new byte[Integer.BYTES], 0, 0, out.toByteArray()));
+        return Tokens.hex(Formats.splice(new byte[Integer.BYTES], 0, 0, out.toByteArray()));
     }
 
-    static byte[] name(String token) {
+    static byte[] encodeName(String token) {
         byte[] text = Tokens.name(token).getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.writeBytes(Formats.encoded(text.length));
+        out.writeBytes(Formats.varint(text.length));
         out.writeBytes(text);
         return out.toByteArray();
     }

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
  * change the log during a pending Save, which exposes shared buffers.
  */
 final class LeaderScript {
-    private static final int MAX_TIMEOUT = 5;
-    private static final int LEASE = 1000;
+    private static final int MAX_ELECTION_TIMEOUT = 5;
+    private static final int LEASE_NANOS = 1000;
 
     private final SeededRandom random;
     private final Set<Feature> features;
@@ -31,14 +31,14 @@ final class LeaderScript {
     private LeaderScript(SeededRandom random, Set<Feature> features) {
         this.random = random;
         this.features = features;
-        boolean changes = features.contains(Feature.VOTERS);
-        // Large clusters overflow bit sets and fixed arrays, and leave the range in which most sorts are stable.
-        int size = random.oneIn(scriptsPerLargeCluster(features))
+        boolean changesVoters = features.contains(Feature.VOTERS);
+        // Large clusters overflow bit sets and fixed arrays, and expose sorts that are stable only for short inputs.
+        int voterCount = random.oneIn(scriptsPerLargeCluster(features))
                 ? random.oneOf(9, 14, 17, 34, 66)
                 : random.oneOf(2, 3, 3, 3, 4, 5);
-        IntStream.range(1, size + (changes ? 3 : 0)).forEach(k -> servers.add("p" + k));
-        oldVoters = servers.subList(0, size);
-        newVoters = changes ? random.shuffled(servers).subList(0, 2 + random.below(3)) : oldVoters;
+        IntStream.range(1, voterCount + (changesVoters ? 3 : 0)).forEach(k -> servers.add("p" + k));
+        oldVoters = servers.subList(0, voterCount);
+        newVoters = changesVoters ? random.shuffled(servers).subList(0, 2 + random.below(3)) : oldVoters;
         hasLeases = features.contains(Feature.LEASES) && !random.oneIn(4);
         peers = new ScriptedPeers(random, oldVoters, features.contains(Feature.REPLICATION) ? "status" : "role");
     }
@@ -64,24 +64,24 @@ final class LeaderScript {
     }
 
     private void open() {
-        String settings = "electionTimeout=4:" + MAX_TIMEOUT + " heartbeatInterval=2";
-        long limit = 1L << random.oneOf(31, 32);
-        settings += features.contains(Feature.SNAPSHOTS) ? " tailBytes=" + random.oneOf(0L, 0L, limit) : "";
-        peers.open(settings + (hasLeases ? " leases=" + LEASE + ":100" : ""));
+        String settings = "electionTimeout=4:" + MAX_ELECTION_TIMEOUT + " heartbeatInterval=2";
+        long hugeTail = 1L << random.oneOf(31, 32);
+        settings += features.contains(Feature.SNAPSHOTS) ? " tailBytes=" + random.oneOf(0L, 0L, hugeTail) : "";
+        peers.open(settings + (hasLeases ? " leases=" + LEASE_NANOS + ":100" : ""));
     }
 
     private void becomeLeader() {
         peers.submit("campaign");
         peers.flush();
         // A voter that never responds keeps the match index 0, far from the others' once indexes are large.
-        List<String> running =
+        List<String> responding =
                 oldVoters.size() > 2 && random.oneIn(2) ? oldVoters.subList(0, oldVoters.size() - 1) : oldVoters;
         for (int round = 0; round < 4; round++) {
-            peers.respond(running, Response.ACCEPT);
+            peers.respond(responding, Response.ACCEPT);
         }
         if (features.contains(Feature.VOTERS)) {
-            if (random.oneIn(3)) { // The others fall silent, so the change may have to wait for them.
-                tick(random.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_TIMEOUT + 1);
+            if (random.oneIn(3)) { // Only a majority responds, so the change may have to wait for the rest.
+                tick(random.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_ELECTION_TIMEOUT + 1);
             }
             peers.submit("changeVoters " + Tokens.list(newVoters));
             peers.flush();
@@ -117,17 +117,17 @@ final class LeaderScript {
     }
 
     private void checkQuorum() {
-        tick(someServers(), MAX_TIMEOUT + 2);
+        tick(someServers(), MAX_ELECTION_TIMEOUT + 2);
     }
 
     private void followAndCampaign() {
-        peers.appendInNextTerm(servers.get(1), peers.status(Status::lastIndex), 0);
+        peers.appendInNextTerm(servers.get(1), peers.status(Status::lastIndex), /* count */ 0);
         campaign();
     }
 
     private void expireLeases() {
         if (hasLeases) {
-            clock += 2 * LEASE;
+            clock += 2 * LEASE_NANOS;
             peers.submit("clock " + clock);
         }
     }
@@ -146,7 +146,8 @@ final class LeaderScript {
     }
 
     private void propose() {
-        for (int left = servers.size() <= 3 && random.oneIn(12) ? 260 : 1 + random.below(3); left > 0; left--) {
+        int count = servers.size() <= 3 && random.oneIn(12) ? 260 : 1 + random.below(3); // 260 overflows a byte.
+        for (int left = count; left > 0; left--) {
             peers.submit("propose "
                     + Tokens.hex(
                             new byte[] {(byte) left, (byte) peers.testCase().size()}));
@@ -195,7 +196,7 @@ final class LeaderScript {
             peers.respond(servers, Response.STAY_JOINT);
         }
         peers.respond(someServers(), random.oneOf(Response.STAY_JOINT, Response.REJECT));
-        tick(List.of(), random.oneOf(0, MAX_TIMEOUT));
+        tick(List.of(), random.oneOf(0, MAX_ELECTION_TIMEOUT));
     }
 
     private void truncateUnderPendingSave() {

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/** Generates very long inputs, to detect a fixed-size line buffer in a port's driver. */
+/** Generates very long inputs, to detect a fixed-size line buffer in a port's I/O code. */
 public final class LongLines {
-    /** Short enough that no server mishandles one command. */
+    /** Each command is short, so that only the line length is tested. */
     private static final int COMMAND_BYTES = 125;
 
     private LongLines() {}
 
     /** Two inputs of a little more than this length: an invalid packet, and a valid one that the answer repeats. */
-    public static TestCase of(int length) {
+    public static TestCase testCase(int length) {
         int count = length / 2 / COMMAND_BYTES;
         LongStream.Builder fields = LongStream.builder();
         fields.add(/* prevLogIndex */ 0).add(/* prevLogTerm */ 0).add(count);
@@ -24,6 +24,7 @@ public final class LongLines {
         fields.add(/* leaderCommit */ 0).add(/* attempt */ 1).add(/* acknowledged */ 0);
         String append =
                 ForgedPackets.packet(0, 1, "b", "a", "Append", fields.build().toArray());
-        return TestCase.of(List.of("packet " + "00".repeat(length / 2), "packet " + append), Set.of(Feature.CODEC));
+        return TestCase.fromInputs(
+                List.of("packet " + "00".repeat(length / 2), "packet " + append), Set.of(Feature.CODEC));
     }
 }

@@ -8,8 +8,9 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 
 /**
- * Directed cases for comparisons of log positions. Each packet names the server's last entry, or a position that differs
- * only in its index or only in its term. Mutation testing misses these where Java compares the pair with one equals call.
+ * Directed cases for comparisons of log positions. Each packet names the server's last entry, or a position that
+ * differs only in its index or only in its term. Mutation testing generates no such case where the Java server compares
+ * both numbers with one equals call.
  */
 final class NearMatches {
     private record Position(long index, long term) {}
@@ -40,12 +41,13 @@ final class NearMatches {
         return cases;
     }
 
+    /** A follower whose log ends at {@link #LAST} times out, and then receives a request that names the probe. */
     private TestCase request(String kind, Position probe) {
         peers.open(TIMING);
-        peers.append("b", LAST.term, 0, 0, (int) LAST.index);
+        peers.append("b", LAST.term, /* prevLogIndex */ 0, /* prevLogTerm */ 0, (int) LAST.index);
         timeOut();
         switch (kind) {
-            case "Append" -> peers.append("c", LATER_TERM, probe.index, probe.term, 1);
+            case "Append" -> peers.append("c", LATER_TERM, probe.index, probe.term, /* count */ 1);
             case "Install" -> install(probe);
             case "PreVote" -> peers.send("c", LATER_TERM, kind, probe.index, probe.term);
             default -> peers.send("c", LATER_TERM, kind, probe.index, probe.term, /* released */ 0);
@@ -79,7 +81,7 @@ final class NearMatches {
         peers.submit("receiveSnapshot " + packet + " local");
     }
 
-    /** An ASCII character has the same encoding as its number. */
+    /** Adds a name as a sequence of numbers. This works because an ASCII character is its own varint encoding. */
     private static void addName(LongStream.Builder fields, String name) {
         fields.add(name.length());
         name.chars().forEach(fields::add);

@@ -13,7 +13,7 @@ import org.checkerframework.checker.nullness.qual.NonNull;
 
 /**
  * Detects forged packets in a test case: a response to an unsent request, a second leader in a term, or entries that
- * contradict earlier ones. Only ports with the {@code slips} feature must handle these as Java does.
+ * contradict earlier ones. Only ports with the {@code slips} (API misuse) feature must handle these as Java does.
  */
 final class PacketHistory {
     private static final Set<String> LEADER_PACKETS =
@@ -22,19 +22,19 @@ final class PacketHistory {
     private record Position(long term, long index) {}
 
     /** The highest term in which an earlier incarnation may have sent requests. */
-    private final long earlierTerm;
+    private final long maxEarlierTerm;
 
     private final String id;
 
     /** The sent packets by recipient, newest first. */
     private final Map<String, Deque<Field>> sent = new HashMap<>();
 
-    private final Map<Long, String> leaders = new HashMap<>();
+    private final Map<Long, String> termLeaders = new HashMap<>();
 
     /** The term of the entry at an index in the log of a term's leader. */
     private final Map<Position, Long> leaderLogs = new HashMap<>();
 
-    /** The entry with a term and an index, and the term of the entry before it. */
+    /** For each term and index, the previous entry's term and the entry itself, which Log Matching makes unique. */
     private final Map<Position, String> entries = new HashMap<>();
 
     /** @param start the input that has started the server */
@@ -42,7 +42,7 @@ final class PacketHistory {
         id = start.argument(0);
         Field state = start.head().equals("open") ? read(start.argument(2)) : null;
         boolean hasKeptDisk = state != null && state.tokenOf("hasRejoined").equals("0");
-        earlierTerm = state != null && hasKeptDisk ? state.number("currentTerm") : Long.MAX_VALUE;
+        maxEarlierTerm = state != null && hasKeptDisk ? state.number("currentTerm") : Long.MAX_VALUE;
     }
 
     /** Whether correct peers could have caused this input. Also records what a leader's packet reveals. */
@@ -59,17 +59,17 @@ final class PacketHistory {
 
     /** Adds the packets of an answer. Returns false if they show that an earlier packet was forged. */
     boolean addSent(Line answer) {
-        boolean isPossible = true;
+        boolean isConsistent = true;
         for (String token : answer.items("packets")) {
             Field packet = read(token);
             sentTo(packet.tokenOf("to")).addFirst(packet);
-            isPossible &= !LEADER_PACKETS.contains(packet.name()) || addLeaderPacket(packet);
+            isConsistent &= !LEADER_PACKETS.contains(packet.name()) || addLeaderPacket(packet);
         }
-        return isPossible;
+        return isConsistent;
     }
 
     private Deque<Field> sentTo(String recipient) {
-        return sent.computeIfAbsent(recipient, first -> new ArrayDeque<>());
+        return sent.computeIfAbsent(recipient, unused -> new ArrayDeque<>());
     }
 
     private static Field read(String token) {
@@ -88,16 +88,16 @@ final class PacketHistory {
             return packet.number("lastLogTerm") < packet.number("term");
         }
         return mayAnswerEarlierIncarnation(packet)
-                || sentTo(packet.tokenOf("from")).stream().anyMatch(request -> answers(packet, request));
+                || sentTo(packet.tokenOf("from")).stream().anyMatch(request -> isResponseTo(packet, request));
     }
 
     private boolean addLeaderPacket(Field packet) {
         long term = packet.number("term");
-        return agrees(leaders, term, packet.tokenOf("from"))
+        return recordFact(termLeaders, term, packet.tokenOf("from"))
                 && switch (packet.name()) {
                     case "Append" -> addEntries(term, packet);
                     case "Install", "UseSnapshot" ->
-                        agrees(
+                        recordFact(
                                 leaderLogs,
                                 new Position(term, lastIndex(packet)),
                                 packet.part("snapshot").number("term"));
@@ -107,35 +107,37 @@ final class PacketHistory {
 
     private boolean addEntries(long term, Field append) {
         long index = append.number("prevLogIndex");
-        long previous = append.number("prevLogTerm");
-        boolean isPossible = agrees(leaderLogs, new Position(term, index), previous);
+        long previousTerm = append.number("prevLogTerm");
+        boolean isConsistent = recordFact(leaderLogs, new Position(term, index), previousTerm);
         for (Field entry : append.part("entries").parts()) {
             index++;
-            isPossible &= agrees(entries, new Position(entry.number("term"), index), previous + " " + entry);
-            previous = entry.number("term");
-            isPossible &= agrees(leaderLogs, new Position(term, index), previous);
+            isConsistent &= recordFact(entries, new Position(entry.number("term"), index), previousTerm + " " + entry);
+            previousTerm = entry.number("term");
+            isConsistent &= recordFact(leaderLogs, new Position(term, index), previousTerm);
         }
-        return isPossible;
+        return isConsistent;
     }
 
-    private static <K extends @NonNull Object, V extends @NonNull Object> boolean agrees(
+    /** Records a fact unless the key already has one. Returns whether the value matches the recorded fact. */
+    private static <K extends @NonNull Object, V extends @NonNull Object> boolean recordFact(
             Map<K, V> facts, K key, V value) {
-        return value.equals(facts.computeIfAbsent(key, first -> value));
+        return value.equals(facts.computeIfAbsent(key, unused -> value));
     }
 
     private boolean mayAnswerEarlierIncarnation(Field response) {
         long term = response.number("term");
         if (response.name().equals("PreVoteResponse")) {
-            return term - 1 <= earlierTerm;
+            return term - 1 <= maxEarlierTerm; // A PreVote carries the term of the proposed election.
         }
         if (mayAnswerOlderTerm(response)) {
-            return earlierTerm > 0;
+            return maxEarlierTerm > 0;
         }
         // Only one incarnation of a server can lead a given term.
-        return term <= earlierTerm && (response.name().endsWith("VoteResponse") || !id.equals(leaders.get(term)));
+        return term <= maxEarlierTerm
+                && (response.name().endsWith("VoteResponse") || !id.equals(termLeaders.get(term)));
     }
 
-    /** A rejection carries its sender's term, which may be later than the request's. */
+    /** Whether this may be the rejection of a request from an older term. A rejection carries its sender's term. */
     private static boolean mayAnswerOlderTerm(Field response) {
         return switch (response.name()) {
             case "VoteResponse", "NamedVoteResponse" -> response.number("voteGranted") == 0;
@@ -144,7 +146,7 @@ final class PacketHistory {
         };
     }
 
-    private static boolean answers(Field response, Field request) {
+    private static boolean isResponseTo(Field response, Field request) {
         if (request.number("term") != response.number("term")) {
             return request.number("term") < response.number("term") && mayAnswerOlderTerm(response);
         }

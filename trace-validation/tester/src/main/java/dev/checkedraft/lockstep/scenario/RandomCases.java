@@ -12,14 +12,14 @@ import java.util.function.Function;
 
 /** Generates an endless, seeded stream of random test cases for one feature. */
 public final class RandomCases {
-    private static final int ELECTION_SCRIPTS_PER_RUN = 6;
-    private static final int VARIATIONS_PER_RUN = 40;
+    private static final int ELECTION_SCRIPTS_PER_BATCH = 6;
+    private static final int VARIATIONS_PER_BATCH = 40;
 
     private final Feature focus;
     private final Set<Feature> features;
     private final SeededRandom random;
 
-    /** @param features the features that cases may use, including the focus and its dependencies */
+    /** Tests the feature {@code focus}. Cases may use {@code features}, which include it and its dependencies. */
     public RandomCases(Feature focus, Set<Feature> features, long seed) {
         this.focus = focus;
         this.features = features;
@@ -27,7 +27,7 @@ public final class RandomCases {
     }
 
     /** A feature's percentage of the input budget. Later features also exercise the earlier ones. */
-    public static int share(Feature feature) {
+    public static int budgetPercent(Feature feature) {
         return switch (feature) {
             case CODEC, STORAGE -> 1;
             case READS -> 3;
@@ -44,59 +44,61 @@ public final class RandomCases {
     /** The next batch of cases, mostly recorded from one simulated cluster of Java servers. */
     public List<TestCase> next() {
         List<TestCase> cases = switch (focus) {
-            case CODEC -> codecCases(runWithRareKinds());
+            case CODEC -> codecCases(simulateAllKinds());
             case ELECTIONS -> electionCases();
-            case STORAGE -> storageCases(runWithRareKinds());
-            case SLIPS -> random.oneIn(2) ? withMisuse(run(features, anyFeature())) : variations();
+            case STORAGE -> storageCases(simulateAllKinds());
+            case SLIPS -> random.oneIn(2) ? withMisuse(simulate(features, randomFocus())) : variations();
             case START ->
-                synchronousCases(run(features, random.oneOf(Feature.REPLICATION, Feature.SNAPSHOTS, anyFeature())));
-            default -> run(features, focus);
+                synchronousCases(
+                        simulate(features, random.oneOf(Feature.REPLICATION, Feature.SNAPSHOTS, randomFocus())));
+            default -> simulate(features, focus);
         };
         return cases.stream()
-                .filter(testCase -> testCase.size() > 0 && testCase.fitsPipe())
+                .filter(testCase -> testCase.size() > 0 && testCase.fitsLineLimit())
                 .toList();
     }
 
-    private Feature anyFeature() {
+    private Feature randomFocus() {
         return random.oneOf(Feature.LEASES, Feature.SNAPSHOTS, Feature.TRANSFER, Feature.VOTERS, Feature.REJOIN);
     }
 
     /** Uses all packet and record kinds, since a port's codec must handle them regardless of its features. */
-    private List<TestCase> runWithRareKinds() {
-        return run(EnumSet.range(Feature.CODEC, Feature.REJOIN), random.oneOf(Feature.SNAPSHOTS, anyFeature()));
+    private List<TestCase> simulateAllKinds() {
+        return simulate(EnumSet.range(Feature.CODEC, Feature.REJOIN), random.oneOf(Feature.SNAPSHOTS, randomFocus()));
     }
 
     private List<TestCase> electionCases() {
-        List<TestCase> cases = new ArrayList<>(transform(run(features, focus), TestCase::inputs));
-        for (int k = 0; k < ELECTION_SCRIPTS_PER_RUN; k++) {
-            cases.add(TestCase.of(ElectionScript.play(random), features));
+        List<TestCase> cases = new ArrayList<>(deriveCases(simulate(features, focus), TestCase::inputs));
+        for (int k = 0; k < ELECTION_SCRIPTS_PER_BATCH; k++) {
+            cases.add(TestCase.fromInputs(ElectionScript.play(random), features));
         }
         return cases;
     }
 
     private List<TestCase> variations() {
         List<TestCase> directed = features.stream()
-                .flatMap(feature -> DirectedCases.of(feature, features).stream())
+                .flatMap(feature -> DirectedCases.forFeature(feature, features).stream())
                 .filter(testCase -> testCase.size() > 1)
                 .toList();
         return random.shuffled(directed).stream()
-                .limit(VARIATIONS_PER_RUN)
-                .map(testCase -> Variations.of(random, testCase.inputs()))
+                .limit(VARIATIONS_PER_BATCH)
+                .map(testCase -> Variations.generate(random, testCase.inputs()))
                 .toList();
     }
 
     private List<TestCase> codecCases(List<TestCase> cases) {
-        return List.of(TestCase.of(CodecInputs.decodeCalls(random, cases), features));
+        return List.of(TestCase.fromInputs(CodecInputs.decodeCalls(random, cases), features));
     }
 
     private List<TestCase> storageCases(List<TestCase> cases) {
-        return transform(cases, testCase -> CodecInputs.storageCalls(random, testCase));
+        return deriveCases(cases, testCase -> CodecInputs.storageCalls(random, testCase));
     }
 
     private List<TestCase> withMisuse(List<TestCase> cases) {
-        return transform(cases, testCase -> ApiMisuse.inject(random, testCase));
+        return deriveCases(cases, testCase -> ApiMisuse.inject(random, testCase));
     }
 
+    /** The cases for {@link Feature#START}, the synchronous storage API, which also has its own record format. */
     private List<TestCase> synchronousCases(List<TestCase> cases) {
         return switch (random.below(8)) {
             case 0 -> codecCases(cases);
@@ -106,14 +108,14 @@ public final class RandomCases {
         };
     }
 
-    private List<TestCase> transform(List<TestCase> cases, Function<TestCase, List<String>> inputs) {
+    private List<TestCase> deriveCases(List<TestCase> cases, Function<TestCase, List<String>> inputs) {
         return cases.stream()
-                .map(testCase -> TestCase.of(inputs.apply(testCase), features))
+                .map(testCase -> TestCase.fromInputs(inputs.apply(testCase), features))
                 .toList();
     }
 
     /** Simulates a cluster and returns one case per server incarnation. */
-    private List<TestCase> run(Set<Feature> allowed, Feature faultFocus) {
+    private List<TestCase> simulate(Set<Feature> allowed, Feature faultFocus) {
         Set<Feature> used = EnumSet.copyOf(allowed);
         if (faultFocus != Feature.LEASES && random.oneIn(2)) {
             used.remove(Feature.LEASES);

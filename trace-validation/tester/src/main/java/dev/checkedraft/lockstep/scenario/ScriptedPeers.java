@@ -15,6 +15,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Records a test case from one Java server, with simulated peers that respond only when a script tells them to. */
 final class ScriptedPeers {
+    /** The name of the server under test. */
     static final String ID = "a";
 
     enum Response {
@@ -24,28 +25,30 @@ final class ScriptedPeers {
         REJECT
     }
 
+    // Entry kinds, as in FORMATS.md.
     static final long COMMAND_KIND = 1;
+    private static final long VOTERS_KIND = 2;
 
     /** Whether the pending Save stays pending. */
     boolean isDiskStalled = false;
 
     private final SeededRandom random;
     private final CaseRecorder recorder = new CaseRecorder();
-    private final List<Field> requests = new ArrayList<>();
+    private final List<Field> pendingRequests = new ArrayList<>();
 
     /** The terms of the entries in the Saves so far, by index. */
     private final Map<Long, Long> entryTerms = new HashMap<>();
 
     private final List<String> voters;
     private final String statusCall;
-    private final long cluster;
-    private long jointIndex = Long.MAX_VALUE;
+    private final long clusterId;
+    private long jointEntryIndex = Long.MAX_VALUE;
 
     ScriptedPeers(SeededRandom random, List<String> voters, String statusCall) {
         this.random = random;
         this.voters = voters;
         this.statusCall = statusCall;
-        cluster = BytesRewrite.clusterId(Tokens.EMPTY, voters);
+        clusterId = BytesRewrite.clusterId(Tokens.EMPTY, voters);
     }
 
     /** Starts the server with an empty log. */
@@ -75,14 +78,13 @@ final class ScriptedPeers {
     }
 
     boolean hasEnteredJointConsensus() {
-        return jointIndex < Long.MAX_VALUE;
+        return jointEntryIndex < Long.MAX_VALUE;
     }
 
     /** Takes outputs, and completes their Saves unless the disk is stalled. */
     void flush() {
         takeOutput();
         while (recorder.isSaving() && !isDiskStalled) {
-
             submit("saved");
             takeOutput();
         }
@@ -90,35 +92,35 @@ final class ScriptedPeers {
 
     private void takeOutput() {
         Line output = submit("takeOutput");
-        output.items("packets").forEach(token -> requests.add(Formats.read(Tokens.bytes(token))));
+        output.items("packets").forEach(token -> pendingRequests.add(Formats.read(Tokens.bytes(token))));
         for (String token : output.items("save")) {
-
             Field save = Formats.read(Tokens.bytes(token));
             long index = save.number("lastIndex") - save.part("entries").parts().size();
             for (Field entry : save.part("entries").parts()) {
                 entryTerms.put(++index, entry.number("term"));
-                if (entry.number("kind") == 2 && entry.part("voters").parts().size() == 2) {
-                    jointIndex = index;
+                if (entry.number("kind") == VOTERS_KIND
+                        && entry.part("voters").parts().size() == 2) {
+                    jointEntryIndex = index;
                 }
             }
         }
     }
 
     void dropRequests() {
-        requests.clear();
+        pendingRequests.clear();
     }
 
     /** Makes these peers respond to their pending requests, in random order. */
     void respond(List<String> peers, Response kind) {
         for (String peer : random.shuffled(peers)) {
-            for (Field request : requests) {
+            for (Field request : pendingRequests) {
                 String response = request.tokenOf("to").equals(peer) ? response(request, kind) : null;
                 if (response != null) {
                     submit("receive " + response);
                 }
             }
         }
-        requests.removeIf(request -> peers.contains(request.tokenOf("to")));
+        pendingRequests.removeIf(request -> peers.contains(request.tokenOf("to")));
         submit(statusCall);
         flush();
     }
@@ -127,8 +129,9 @@ final class ScriptedPeers {
         if (kind != Response.ACCEPT && request.name().equals("Append")) {
             long last = request.number("prevLogIndex")
                     + request.part("entries").parts().size();
-            if (last >= jointIndex) {
-                return ForgedPackets.response(request, "AppendResponse", 0, jointIndex - 1, request.number("attempt"));
+            if (last >= jointEntryIndex) {
+                return ForgedPackets.response(
+                        request, "AppendResponse", /* success */ 0, jointEntryIndex - 1, request.number("attempt"));
             }
         }
         return ForgedPackets.responseTo(request, kind != Response.REJECT);
@@ -158,12 +161,12 @@ final class ScriptedPeers {
         send(peer, status(Status::term), "Rejoin", /* a name of one byte */ 1, 'r', barrier);
     }
 
-    /** @param fields those of the packet's layout in {@link Formats} */
+    /** Delivers a packet from a peer. {@link Formats} lists the fields of each kind. */
     void send(String peer, long term, String kind, long... fields) {
         submit("receive " + packet(peer, term, kind, fields));
     }
 
     String packet(String peer, long term, String kind, long... fields) {
-        return ForgedPackets.packet(cluster, term, peer, ID, kind, fields);
+        return ForgedPackets.packet(clusterId, term, peer, ID, kind, fields);
     }
 }

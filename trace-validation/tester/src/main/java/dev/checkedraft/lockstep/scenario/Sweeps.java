@@ -14,12 +14,13 @@ import java.util.stream.IntStream;
 
 /**
  * Parameter sweeps: scripts that run once for each value of a byte limit, a delay or a candidate's last entry. They
- * test comparisons below, at and above their thresholds, independently of the seed.
+ * test comparisons below, at and above their thresholds, independently of the seed. The server under test is "a", and
+ * {@link ScriptedPeers} plays "b" and "c". In most scripts "a" leads, "b" keeps up and "c" lags.
  */
 final class Sweeps {
     private static final List<String> VOTERS = List.of(ScriptedPeers.ID, "b", "c");
-    private static final List<String> B = List.of("b");
-    private static final List<String> C = List.of("c");
+    private static final List<String> ONLY_B = List.of("b");
+    private static final List<String> ONLY_C = List.of("c");
 
     /** Insertion order, string order and numeric order all differ. */
     private static final List<String> NUMERIC_NAMES = List.of("9", "x", "10", "2");
@@ -46,8 +47,8 @@ final class Sweeps {
 
     private Sweeps() {}
 
-    /** The test cases that need this feature and earlier ones. */
-    static List<TestCase> of(Feature feature) {
+    /** The sweeps that test this feature. They may also need earlier ones. */
+    static List<TestCase> forFeature(Feature feature) {
         List<TestCase> cases = new ArrayList<>();
         switch (feature) {
             case REPLICATION -> {
@@ -55,14 +56,14 @@ final class Sweeps {
                 for (String limit : List.of("maxBytesInFlight", "maxPacketBytes", "maxWaitingBytes")) {
                     sweepLimit(cases, limit, Sweeps::loseAppends);
                 }
-                cases.add(play("", Sweeps::countAttempts));
+                cases.add(play("", Sweeps::overflowAttemptCounter));
             }
             case READS -> {
                 sweepLimit(cases, "maxWaitingBytes", Sweeps::queueRequests);
                 for (int timeout : List.of(1, 2, 1 << 16, Integer.MAX_VALUE)) {
                     cases.add(play("requestTimeout=" + timeout, Sweeps::queueRequests));
                 }
-                cases.add(play("", Sweeps::countReadRounds));
+                cases.add(play("", Sweeps::overflowReadRounds));
             }
             case SNAPSHOTS -> {
                 sweepLimit(cases, "tailBytes", script -> script.growTail(TICKS_PAST_TIMEOUTS));
@@ -112,7 +113,7 @@ final class Sweeps {
                     .forEach(ticks -> cases.add(play(settings, script -> {
                         script.becomeLeader();
                         script.commit(lag == Lag.SILENT ? 0 : 1);
-                        script.lag(lag, ticks);
+                        script.tickWithLag(lag, ticks);
                         then.accept(script);
                     })));
         }
@@ -127,17 +128,17 @@ final class Sweeps {
         }
     }
 
-    private void call(String input) {
+    private void submitAndFlush(String input) {
         peers.submit(input);
         peers.flush();
     }
 
     private void becomeLeader() {
-        call("campaign");
-        respond(VOTERS, 3); // PreVote, Vote and the no-op
+        submitAndFlush("campaign");
+        acceptRounds(VOTERS, 3); // PreVote, Vote and the no-op
     }
 
-    private void respond(List<String> servers, int rounds) {
+    private void acceptRounds(List<String> servers, int rounds) {
         for (int round = 0; round < rounds; round++) {
             peers.respond(servers, ACCEPT);
         }
@@ -153,64 +154,65 @@ final class Sweeps {
 
     private void commit(int count) {
         propose(count);
-        respond(B, 1);
+        acceptRounds(ONLY_B, 1);
     }
 
-    private void lag(Lag lag, int ticks) {
+    private void tickWithLag(Lag lag, int ticks) {
         for (int k = 0; k < ticks; k++) {
             peers.submit("tick");
             if (lag == Lag.REJECTS) {
-                peers.respond(C, REJECT);
+                peers.respond(ONLY_C, REJECT);
             } else if (lag == Lag.REJOINS) {
                 peers.askToRejoin("c", peers.status(Status::commitIndex));
             }
-            respond(B, 1);
+            acceptRounds(ONLY_B, 1);
         }
     }
 
+    /** Calls compact or offerSnapshot at the applied index. */
     private void snapshot(String call, String name) {
         peers.submit(call + " " + peers.status(Status::appliedIndex) + " " + name);
     }
 
-    /** Each group's first Append arrives last. The first group crosses index 10, where string order differs. */
+    /** Delivers Appends out of order, by prevLogIndex. They cross index 10, where string and numeric order differ. */
     private void reorderAppends() {
-        peers.append("b", 1, 0, 1, 7);
+        peers.append("b", /* term */ 1, /* prevLogIndex */ 0, /* prevLogTerm */ 1, /* count */ 7);
         for (List<Integer> group : List.of(List.of(9, 8, 8, 10, 11, 12, 7), List.of(14, 15, 16, 17, 18, 13))) {
-            group.forEach(after -> peers.append("b", 1, after, 1, 1));
-            call("status");
-            call("tick");
-            peers.append("b", 1, 7, 1, 6);
+            group.forEach(prevLogIndex -> peers.append("b", 1, prevLogIndex, 1, /* count */ 1));
+            submitAndFlush("status");
+            submitAndFlush("tick");
+            peers.append("b", 1, /* prevLogIndex */ 7, 1, /* count */ 6);
         }
     }
 
     private void loseAppends() {
         becomeLeader();
         commit(6);
-        peers.reject("c", 2, 1);
+        peers.reject("c", /* index */ 2, /* attempt */ 1);
         propose(3);
-        respond(VOTERS, 2);
-        for (int length : List.of(19, 18, 17)) { // One command alone meets the smaller limits.
+        acceptRounds(VOTERS, 2);
+        for (int length : List.of(19, 18, 17)) { // A single command reaches the smaller limits.
             peers.submit("propose " + "2a".repeat(length));
         }
-        respond(VOTERS, 2);
+        acceptRounds(VOTERS, 2);
     }
 
-    private void countAttempts() {
+    private void overflowAttemptCounter() {
         becomeLeader();
         propose(1);
         for (int k = 0; k < BYTE_OVERFLOW_COUNT; k++) {
-            peers.reject("c", 2, k + 1);
+            peers.reject("c", /* index */ 2, /* attempt */ k + 1);
             peers.flush();
         }
     }
 
-    private void countReadRounds() {
+    private void overflowReadRounds() {
         becomeLeader();
         for (int k = 0; k < BYTE_OVERFLOW_COUNT; k++) {
             peers.dropRequests();
-            call("readIndex");
+            submitAndFlush("readIndex");
         }
-        respond(B, 1);
+        acceptRounds(ONLY_B, 1);
     }
 
     /** More than ten requests wait in several batches, until they expire or the leader is deposed. */
@@ -224,41 +226,41 @@ final class Sweeps {
         }
         peers.submit("readIndex");
         peers.submit("tick");
-        peers.appendInNextTerm("b", 1, 0);
+        peers.appendInNextTerm("b", /* after */ 1, /* count */ 0);
         peers.flush();
     }
 
     private void growTail(int silentTicks) {
         becomeLeader();
-        lag(Lag.SILENT, silentTicks);
+        tickWithLag(Lag.SILENT, silentTicks);
         for (int count : List.of(3, 2, 1, 1, 1)) {
             commit(count);
             snapshot("compact", "" + peers.testCase().size());
-            call("tick");
+            submitAndFlush("tick");
         }
     }
 
     private void sendSnapshot() {
         commit(2);
-        call("compact " + peers.status(Status::appliedIndex));
+        submitAndFlush("compact " + peers.status(Status::appliedIndex));
         snapshot("offerSnapshot", "9");
-        lag(Lag.REJECTS, 2);
+        tickWithLag(Lag.REJECTS, 2);
         snapshot("offerSnapshot", "10");
         commit(1);
     }
 
     private void compactPastFollower() {
         becomeLeader();
-        lag(Lag.SILENT, TICKS_PAST_TIMEOUTS);
+        tickWithLag(Lag.SILENT, TICKS_PAST_TIMEOUTS);
         commit(2);
         snapshot("compact", "first");
-        lag(Lag.SILENT, 2);
+        tickWithLag(Lag.SILENT, 2);
     }
 
     /** The leader keeps its log for a follower that is silent while it restores a snapshot. */
     private void awaitRestore() {
         compactPastFollower();
-        peers.reject("c", 3, 1);
+        peers.reject("c", /* index */ 3, /* attempt */ 1);
         for (int k = 0; k < TICKS_PAST_TIMEOUTS; k++) {
             commit(1);
             snapshot("compact", "" + k);
@@ -270,11 +272,11 @@ final class Sweeps {
     /** The follower has a copy of the snapshot, but rejects Appends until the leader sends its own. */
     private void reuseSnapshot() {
         compactPastFollower();
-        peers.send("c", 1, "HasSnapshot", 3);
+        peers.send("c", /* term */ 1, "HasSnapshot", /* index */ 3);
         for (int attempt = 1; attempt < TICKS_PAST_TIMEOUTS; attempt++) {
-            lag(Lag.SILENT, 1);
-            peers.reject("c", 3, attempt);
-            lag(Lag.SILENT, 1);
+            tickWithLag(Lag.SILENT, 1);
+            peers.reject("c", /* index */ 3, attempt);
+            tickWithLag(Lag.SILENT, 1);
         }
     }
 
@@ -284,9 +286,9 @@ final class Sweeps {
         commit(1);
         snapshot("compact", "first");
         for (int k = 0; k < 2 * TICKS_PAST_TIMEOUTS; k++) {
-            peers.askToRejoin("c", 0);
-            call("tick");
-            respond(k < TICKS_PAST_TIMEOUTS ? B : List.of(), 1);
+            peers.askToRejoin("c", /* barrier */ 0);
+            submitAndFlush("tick");
+            acceptRounds(k < TICKS_PAST_TIMEOUTS ? ONLY_B : List.of(), 1);
         }
     }
 
@@ -300,31 +302,31 @@ final class Sweeps {
     }
 
     private void transfer() {
-        call("transferLeadership c");
+        submitAndFlush("transferLeadership c");
         commit(1);
-        lag(Lag.SILENT, 1);
-        respond(VOTERS, 2);
+        tickWithLag(Lag.SILENT, 1);
+        acceptRounds(VOTERS, 2);
     }
 
     /** The log ends at index 2 in term 2. After a TimeoutNow to b, these candidates ask for a vote. */
     private void voteAfterTransfer(int lastIndex, int lastTerm, List<String> candidates) {
-        peers.appendInNextTerm("b", 0, 1);
+        peers.appendInNextTerm("b", /* after */ 0, /* count */ 1);
         IntStream.range(0, TICKS_PAST_TIMEOUTS).forEach(tick -> peers.submit("tick"));
         becomeLeader();
-        call("transferLeadership b");
-        respond(VOTERS, 1);
+        submitAndFlush("transferLeadership b");
+        acceptRounds(VOTERS, 1);
         for (String candidate : candidates) {
             if (candidate.equals("b")) {
-                peers.send("b", 3, "Vote", lastIndex, lastTerm, /* released */ 1);
+                peers.send("b", /* term */ 3, "Vote", lastIndex, lastTerm, /* released */ 1);
             } else {
-                peers.send("c", 3, "Vote", 2, 2, /* released */ 0);
+                peers.send("c", /* term */ 3, "Vote", /* lastLogIndex */ 2, /* lastLogTerm */ 2, /* released */ 0);
             }
-            peers.send(candidate, 4, "PreVote", lastIndex, lastTerm);
-            call("status");
+            peers.send(candidate, /* term */ 4, "PreVote", lastIndex, lastTerm);
+            submitAndFlush("status");
         }
     }
 
-    /** A new voter that catches up halves the windows of the others. */
+    /** While a new voter catches up, the other followers' flow control windows are halved. */
     private void throttle() {
         becomeLeader();
         peers.submit("changeVoters a,b,c,d");
@@ -333,21 +335,21 @@ final class Sweeps {
     }
 
     private void changeVoters() {
-        call("changeVoters a,c");
-        lag(Lag.SILENT, 1);
-        respond(VOTERS, 2);
+        submitAndFlush("changeVoters a,c");
+        tickWithLag(Lag.SILENT, 1);
+        acceptRounds(VOTERS, 2);
     }
 
     /** Adds and removes several followers at once, so that the leader must break a tie between successors. */
     private void replaceAllVoters() {
         becomeLeader();
-        call("setLearners " + Tokens.list(NUMERIC_NAMES));
-        call("setLearners x"); // It stays the oldest follower, although its name sorts last.
-        lag(Lag.SILENT, TICKS_PAST_TIMEOUTS);
-        call("changeVoters " + Tokens.list(NUMERIC_NAMES));
+        submitAndFlush("setLearners " + Tokens.list(NUMERIC_NAMES));
+        submitAndFlush("setLearners x"); // x stays the oldest follower, although its name sorts last.
+        tickWithLag(Lag.SILENT, TICKS_PAST_TIMEOUTS);
+        submitAndFlush("changeVoters " + Tokens.list(NUMERIC_NAMES));
         for (int round = 0; round < 4; round++) {
-            respond(NUMERIC_NAMES, 1);
-            respond(VOTERS, 1);
+            acceptRounds(NUMERIC_NAMES, 1);
+            acceptRounds(VOTERS, 1);
         }
     }
 }

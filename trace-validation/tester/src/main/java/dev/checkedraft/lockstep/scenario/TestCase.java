@@ -24,17 +24,17 @@ public record TestCase(List<String> inputs, List<String> answers) {
      * Runs generated inputs on the Java server. The case ends early only where it would need replication that the port
      * lacks, or after deliberate API misuse has stopped the server.
      *
-     * @throws Violation if the Java server rejects an input and the features exclude {@link Feature#SLIPS}
+     * @throws Violation if the Java server rejects an input and the features exclude {@code SLIPS} (API misuse)
      */
-    static TestCase of(List<String> inputs, Set<Feature> features) {
-        return runReference(inputs, features, why -> {
-            throw new Violation("the Java server fails in a scenario: " + why);
+    static TestCase fromInputs(List<String> inputs, Set<Feature> features) {
+        return runReference(inputs, features, reason -> {
+            throw new Violation("the Java server fails in a scenario: " + reason);
         });
     }
 
     /** Runs arbitrary inputs on the Java server, until one needs another feature or has no defined answer. */
     public static TestCase validPrefix(List<String> inputs, Set<Feature> features) {
-        return runReference(inputs, features, why -> {});
+        return runReference(inputs, features, reason -> {});
     }
 
     private static TestCase runReference(List<String> inputs, Set<Feature> features, Consumer<String> onFailure) {
@@ -80,12 +80,12 @@ public record TestCase(List<String> inputs, List<String> answers) {
     /** Appends an input and its answer, and returns the answer. */
     String add(String input, String answer) {
         inputs.add(input);
-        // The Java server comments only on exceptions.
+        // The Java server adds a comment only to answers that are not ok.
         answers.add(answer.startsWith(Line.OK) ? answer : Line.withoutComment(answer));
         return answer;
     }
 
-    boolean fitsPipe() {
+    boolean fitsLineLimit() {
         return inputs.stream().allMatch(input -> input.length() <= MAX_INPUT_LENGTH);
     }
 
@@ -104,7 +104,6 @@ public record TestCase(List<String> inputs, List<String> answers) {
         return inputs.size();
     }
 
-    /** The first {@code count} inputs and their answers. */
     public TestCase prefix(int count) {
         return new TestCase(inputs.subList(0, count), answers.subList(0, count));
     }

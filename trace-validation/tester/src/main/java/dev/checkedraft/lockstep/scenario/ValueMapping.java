@@ -7,9 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Maps a test case's small values to boundary values. Names and commands are encoded as protocol tokens. */
+/**
+ * Maps a test case's small values to boundary values. {@link BoundaryCases} chooses a mapping, and {@link CaseRewrite}
+ * applies it. Names and commands are encoded as protocol tokens.
+ */
 final class ValueMapping {
-    /** No name contains ", ", which could make two different voter sets compare as equal. */
+    /** Unusual names. None contains ", ", which could make two different voter sets compare as equal. */
     private static final List<List<String>> NAME_POOLS = List.of(
             // UTF-8 and UTF-16 order these differently.
             List.of("\uFF5E", "\uD83D\uDE00", "\uE000", "\uD800\uDC00", "\uFFFD", "\uD83D\uDE01"),
@@ -28,13 +31,13 @@ final class ValueMapping {
     record Shift(long from, long distance) {
         static final Shift NONE = new Shift(0, 0);
 
-        long of(long number) {
+        long apply(long number) {
             return number >= from ? number + distance : number;
         }
 
         /** For a field in which 0 stands for none. */
-        long unlessZero(long number) {
-            return number == 0 ? 0 : of(number);
+        long applyIfNonzero(long number) {
+            return number == 0 ? 0 : apply(number);
         }
     }
 
@@ -62,34 +65,35 @@ final class ValueMapping {
     /** The bytes to add to each command. */
     int padding = 0;
 
-    private List<String> pool = List.of();
+    private List<String> namePool = List.of();
     private final Map<String, String> names = new HashMap<>();
 
     void rename(SeededRandom random) {
-        pool = random.shuffled(random.oneIn(4) ? NAME_POOLS.get(0) : random.pick(NAME_POOLS));
+        namePool = random.shuffled(random.oneIn(4) ? NAME_POOLS.get(0) : random.pick(NAME_POOLS));
     }
 
     void lengthenNames(SeededRandom random) {
-        pool = random.shuffled(LONG_NAMES);
+        namePool = random.shuffled(LONG_NAMES);
     }
 
     String name(String token) {
-        if (pool.isEmpty() || token.equals(Tokens.EMPTY)) {
+        if (namePool.isEmpty() || token.equals(Tokens.EMPTY)) {
             return token;
         }
         int count = names.size();
         return names.computeIfAbsent(
                 token,
-                first -> Tokens.ofName(pool.get(count % pool.size()) + (count < pool.size() ? "" : "0" + count)));
+                key -> Tokens.ofName(
+                        namePool.get(count % namePool.size()) + (count < namePool.size() ? "" : "0" + count)));
     }
 
     String command(String token) {
         return token.equals(Tokens.EMPTY) ? token : "00e9ff".repeat(padding / 3) + "80".repeat(padding % 3) + token;
     }
 
-    /** The term of a log position. That of the empty log stays 0, unless a snapshot takes its place. */
+    /** Maps the term of a log position. The empty log's term stays 0, unless shifted indexes make it a snapshot. */
     long logTerm(long term) {
-        return indexes.of(0) > 0 ? terms.of(term) : terms.unlessZero(term);
+        return indexes.apply(0) > 0 ? terms.apply(term) : terms.applyIfNonzero(term);
     }
 
     long time(long sinceStart) {

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Mutates a test case to explore nearby states. It replays the case, and inserts stale or altered packets, responses,
- * requests and timeouts. The server may reject some, so a port needs the {@code slips} feature.
+ * requests and timeouts. The server may reject some, so a port needs the {@code slips} (API misuse) feature.
  */
 public final class Variations {
     private static final int MAX_STEPS = 20;
@@ -22,41 +22,40 @@ public final class Variations {
     private final List<Line> received = new ArrayList<>();
     private final List<String> sent = new ArrayList<>();
     private long term = 0;
-    private long applied = 0;
+    private long appliedIndex = 0;
     private long clock;
-
     private final long leaseDuration;
 
-    private Variations(SeededRandom random, Line first) {
+    private Variations(SeededRandom random, Line start) {
         this.random = random;
-        servers = new ArrayList<>(Tokens.items(first.argument(1)));
+        servers = new ArrayList<>(Tokens.items(start.argument(1)));
         servers.add(ClusterSetup.ABSENT);
-        clock = Tokens.number(first.fields().getOrDefault("clock", "0"));
+        clock = Tokens.number(start.fields().getOrDefault("clock", "0"));
         leaseDuration = Tokens.number(
-                Tokens.parts(first.fields().getOrDefault("leases", "0:0"), 2).get(0));
+                Tokens.parts(start.fields().getOrDefault("leases", "0:0"), 2).get(0));
     }
 
     /** Generates one variation. The first input must start a server. */
-    public static TestCase of(SeededRandom random, List<String> inputs) {
+    public static TestCase generate(SeededRandom random, List<String> inputs) {
         Variations variation = new Variations(random, Line.of(inputs.get(0)));
         variation.recorder.submit(inputs.get(0));
         int branchPoint = inputs.size() - random.mostlyLow(inputs.size());
         inputs.subList(1, branchPoint).forEach(variation::submit);
-        variation.takeSteps(random.below(4));
+        variation.takeRandomSteps(random.below(4));
         inputs.subList(Math.min(inputs.size(), branchPoint + random.below(2)), inputs.size())
                 .forEach(variation::submit);
-        variation.takeSteps(random.below(MAX_STEPS));
+        variation.takeRandomSteps(random.below(MAX_STEPS));
         variation.flush();
         return variation.recorder.testCase;
     }
 
-    private void takeSteps(int count) {
+    private void takeRandomSteps(int count) {
         for (int k = 0; k < count; k++) {
             switch (random.below(12)) {
                 case 0, 1 -> tick(1 + random.mostlyLow(25));
                 case 2, 3, 4 -> redeliver();
                 case 5, 6, 7 -> respond(1 + random.below(5));
-                case 8 -> request();
+                case 8 -> submitAdminCall();
                 case 9 -> submit(random.oneOf("propose 2a", "readIndex", "takeOutput", "saved"));
                 case 10 ->
                     submit("clock "
@@ -74,15 +73,15 @@ public final class Variations {
         for (int k = 0; k < ticks; k++) {
             submit("tick");
             if (peersRespond) {
-                int before = sent.size();
+                int sentBefore = sent.size();
                 flush();
-                respond(sent.size() - before);
+                respond(sent.size() - sentBefore);
             }
         }
     }
 
-    private void request() {
-        String snapshot = Math.max(0, applied - random.mostlyLow(4)) + " v" + recorder.testCase.size();
+    private void submitAdminCall() {
+        String snapshot = Math.max(0, appliedIndex - random.mostlyLow(4)) + " v" + recorder.testCase.size();
         submit(random.oneOf(
                 "changeVoters " + Tokens.list(random.nonEmptySubset(servers)),
                 "setLearners " + Tokens.list(random.nonEmptySubset(servers)),
@@ -91,13 +90,13 @@ public final class Variations {
                 "offerSnapshot " + snapshot));
     }
 
-    /** Goes through PreVote, vote and first commit, or only through some of these. */
+    /** Campaigns, and responds for a random number of rounds: the PreVote, the vote and the first commit. */
     private void campaign() {
         submit("campaign");
         for (int rounds = random.below(5); rounds > 0; rounds--) {
-            int before = sent.size();
+            int sentBefore = sent.size();
             flush();
-            respond(sent.size() - before);
+            respond(sent.size() - sentBefore);
         }
     }
 
@@ -121,7 +120,7 @@ public final class Variations {
         };
     }
 
-    /** Responds to most of the last packets that the server has sent. */
+    /** Responds to most of the last {@code count} packets that the server has sent. */
     private void respond(int count) {
         for (String request : List.copyOf(sent.subList(Math.max(0, sent.size() - count), sent.size()))) {
             Field fields = Formats.read(Tokens.bytes(request));
@@ -145,7 +144,6 @@ public final class Variations {
     }
 
     private void submit(String text) {
-
         Line input = Line.of(text);
         Line answer = recorder.submit(text);
         switch (answer.isOk() ? input.head() : "") {
@@ -154,7 +152,7 @@ public final class Variations {
             case "status" -> term = Tokens.number(answer.field("term"));
             case "takeOutput" -> {
                 sent.addAll(answer.items("packets"));
-                applied = Tokens.number(answer.field("applied"));
+                appliedIndex = Tokens.number(answer.field("applied"));
             }
             default -> {}
         }

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Generates large setting values that overflow a narrow integer type. They replace only defaults, and a short test case
- * reaches neither limit, so a correct server behaves the same.
+ * Generates large setting values that overflow a narrow integer type. They replace only defaults. A short test case
+ * reaches neither the default nor the large limit, so a correct server behaves the same.
  */
 final class WideSettings {
     /** The byte limits whose maximum is 2^30. The maximum of the others is 2^59. */

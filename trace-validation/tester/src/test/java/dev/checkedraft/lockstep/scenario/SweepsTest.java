@@ -11,7 +11,7 @@ class SweepsTest {
     @ParameterizedTest
     @EnumSource(Feature.class)
     void noCaseIsCutShortByAForgedPacketOrALaterFeature(Feature feature) {
-        for (TestCase testCase : Sweeps.of(feature)) {
+        for (TestCase testCase : Sweeps.forFeature(feature)) {
             TestCase prefix = NeededFeatures.prefixWithin(testCase, feature.withEarlier(EnumSet.allOf(Feature.class)));
             assertEquals(
                     testCase.size(),

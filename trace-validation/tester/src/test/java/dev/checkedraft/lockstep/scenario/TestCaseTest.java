@@ -31,7 +31,7 @@ class TestCaseTest {
     void exceptionInJavaServerFailsScenario(String input) {
         Set<Feature> features = EnumSet.range(Feature.CODEC, Feature.REJOIN);
         List<String> inputs = List.of("rejoin a a,b,c " + new UUID(0, 1), input, "tick");
-        Violation thrown = assertThrows(Violation.class, () -> TestCase.of(inputs, features));
+        Violation thrown = assertThrows(Violation.class, () -> TestCase.fromInputs(inputs, features));
         assertTrue(thrown.getMessage().contains(input), thrown::getMessage);
         assertEquals(1, TestCase.validPrefix(inputs, features).size());
     }
@@ -41,12 +41,12 @@ class TestCaseTest {
         String preVote = responseAfter(OPEN, "campaign", "takeOutput", "saved", "takeOutput");
         String response = responseAfter(OPEN, "campaign", preVote, "takeOutput", "saved", "takeOutput");
         List<String> shrunk = List.of(OPEN, "campaign", preVote, response);
-        assertTrue(NeededFeatures.of(TestCase.of(shrunk, ALL)).contains(Feature.SLIPS));
+        assertTrue(NeededFeatures.of(TestCase.fromInputs(shrunk, ALL)).contains(Feature.SLIPS));
 
-        TestCase repaired = CaseRepair.of(shrunk);
+        TestCase repaired = CaseRepair.repair(shrunk);
         assertTrue(repaired.inputs().contains(response));
         assertFalse(NeededFeatures.of(repaired).contains(Feature.SLIPS));
-        assertFalse(CaseRepair.of(List.of(OPEN, response)).inputs().contains(response));
+        assertFalse(CaseRepair.repair(List.of(OPEN, response)).inputs().contains(response));
     }
 
     @Test
@@ -56,16 +56,16 @@ class TestCaseTest {
             inputs.addAll(List.of("takeOutput", "saved", "takeOutput"));
             inputs.add(responseAfter(inputs.toArray(String[]::new)));
         }
-        assertFalse(NeededFeatures.of(TestCase.of(inputs, ALL)).contains(Feature.SLIPS));
+        assertFalse(NeededFeatures.of(TestCase.fromInputs(inputs, ALL)).contains(Feature.SLIPS));
 
         String response = inputs.remove(inputs.size() - 1);
         inputs.add("receive " + ForgedPackets.withAttempt(Line.of(response).argument(0), 2));
-        assertTrue(NeededFeatures.of(TestCase.of(inputs, ALL)).contains(Feature.SLIPS));
-        assertTrue(CaseRepair.of(inputs).inputs().contains(response));
+        assertTrue(NeededFeatures.of(TestCase.fromInputs(inputs, ALL)).contains(Feature.SLIPS));
+        assertTrue(CaseRepair.repair(inputs).inputs().contains(response));
     }
 
     private static String responseAfter(String... inputs) {
-        List<String> sent = TestCase.of(List.of(inputs), ALL).collect("packets");
+        List<String> sent = TestCase.fromInputs(List.of(inputs), ALL).collect("packets");
         return "receive " + ForgedPackets.responseTo(Formats.read(Tokens.bytes(sent.get(sent.size() - 1))), true);
     }
 
