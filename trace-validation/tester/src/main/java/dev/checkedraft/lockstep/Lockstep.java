@@ -34,7 +34,7 @@ public final class Lockstep {
      */
     public static Result check(ServerPort port, Feature feature, Set<Feature> features, long inputBudget, long seed) {
         RandomCases randomCases = new RandomCases(feature, feature.withEarlier(features), seed);
-        Result result = compare(port, DirectedCases.forFeature(feature, features), /* inputsBefore */ 0);
+        Result result = compare(port, DirectedCases.forFeature(feature, features), /* inputsBefore= */ 0);
         if (result.difference == null) {
             result = compare(port, DirectedCases.nearMatches(feature, features), result.inputs);
         }

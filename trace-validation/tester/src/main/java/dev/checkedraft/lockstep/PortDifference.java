@@ -31,7 +31,7 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
             return batched;
         }
         // The crash lost the whole batch's answers, so retry without batching.
-        PortDifference unbatched = find(port, batched.testCase, /* batchBytes */ 0);
+        PortDifference unbatched = find(port, batched.testCase, /* batchBytes= */ 0);
         return unbatched == null ? batched : unbatched;
     }
 

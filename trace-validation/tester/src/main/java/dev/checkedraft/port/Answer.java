@@ -339,7 +339,7 @@ public record Answer(
      * @throws ProtocolException if it is malformed; the message says where
      */
     public static Answer read(String line, List<String> servers) throws ProtocolException {
-        return read(line, /* number */ 0, servers);
+        return read(line, /* number= */ 0, servers);
     }
 
     /**

@@ -99,9 +99,9 @@ public final class JavaPort implements FullPort {
         /** Asks all peers to confirm that there is no newer term, which pending reads wait for. */
         void requestConfirmation() {
             for (String peer : node.config().peers()) {
-                Guard.Confirm m = Guard.ask(node, peer, /* promise */ 0, /* now */ 0);
+                Guard.Confirm m = Guard.ask(node, peer, /* promise= */ 0, /* now= */ 0);
                 if (m != null) {
-                    sends(new Confirm(m.term(), m.from(), peer, m.round(), /* isAnswer */ false), peer);
+                    sends(new Confirm(m.term(), m.from(), peer, m.round(), /* isAnswer= */ false), peer);
                 }
             }
         }
@@ -253,7 +253,7 @@ public final class JavaPort implements FullPort {
             Guard.ConfirmResponse response = Guard.confirm(running.node, request, 0, 0);
             if (response != null) {
                 running.sends(
-                        new Confirm(response.term(), response.from(), m.from(), response.round(), /* isAnswer */ true),
+                        new Confirm(response.term(), response.from(), m.from(), response.round(), /* isAnswer= */ true),
                         m.from());
             }
         });

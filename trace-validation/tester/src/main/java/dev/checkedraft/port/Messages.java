@@ -75,8 +75,8 @@ public final class Messages {
             case PRE_VOTE -> new PreVote(term, from, to, json.number("lastLogIndex", 0), json.number("lastLogTerm", 0));
             case PRE_VOTE_RESPONSE -> new PreVoteResponse(term, from, to, json.flag("voteGranted"));
             case TIMEOUT_NOW -> new TimeoutNow(term, from, to);
-            case CONFIRM -> new Confirm(term, from, to, json.number("round", 0), /* isAnswer */ false);
-            case CONFIRM_RESPONSE -> new Confirm(term, from, to, json.number("round", 0), /* isAnswer */ true);
+            case CONFIRM -> new Confirm(term, from, to, json.number("round", 0), /* isAnswer= */ false);
+            case CONFIRM_RESPONSE -> new Confirm(term, from, to, json.number("round", 0), /* isAnswer= */ true);
         };
     }
 

@@ -30,7 +30,7 @@ final class ClientHistory {
 
     ClientHistory(List<String> servers) {
         this.servers = servers;
-        machines = new StateMachineCheck(servers.size(), /* hasSnapshots */ true);
+        machines = new StateMachineCheck(servers.size(), /* hasSnapshots= */ true);
     }
 
     private int nodeNumber(String server) {
@@ -45,7 +45,7 @@ final class ClientHistory {
     synchronized void applied(String server, long index, String value) {
         indexes.putIfAbsent(value, index);
         StateMachineCheck.Problem problem =
-                machines.onApply(nodeNumber(server), index, value, /* commitIndex */ Long.MAX_VALUE);
+                machines.onApply(nodeNumber(server), index, value, /* commitIndex= */ Long.MAX_VALUE);
         if (problem != null) {
             violations.add(server + " " + problem.text());
         }

@@ -137,7 +137,7 @@ public final class Surroundings {
         Consumer<IOException> onLoss = response::completeExceptionally;
         Runnable deliver = () -> run.server(to).receive(name, message, traced, response);
         PendingMessage outgoing = new PendingMessage(
-                traced, () -> run.network.send(name, to, /* isResponse */ false, deliver, onLoss), onLoss);
+                traced, () -> run.network.send(name, to, /* isResponse= */ false, deliver, onLoss), onLoss);
         if (handlerLock.isHeldByCurrentThread()) {
             pending.add(outgoing);
             return response;
@@ -238,7 +238,7 @@ public final class Surroundings {
                             Consumer<IOException> onLoss = response::completeExceptionally;
                             Runnable deliverResponse = () -> run.server(from).receiveResponse(reply, response);
                             Runnable transmit =
-                                    () -> run.network.send(name, from, /* isResponse */ true, deliverResponse, onLoss);
+                                    () -> run.network.send(name, from, /* isResponse= */ true, deliverResponse, onLoss);
                             pending.add(new PendingMessage(reply.told(), transmit, onLoss));
                         }
                     } finally {

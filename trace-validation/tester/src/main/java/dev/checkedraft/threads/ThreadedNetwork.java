@@ -61,7 +61,7 @@ final class ThreadedNetwork implements AutoCloseable {
                 boolean isLate = link.random.nextInt(100) < 3;
                 int jitterMillis = link.random.nextInt(3);
                 boolean isLost = link.random.nextDouble() < lossRate;
-                boolean isCut = cutLinks.contains(new LinkId(from, to, /* isResponse */ false));
+                boolean isCut = cutLinks.contains(new LinkId(from, to, /* isResponse= */ false));
                 int delayMillis = isCut ? lossDelayMillis : isLate ? 80 : jitterMillis;
                 if (WallClock.sleep(delayMillis) && !isCut && !isLost) {
                     deliver.run();
@@ -83,7 +83,7 @@ final class ThreadedNetwork implements AutoCloseable {
 
     /** Drops requests and responses in one direction. The request link's ID stands for both links. */
     void cut(String from, String to) {
-        cutLinks.add(new LinkId(from, to, /* isResponse */ false));
+        cutLinks.add(new LinkId(from, to, /* isResponse= */ false));
     }
 
     boolean isHealed() {

@@ -64,7 +64,7 @@ public record ThreadedReport(
 
     /** Judges a run's trace as {@code raft validate --go-on} does. */
     static Judgement judge(TraceHeader header, List<TraceEvent> events, Set<String> known) {
-        return new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), /* goesOn */ true)
+        return new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), /* goesOn= */ true)
                 .ofEvents(nameOf(header), header, events);
     }
 

@@ -107,7 +107,7 @@ final class Host {
                 state = Formats.splice(state, field.from(), field.to(), Formats.varint(setup.initialTerm));
             }
         }
-        write(Tokens.hex(state), /* replacesEarlier */ false);
+        write(Tokens.hex(state), /* replacesEarlier= */ false);
     }
 
     private String identity() {

@@ -81,7 +81,7 @@ final class PacketNetwork {
     }
 
     private void redeliver(PacketEnvelope envelope, int delay) {
-        inFlight.add(new Delivery(envelope, currentStep + delay, /* isLost */ false, /* isDuplicate */ true));
+        inFlight.add(new Delivery(envelope, currentStep + delay, /* isLost= */ false, /* isDuplicate= */ true));
     }
 
     void send(PacketEnvelope envelope) {
@@ -91,7 +91,7 @@ final class PacketNetwork {
         int transferSteps = envelope.snapshot() == null ? 0 : random.mostlyLow(40);
         boolean isLost = random.below(100) < lossPercent || envelope.kind().equals(lostKind);
         long arrival = currentStep + transferSteps + random.below(jitter + 1);
-        inFlight.add(new Delivery(envelope, arrival, isLost, /* isDuplicate */ false));
+        inFlight.add(new Delivery(envelope, arrival, isLost, /* isDuplicate= */ false));
         if (random.below(200) < lossPercent) { // Duplication is half as likely as loss.
             redeliver(envelope, random.mostlyLow(100));
         }

@@ -52,12 +52,12 @@ public final class SimulatedCluster {
      */
     public static void runWithoutLivenessCheck(
             SeededRandom random, Set<Feature> features, Feature focus, Servers servers) {
-        new SimulatedCluster(random, features, /* mayStall */ true, servers).runFaults(focus);
+        new SimulatedCluster(random, features, /* mayStall= */ true, servers).runFaults(focus);
     }
 
     /** Runs a cluster with reasonable settings, and checks that it makes progress after the faults end. */
     public static void runToRecovery(SeededRandom random, Set<Feature> features, Servers servers) {
-        SimulatedCluster cluster = new SimulatedCluster(random, features, /* mayStall */ false, servers);
+        SimulatedCluster cluster = new SimulatedCluster(random, features, /* mayStall= */ false, servers);
         cluster.runFaults(random.pick(List.copyOf(features)));
         cluster.checkRecovery();
     }
@@ -108,7 +108,7 @@ public final class SimulatedCluster {
     }
 
     void runUntilLeader() {
-        runUntil(() -> hosts().stream().anyMatch(SimulatedCluster::leads), /* timeouts */ 4);
+        runUntil(() -> hosts().stream().anyMatch(SimulatedCluster::leads), /* timeouts= */ 4);
     }
 
     /** Runs for at most this many election timeouts. Returns whether the condition holds. */

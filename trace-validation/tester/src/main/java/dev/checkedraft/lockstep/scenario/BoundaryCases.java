@@ -184,7 +184,7 @@ public final class BoundaryCases {
         boolean isStateless = CodecInputs.isCodecCall(profile.inputs.get(0));
         if (profile.canBeShifted()) {
             mapping.terms = shiftToBoundary(profile.maxTerm);
-            mapping.counters = shiftToBoundary(/* max */ 3);
+            mapping.counters = shiftToBoundary(/* max= */ 3);
             if (isStateless || (features.contains(Feature.SNAPSHOTS) && !profile.isSynchronous)) {
                 mapping.indexes = shiftToBoundary(profile.maxIndex);
             }

@@ -68,7 +68,7 @@ final class CodecInputs {
         List<String> inputs = new ArrayList<>();
         Disk disk = new Disk(random);
         for (String record : written) {
-            disk.write(record, /* replacesEarlier */ false);
+            disk.write(record, /* replacesEarlier= */ false);
             List<String> records = disk.records();
             if (records.size() <= MAX_SUMMED_RECORDS && random.oneIn(3)) {
                 inputs.add("sum " + Tokens.list(records));

@@ -52,7 +52,7 @@ final class ForgedPackets {
             case "Install", "UseSnapshot" -> {
                 long index = request.part("snapshot").number("index");
                 yield accepts
-                        ? response(request, "AppendResponse", flag, index, /* attempt */ 0)
+                        ? response(request, "AppendResponse", flag, index, /* attempt= */ 0)
                         : response(request, "HasSnapshot", index);
             }
             case "Confirm" -> {

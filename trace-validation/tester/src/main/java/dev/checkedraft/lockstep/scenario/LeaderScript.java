@@ -121,7 +121,7 @@ final class LeaderScript {
     }
 
     private void followAndCampaign() {
-        peers.appendInNextTerm(servers.get(1), peers.status(Status::lastIndex), /* count */ 0);
+        peers.appendInNextTerm(servers.get(1), peers.status(Status::lastIndex), /* count= */ 0);
         campaign();
     }
 

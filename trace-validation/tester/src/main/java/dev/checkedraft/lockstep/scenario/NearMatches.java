@@ -44,13 +44,13 @@ final class NearMatches {
     /** A follower whose log ends at {@link #LAST} times out, and then receives a request that names the probe. */
     private TestCase request(String kind, Position probe) {
         peers.open(TIMING);
-        peers.append("b", LAST.term, /* prevLogIndex */ 0, /* prevLogTerm */ 0, (int) LAST.index);
+        peers.append("b", LAST.term, /* prevLogIndex= */ 0, /* prevLogTerm= */ 0, (int) LAST.index);
         timeOut();
         switch (kind) {
-            case "Append" -> peers.append("c", LATER_TERM, probe.index, probe.term, /* count */ 1);
+            case "Append" -> peers.append("c", LATER_TERM, probe.index, probe.term, /* count= */ 1);
             case "Install" -> install(probe);
             case "PreVote" -> peers.send("c", LATER_TERM, kind, probe.index, probe.term);
-            default -> peers.send("c", LATER_TERM, kind, probe.index, probe.term, /* released */ 0);
+            default -> peers.send("c", LATER_TERM, kind, probe.index, probe.term, /* released= */ 0);
         }
         return finish();
     }
@@ -64,9 +64,9 @@ final class NearMatches {
         peers.send("c", LATER_TERM, "Admit", admit.add(LAST.index).build().toArray());
         install(LAST);
         timeOut();
-        peers.send("b", LATER_TERM + 1, "PreVoteResponse", /* voteGranted */ 1);
+        peers.send("b", LATER_TERM + 1, "PreVoteResponse", /* voteGranted= */ 1);
         peers.flush();
-        peers.send("b", LATER_TERM + 1, "NamedVoteResponse", /* voteGranted */ 1, probe.index, probe.term);
+        peers.send("b", LATER_TERM + 1, "NamedVoteResponse", /* voteGranted= */ 1, probe.index, probe.term);
         return finish();
     }
 
@@ -74,7 +74,7 @@ final class NearMatches {
         LongStream.Builder fields = LongStream.builder();
         fields.add(last.index).add(last.term).add(/* voter sets */ 1).add(VOTERS.size());
         VOTERS.forEach(voter -> addName(fields, voter));
-        fields.add(/* leaderCommit */ last.index).add(/* target voters */ VOTERS.size());
+        fields.add(/* leaderCommit= */ last.index).add(/* target voters */ VOTERS.size());
         VOTERS.forEach(voter -> addName(fields, voter));
         addName(fields, "remote");
         String packet = peers.packet("c", LATER_TERM, "Install", fields.build().toArray());

@@ -176,19 +176,19 @@ final class Sweeps {
 
     /** Delivers Appends out of order, by prevLogIndex. They cross index 10, where string and numeric order differ. */
     private void reorderAppends() {
-        peers.append("b", /* term */ 1, /* prevLogIndex */ 0, /* prevLogTerm */ 1, /* count */ 7);
+        peers.append("b", /* term= */ 1, /* prevLogIndex= */ 0, /* prevLogTerm= */ 1, /* count= */ 7);
         for (List<Integer> group : List.of(List.of(9, 8, 8, 10, 11, 12, 7), List.of(14, 15, 16, 17, 18, 13))) {
-            group.forEach(prevLogIndex -> peers.append("b", 1, prevLogIndex, 1, /* count */ 1));
+            group.forEach(prevLogIndex -> peers.append("b", 1, prevLogIndex, 1, /* count= */ 1));
             submitAndFlush("status");
             submitAndFlush("tick");
-            peers.append("b", 1, /* prevLogIndex */ 7, 1, /* count */ 6);
+            peers.append("b", 1, /* prevLogIndex= */ 7, 1, /* count= */ 6);
         }
     }
 
     private void loseAppends() {
         becomeLeader();
         commit(6);
-        peers.reject("c", /* index */ 2, /* attempt */ 1);
+        peers.reject("c", /* index= */ 2, /* attempt= */ 1);
         propose(3);
         acceptRounds(VOTERS, 2);
         for (int length : List.of(19, 18, 17)) { // A single command reaches the smaller limits.
@@ -201,7 +201,7 @@ final class Sweeps {
         becomeLeader();
         propose(1);
         for (int k = 0; k < BYTE_OVERFLOW_COUNT; k++) {
-            peers.reject("c", /* index */ 2, /* attempt */ k + 1);
+            peers.reject("c", /* index= */ 2, /* attempt= */ k + 1);
             peers.flush();
         }
     }
@@ -226,7 +226,7 @@ final class Sweeps {
         }
         peers.submit("readIndex");
         peers.submit("tick");
-        peers.appendInNextTerm("b", /* after */ 1, /* count */ 0);
+        peers.appendInNextTerm("b", /* after= */ 1, /* count= */ 0);
         peers.flush();
     }
 
@@ -260,7 +260,7 @@ final class Sweeps {
     /** The leader keeps its log for a follower that is silent while it restores a snapshot. */
     private void awaitRestore() {
         compactPastFollower();
-        peers.reject("c", /* index */ 3, /* attempt */ 1);
+        peers.reject("c", /* index= */ 3, /* attempt= */ 1);
         for (int k = 0; k < TICKS_PAST_TIMEOUTS; k++) {
             commit(1);
             snapshot("compact", "" + k);
@@ -272,10 +272,10 @@ final class Sweeps {
     /** The follower has a copy of the snapshot, but rejects Appends until the leader sends its own. */
     private void reuseSnapshot() {
         compactPastFollower();
-        peers.send("c", /* term */ 1, "HasSnapshot", /* index */ 3);
+        peers.send("c", /* term= */ 1, "HasSnapshot", /* index= */ 3);
         for (int attempt = 1; attempt < TICKS_PAST_TIMEOUTS; attempt++) {
             tickWithLag(Lag.SILENT, 1);
-            peers.reject("c", /* index */ 3, attempt);
+            peers.reject("c", /* index= */ 3, attempt);
             tickWithLag(Lag.SILENT, 1);
         }
     }
@@ -286,7 +286,7 @@ final class Sweeps {
         commit(1);
         snapshot("compact", "first");
         for (int k = 0; k < 2 * TICKS_PAST_TIMEOUTS; k++) {
-            peers.askToRejoin("c", /* barrier */ 0);
+            peers.askToRejoin("c", /* barrier= */ 0);
             submitAndFlush("tick");
             acceptRounds(k < TICKS_PAST_TIMEOUTS ? ONLY_B : List.of(), 1);
         }
@@ -310,18 +310,18 @@ final class Sweeps {
 
     /** The log ends at index 2 in term 2. After a TimeoutNow to b, these candidates ask for a vote. */
     private void voteAfterTransfer(int lastIndex, int lastTerm, List<String> candidates) {
-        peers.appendInNextTerm("b", /* after */ 0, /* count */ 1);
+        peers.appendInNextTerm("b", /* after= */ 0, /* count= */ 1);
         IntStream.range(0, TICKS_PAST_TIMEOUTS).forEach(tick -> peers.submit("tick"));
         becomeLeader();
         submitAndFlush("transferLeadership b");
         acceptRounds(VOTERS, 1);
         for (String candidate : candidates) {
             if (candidate.equals("b")) {
-                peers.send("b", /* term */ 3, "Vote", lastIndex, lastTerm, /* released */ 1);
+                peers.send("b", /* term= */ 3, "Vote", lastIndex, lastTerm, /* released= */ 1);
             } else {
-                peers.send("c", /* term */ 3, "Vote", /* lastLogIndex */ 2, /* lastLogTerm */ 2, /* released */ 0);
+                peers.send("c", /* term= */ 3, "Vote", /* lastLogIndex= */ 2, /* lastLogTerm= */ 2, /* released= */ 0);
             }
-            peers.send(candidate, /* term */ 4, "PreVote", lastIndex, lastTerm);
+            peers.send(candidate, /* term= */ 4, "PreVote", lastIndex, lastTerm);
             submitAndFlush("status");
         }
     }
