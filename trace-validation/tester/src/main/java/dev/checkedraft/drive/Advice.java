@@ -12,8 +12,4 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public record Advice(@Nullable String reason, List<String> before, List<String> after) {
     public static final Advice NONE = new Advice(null, List.of(), List.of());
-
-    public static Advice replacingReason(String reason, List<String> lines) {
-        return new Advice(reason, List.of(), lines);
-    }
 }

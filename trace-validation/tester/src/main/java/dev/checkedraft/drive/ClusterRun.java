@@ -41,6 +41,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -161,7 +162,7 @@ public final class ClusterRun implements Cluster {
     /** Returns the failure or its real cause. If a process failed, attaches its stderr and kills all processes. */
     private Failure diagnose(Failure original, List<DrivenProcess> processes) throws InterruptedException {
         int active = NodeIds.number(context.activeNode());
-        Failure failure = active > 0 ? node(active).confirm(original) : original;
+        Failure failure = active > 0 ? node(active).findRootCause(original) : original;
         if (active > 0 && failure.kind().isOfTheProcess() && !processes.isEmpty()) {
             failure = failure.with(processes.get(active - 1).lastWords());
             processes.forEach(DrivenProcess::kill);
@@ -192,15 +193,16 @@ public final class ClusterRun implements Cluster {
         if (findings.all().isEmpty()) {
             return;
         }
-        Failure last = findings.all().get(findings.all().size() - 1);
-        if (firstSuspectNode > 0 && !last.kind().isOfTheProcess()) {
+        Failure cause = findings.all().get(findings.all().size() - 1);
+        // A process failure has been diagnosed already. Otherwise, examine the node behind the first finding.
+        if (firstSuspectNode > 0 && !cause.kind().isOfTheProcess()) {
             String active = context.activeNode();
             context.setActiveNode(NodeIds.name(firstSuspectNode));
-            last = diagnose(findings.all().get(0), processes);
-            context.setActiveNode(last.kind() == Failure.Kind.UNASKED ? NodeIds.name(firstSuspectNode) : active);
+            cause = diagnose(findings.all().get(0), processes);
+            context.setActiveNode(cause.kind() == Failure.Kind.UNASKED ? NodeIds.name(firstSuspectNode) : active);
         }
-        if (last.kind() == Failure.Kind.UNASKED) {
-            findings.replaceAll(last);
+        if (cause.kind() == Failure.Kind.UNASKED) {
+            findings.replaceAll(cause);
         }
     }
 
@@ -238,7 +240,6 @@ public final class ClusterRun implements Cluster {
         }
     }
 
-    /** The record of the current step. */
     public StepRecord record() {
         return record;
     }
@@ -283,13 +284,18 @@ public final class ClusterRun implements Cluster {
     public static @Nullable Input input(Decision decision) {
         if (decision instanceof CrashWithin crash) {
             return crash.input();
+        } else if (decision instanceof CrashDuring crash) {
+            return crash.input();
         }
-        return decision instanceof CrashDuring crash ? crash.input() : decision instanceof Input input ? input : null;
+        return decision instanceof Input input ? input : null;
     }
 
     /** The optional feature that this input requires. */
     public static Extra requiredOption(ForPorts input) {
-        return input instanceof Transfer ? Extra.TRANSFER : input instanceof Read ? Extra.READS : Extra.SNAPSHOTS;
+        if (input instanceof Transfer) {
+            return Extra.TRANSFER;
+        }
+        return input instanceof Read ? Extra.READS : Extra.SNAPSHOTS;
     }
 
     /**
@@ -318,7 +324,6 @@ public final class ClusterRun implements Cluster {
     public boolean execute(Item step) {
         lastStepId = Math.max(lastStepId, step.id());
         counts.lastDecision = isRecovering ? counts.lastDecision : step.id();
-        Input input = input(step.decision());
         // CrashWithin is only for existing implementations, and CrashDuring only for ports.
         if (adapter.isPort() ? step.decision() instanceof CrashWithin : step.decision() instanceof CrashDuring) {
             return false;
@@ -329,7 +334,7 @@ public final class ClusterRun implements Cluster {
         }
         NetworkMessage message = network.find(step);
         boolean isMessageMissing = message == null && step.decision().message() != null;
-        if (isMessageMissing || (message != null && !linksAllow(step.decision(), message, input != null))) {
+        if (isMessageMissing || (message != null && !linksAllow(step.decision(), message))) {
             return false;
         }
         Decision decision = message == null ? step.decision() : step.decision().about(message.ref());
@@ -351,9 +356,10 @@ public final class ClusterRun implements Cluster {
     }
 
     /** Whether partitions and link ordering permit this decision. */
-    private boolean linksAllow(Decision decision, NetworkMessage message, boolean isDelivery) {
-        return !(isDelivery && links().isCut(message.from(), message.to()))
-                && !(adapter.hasOrderedLinks() && (!message.isInFlight() || decision instanceof Duplicate));
+    private boolean linksAllow(Decision decision, NetworkMessage message) {
+        boolean crossesPartition = input(decision) != null && links().isCut(message.from(), message.to());
+        boolean duplicates = !message.isInFlight() || decision instanceof Duplicate;
+        return !crossesPartition && !(duplicates && adapter.hasOrderedLinks());
     }
 
     /** Splits a decision that a port cannot execute in one step; empty for all others. */
@@ -371,6 +377,7 @@ public final class ClusterRun implements Cluster {
         return List.of();
     }
 
+    /** Dispatches a decision to the recovery check, the network or a node. Returns whether it was applicable. */
     private boolean perform(Decision decision, @Nullable NetworkMessage message) {
         Input input = input(decision);
         boolean restarts = decision instanceof Restart;
@@ -384,7 +391,7 @@ public final class ClusterRun implements Cluster {
             }
             return applies;
         } else if (decision.node() > setup.nodes() || isUp(decision.node()) == restarts) {
-            return false;
+            return false; // a restart needs a node that is down, and all else a node that is up
         }
         DrivenNode node = node(decision.node());
         return recordEvent(node, decision, message, () -> performOnNode(node, decision, message));
@@ -398,14 +405,15 @@ public final class ClusterRun implements Cluster {
             node.restart();
             return true;
         }
-        boolean applies = input == null || handle(node, input, message, decision);
-        if (applies && !(decision instanceof Input)) {
+        boolean applies = input == null || submitInput(node, input, message, decision);
+        boolean crashes = !(decision instanceof Input);
+        if (applies && crashes) {
             crash(node);
         }
         return applies;
     }
 
-    private boolean handle(DrivenNode node, Input input, @Nullable NetworkMessage message, Decision decision) {
+    private boolean submitInput(DrivenNode node, Input input, @Nullable NetworkMessage message, Decision decision) {
         if (input instanceof Send send) {
             boolean applies = canSend(send) && node.canSendSlice(send.after());
             if (applies) {
@@ -465,11 +473,11 @@ public final class ClusterRun implements Cluster {
         int sentBefore = network.sent.size();
         // Schedules omit a port's optional-feature messages, so substeps could not reproduce this recovery.
         boolean isOneStep = adapter.isPort() && hasOptions();
-        RecoveryCheck check = new RecoveryCheck(
-                this, adapter.isPort(), isOneStep ? this::performWithinStep : part -> execute(assignIdAndLink(part)));
+        Consumer<Decision> executor = isOneStep ? this::performWithinStep : part -> execute(assignIdAndLink(part));
+        RecoveryCheck check = new RecoveryCheck(this, adapter.isPort(), ticks, executor);
         nodes.forEach(DrivenNode::endFaults);
         isRecovering = true;
-        String stall = check.run(ticks);
+        String stall = check.run();
         isRecovering = false;
         records.subList(stepsBefore, records.size()).clear();
         record = stepRecord;

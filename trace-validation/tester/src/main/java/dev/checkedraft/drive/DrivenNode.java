@@ -64,7 +64,7 @@ public abstract class DrivenNode implements NodeView {
     protected abstract void finish() throws InterruptedException;
 
     /** Called after the node has caused a failure. Returns that failure, or its real cause: unsolicited output. */
-    protected Failure confirm(Failure failure) throws InterruptedException {
+    protected Failure findRootCause(Failure failure) throws InterruptedException {
         return failure;
     }
 

@@ -28,7 +28,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * must also catch up every node, before and after the proposal, and serve a read.
  *
  * <p>A message normally takes one tick, which may exceed an existing implementation's RPC timeout. So before a stall is
- * reported, such an implementation gets a <i>fast-network period</i> with instant delivery.
+ * reported, such an implementation gets a <i>fast-network period</i> with several hops per tick, unless the regular
+ * check is shorter than that period.
  */
 final class RecoveryCheck {
     private static final String VALUE = "recovered";
@@ -47,45 +48,50 @@ final class RecoveryCheck {
 
     private final ClusterRun run;
     private final boolean isPort;
-    /** Executes each decision, and observes it in order to explain a stall. */
-    private final StallDiagnosis steps;
+    /** The number of regular ticks that the cluster gets for each goal. */
+    private final int ticks;
+
+    private final StallDiagnosis diagnosis;
+    private final Consumer<Decision> executor;
 
     // The highest term, and the number of messages sent, when the faults ended.
     private long termAtStart = 0;
     private int sentAtStart = 0;
+
     private int sentBeforeFastPeriod = 0;
-
     private int proposals = 0;
-    /** The term of the leader that got the last proposal, and its last index before that. */
-    private long proposedTerm = -1;
 
+    // The term of the leader that got the last proposal, and its last index before that.
+    private long proposedTerm = 0;
     private int proposedAfter = 0;
 
-    RecoveryCheck(ClusterRun run, boolean isPort, Consumer<Decision> executor) {
+    RecoveryCheck(ClusterRun run, boolean isPort, int ticks, Consumer<Decision> executor) {
         this.run = run;
         this.isPort = isPort;
-        this.steps = new StallDiagnosis(run, executor);
+        this.ticks = ticks;
+        this.diagnosis = new StallDiagnosis(run);
+        this.executor = diagnosis.observing(executor);
     }
 
-    /** Runs the check for this many ticks. Returns a description of the missing progress; null if there is none. */
+    /** Runs the check. Returns a description of the missing progress; null if there is none. */
     @Nullable
-    String run(int ticks) {
+    String run() {
         for (NetworkMessage message : List.copyOf(run.links().inFlight())) {
             while (message.isInFlight()) {
-                steps.accept(new Drop(message.ref()));
+                executor.accept(new Drop(message.ref()));
             }
         }
-        ProgressCheck progress = new ProgressCheck(run, steps);
+        ProgressCheck progress = new ProgressCheck(run, executor);
         progress.endFaults();
         termAtStart = highestTerm();
         sentAtStart = run.messages().size();
         String missing = isPort ? progress.settle(ticks, "after the last fault") : null;
         if (missing == null) {
-            missing = run.context.hasStates() ? commitProposal(progress, ticks) : applyProposal(progress, ticks);
+            missing = run.context.hasStates() ? commitProposal(progress) : applyProposal(progress);
         }
         missing = missing == null && isPort ? progress.settle(ticks, "after a proposal") : missing;
         missing = missing == null ? progress.endlessMessages() : missing;
-        return missing == null && isPort && run.hasOption(Extra.READS) ? answerRead(progress, ticks) : missing;
+        return missing == null && isPort && run.hasOption(Extra.READS) ? answerRead(progress) : missing;
     }
 
     /** Explains a stall: its likely cause, if clear, and an existing implementation's final server states. */
@@ -96,7 +102,7 @@ final class RecoveryCheck {
         // StallDiagnosis cannot interpret an existing implementation's native messages for these features.
         boolean isOpaque =
                 Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
-        List<String> lines = new ArrayList<>(isPort || !isOpaque ? steps.explain(leader()) : List.of());
+        List<String> lines = new ArrayList<>(isPort || !isOpaque ? diagnosis.explain(leader()) : List.of());
         if (!isPort && highestTerm() > termAtStart + 1) {
             lines.add("since the last fault, the highest term increased from " + termAtStart + " to " + highestTerm());
         }
@@ -147,28 +153,28 @@ final class RecoveryCheck {
                 .orElse(0);
     }
 
-    private @Nullable String commitProposal(ProgressCheck progress, int ticks) {
+    private @Nullable String commitProposal(ProgressCheck progress) {
         // An existing implementation may append a proposal later; a port accepts or rejects it at once.
         int retryTicks = isPort ? 1 : run.setup().maxElectionTimeout();
         int nextProposalTick = 0;
         String missing = "there is no leader";
-        for (int tick = 0; shouldContinue(tick, ticks); tick++) {
+        for (int tick = 0; hasTimeLeft(tick); tick++) {
             int leader = leader();
             if (leader > 0 && tick >= nextProposalTick && acceptedIndex(run.node(leader)) == 0) {
                 proposals++;
                 proposedTerm = run.currentTerm(leader);
                 proposedAfter = run.lastIndex(leader);
                 nextProposalTick = tick + retryTicks;
-                steps.accept(new Propose(leader, VALUE));
+                executor.accept(new Propose(leader, VALUE));
             }
             missing = leader() == 0 ? "there is no leader" : missingCommit(run.node(leader()));
             if (missing == null) {
                 return null;
             }
             if (!isPort && leader() == 0) {
-                driftClocks(tick, ticks);
+                driftClocks(tick);
             }
-            round(progress, tick, ticks);
+            tickAndDeliver(progress, tick);
             String flood = progress.flood();
             if (flood != null) {
                 return flood;
@@ -177,48 +183,48 @@ final class RecoveryCheck {
         return missing + ", " + ticks + " ticks after the last fault";
     }
 
-    /**
-     * Whether time is left: the regular {@code ticks}, then any fast-network period, unless a transcript ends first.
-     */
-    private boolean shouldContinue(int tick, int ticks) {
+    private boolean hasTimeLeft(int tick) {
         int fastTicks = FAST_PERIOD_ELECTION_TIMEOUTS * run.setup().maxElectionTimeout();
-        sentBeforeFastPeriod = tick <= ticks ? run.messages().size() : sentBeforeFastPeriod;
+        boolean getsFastPeriod = !isPort && ticks >= fastTicks;
         boolean isOverBudget =
                 tick >= ticks + fastTicks || run.messages().size() > sentBeforeFastPeriod + MAX_FAST_MESSAGES;
-        return tick < ticks || (!isPort && ticks >= fastTicks && !isOverBudget && !run.isExhausted());
+        return tick < ticks || (getsFastPeriod && !isOverBudget && !run.isExhausted());
     }
 
-    private void round(ProgressCheck progress, int tick, int ticks) {
+    /** Ticks every node, and delivers messages for one hop or, in the fast-network period, for several. */
+    private void tickAndDeliver(ProgressCheck progress, int tick) {
         progress.round();
-        for (int hop = 0; tick >= ticks && hop < FAST_HOPS; hop++) {
-            progress.deliverAll();
+        if (tick < ticks) {
+            sentBeforeFastPeriod = run.messages().size();
+        } else {
+            IntStream.range(0, FAST_HOPS).forEach(hop -> progress.deliverAll());
         }
     }
 
-    /** Simulates clock drift, which resolves split votes even with a fixed election timeout. */
-    private void driftClocks(int tick, int ticks) {
+    /** After a third of the ticks, simulates clock drift, which resolves split votes even with fixed timeouts. */
+    private void driftClocks(int tick) {
         if (tick > ticks / 3 && tick % 3 == 0) {
-            // One node gets an extra tick. The nodes take turns, for four election timeouts each.
+            // One node gets an extra tick in every three. The nodes take turns, for four election timeouts each.
             int turn = tick / (4 * run.setup().maxElectionTimeout());
-            steps.accept(new Tick(1 + turn % run.setup().nodes()));
+            executor.accept(new Tick(1 + turn % run.setup().nodes()));
         }
     }
 
     /** For nodes that report no state: periodically proposes to all of them, until all apply a new value. */
-    private @Nullable String applyProposal(ProgressCheck progress, int ticks) {
+    private @Nullable String applyProposal(ProgressCheck progress) {
         StateMachineCheck machines = run.monitor.machines;
         long lastValueAtStart = machines.lastValueIndex();
         long appliedAt = 0;
         String missing = "";
-        for (int tick = 0; shouldContinue(tick, ticks); tick++) {
+        for (int tick = 0; hasTimeLeft(tick); tick++) {
             boolean isProposalDue = tick % run.setup().minElectionTimeout() == 0;
             for (int node = 1; isProposalDue && node <= run.setup().nodes(); node++) {
-                steps.accept(new Propose(node, VALUE));
+                executor.accept(new Propose(node, VALUE));
             }
             if (appliedAt == 0) {
-                driftClocks(tick, ticks);
+                driftClocks(tick);
             }
-            round(progress, tick, ticks);
+            tickAndDeliver(progress, tick);
             if (appliedAt == 0 && machines.lastValueIndex() > lastValueAtStart && machines.isLastValue(VALUE)) {
                 appliedAt = machines.lastValueIndex();
             }
@@ -243,16 +249,15 @@ final class RecoveryCheck {
         return null;
     }
 
-    /** The index at which a leader has appended the proposal; 0 if it has not. */
+    /** The last index at which a leader has appended the proposal in its current term; 0 if it has not. */
     private int acceptedIndex(DrivenNode leader) {
         long term = leader.currentTerm();
-        // Search the entries after this index. A leader of a later term may have the proposal anywhere in its log.
-        int after =
-                term == proposedTerm ? proposedAfter : term > proposedTerm && proposals > 0 ? 0 : leader.lastIndex();
+        int after = term == proposedTerm ? proposedAfter : 0;
         // A faulty leader may be in term 0, or have truncated its log.
-        boolean inRange = term > 0 && after <= leader.lastIndex();
-        int offset =
-                inRange ? leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE)) : -1;
+        if (proposals == 0 || term < proposedTerm || term <= 0 || after > leader.lastIndex()) {
+            return 0;
+        }
+        int offset = leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE));
         return offset < 0 ? 0 : after + offset + 1;
     }
 
@@ -282,9 +287,9 @@ final class RecoveryCheck {
         return null;
     }
 
-    private @Nullable String answerRead(ProgressCheck progress, int ticks) {
+    private @Nullable String answerRead(ProgressCheck progress) {
         DrivenNode leader = run.node(leader());
-        steps.accept(new Read(leader.number));
+        executor.accept(new Read(leader.number));
         for (int tick = 0; tick < ticks && leader.hasPendingRead(); tick++) {
             progress.round();
         }

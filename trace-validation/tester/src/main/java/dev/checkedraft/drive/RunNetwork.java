@@ -56,9 +56,12 @@ final class RunNetwork {
     @Nullable
     NetworkMessage find(Item step) {
         MessageRef ref = step.decision().message();
-        MessageKind kind = ref == null ? null : ref.kind();
-        if (ref == null || kind == null || step.sentBy() < 0) {
-            return ref == null ? null : links.find(ref);
+        if (ref == null) {
+            return null;
+        }
+        MessageKind kind = ref.kind();
+        if (kind == null || step.sentBy() < 0) {
+            return links.find(ref);
         }
         List<NetworkMessage> siblings = byOrigin.getOrDefault(new Origin(step.sentBy(), kind, ref.to()), List.of());
         return step.ordinal() < siblings.size() ? siblings.get(step.ordinal()) : null;

@@ -45,7 +45,7 @@ public final class SpecChecker implements TraceSink {
     /** The divergences so far; null if validation ends at the first. */
     private @Nullable DivergenceLog divergences = null;
     /** False once validation has ended. */
-    private boolean isValidating;
+    private boolean isValidatorActive;
 
     /** Null until the run has a header. */
     private @Nullable TraceValidator validator = null;
@@ -68,7 +68,7 @@ public final class SpecChecker implements TraceSink {
         this.spec = spec;
         this.context = context;
         this.findings = context.findings;
-        this.isValidating = spec != Spec.NONE;
+        this.isValidatorActive = spec != Spec.NONE;
     }
 
     public void start(TraceHeader traceHeader) {
@@ -94,7 +94,7 @@ public final class SpecChecker implements TraceSink {
     }
 
     public boolean isValidating() {
-        return isValidating && context.hasStates();
+        return isValidatorActive && context.hasStates();
     }
 
     /**
@@ -126,17 +126,17 @@ public final class SpecChecker implements TraceSink {
             if (findings.all().isEmpty()) {
                 throw e;
             }
-            isValidating = false;
+            isValidatorActive = false;
         }
         return null;
     }
 
     private void endValidation(Failure failure) {
         boolean isInformative = !failure.kind().isUndecided() || findings.all().isEmpty();
-        if (isValidating && isInformative) {
+        if (isValidatorActive && isInformative) {
             findings.add(failure);
         }
-        isValidating = false;
+        isValidatorActive = false;
     }
 
     /** The header for a trace of the events; null if the nodes have not started. */
@@ -192,7 +192,7 @@ public final class SpecChecker implements TraceSink {
     public void accept(TraceEvent event) {
         boolean accepted;
         try {
-            accepted = !isValidating || validator().feed(event, new TraceLocation("event", events.size()));
+            accepted = !isValidatorActive || validator().feed(event, new TraceLocation("event", events.size()));
         } catch (IllegalArgumentException e) {
             throw context.failed(
                     Failure.Kind.MISBEHAVED,
@@ -201,14 +201,14 @@ public final class SpecChecker implements TraceSink {
         events.add(event);
         eventSteps.add(context.step());
         DivergenceLog log = divergences;
-        while (!accepted && isValidating) {
+        while (!accepted && isValidatorActive) {
             if (log != null && validator().verdict() instanceof Verdict.Diverged diverged) {
                 accepted = resume(event, diverged, log);
             } else {
                 endValidation(failure(event, validator().verdict()));
             }
         }
-        if (log != null && isValidating) {
+        if (log != null && isValidatorActive) {
             log.markReported(event.node(), List.copyOf(event.state().keySet()));
         }
     }
@@ -223,8 +223,8 @@ public final class SpecChecker implements TraceSink {
             findings.add(failure(event, diverged));
         }
         long unknown = logged.stream().filter(finding -> !finding.isKnown()).count();
-        isValidating = !findings.isOver() && unknown < MAX_DIVERGENCES;
-        if (!isValidating) {
+        isValidatorActive = !findings.isOver() && unknown < MAX_DIVERGENCES;
+        if (!isValidatorActive) {
             return false;
         }
         earlierEvidence = earlierEvidence.plus(diverged.evidence());
@@ -236,9 +236,9 @@ public final class SpecChecker implements TraceSink {
         if (verdict instanceof Verdict.Diverged diverged) {
             Divergence divergence = diverged.divergence();
             Explanation explanation = Explanation.ofCompleteTrace(divergence);
-            Advice advice = isStrict() && event.action().raft() == null
-                    ? Advice.replacingReason(
-                            "Raft.tla has no such step; to check against AnyRaft.tla instead, omit --strict", List.of())
+            String noSuchStep = "Raft.tla has no such step; to check against AnyRaft.tla instead, omit --strict";
+            Advice advice = (isStrict() && event.action().raft() == null)
+                    ? new Advice(noSuchStep, List.of(), List.of())
                     : advisor.apply(divergence, explanation);
             Deviation deviation = new Deviation(event, explanation, advice, context.history.arriving());
             deviations.add(deviation);

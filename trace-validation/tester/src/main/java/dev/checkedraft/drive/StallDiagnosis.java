@@ -14,33 +14,33 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Explains why a cluster stalls in the {@link RecoveryCheck}, whose decisions it observes and passes on. */
-final class StallDiagnosis implements Consumer<Decision> {
+/** Explains why a cluster stalls in the {@link RecoveryCheck}. */
+final class StallDiagnosis {
     private final ClusterRun cluster;
-    private final Consumer<Decision> executor;
 
     /** The nodes that started an election, for each round of ticks with an election. */
     private final Map<Integer, Set<Integer>> candidatesByRound = new HashMap<>();
 
     private int round = 0;
 
-    StallDiagnosis(ClusterRun cluster, Consumer<Decision> executor) {
+    StallDiagnosis(ClusterRun cluster) {
         this.cluster = cluster;
-        this.executor = executor;
     }
 
-    @Override
-    public void accept(Decision decision) {
-        if (!(decision instanceof Tick tick)) {
+    /** Wraps an executor of decisions, to record which ticks start an election. */
+    Consumer<Decision> observing(Consumer<Decision> executor) {
+        return decision -> {
+            if (!(decision instanceof Tick tick)) {
+                executor.accept(decision);
+                return;
+            }
+            round += tick.node() == 1 ? 1 : 0;
+            long term = cluster.currentTerm(tick.node());
             executor.accept(decision);
-            return;
-        }
-        round += tick.node() == 1 ? 1 : 0;
-        long term = cluster.currentTerm(tick.node());
-        executor.accept(decision);
-        if (cluster.currentTerm(tick.node()) > term) {
-            candidatesByRound.computeIfAbsent(round, first -> new TreeSet<>()).add(tick.node());
-        }
+            if (cluster.currentTerm(tick.node()) > term) {
+                candidatesByRound.computeIfAbsent(round, key -> new TreeSet<>()).add(tick.node());
+            }
+        };
     }
 
     /**

@@ -20,25 +20,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Adds hints to the report of a divergence from the spec, in case the adapter caused it by reporting too many or too
  * few steps. A hint is given only if the trace fits that mistake, so that it does not distract from a real bug.
  */
-final class AdapterHints {
+record AdapterHints(SpecChecker checker, TraceEvent event, Explanation explanation) {
     private static final String PREFIX = "check your port: ";
 
     private static final String QUEUED_MESSAGES_HINT = PREFIX
             + "if the server queues messages before handling them, report {\"handles\":X} before the effects of each";
 
-    private final SpecChecker checker;
-    private final TraceEvent event;
-    private final Explanation explanation;
-
-    private AdapterHints(SpecChecker checker, Divergence divergence, Explanation explanation) {
-        this.checker = checker;
-        this.event = divergence.event();
-        this.explanation = explanation;
-    }
-
     /** The hints for a divergence at the checker's last event. */
     static Advice advise(SpecChecker checker, Divergence divergence, Explanation explanation) {
-        AdapterHints advisor = new AdapterHints(checker, divergence, explanation);
+        AdapterHints advisor = new AdapterHints(checker, divergence.event(), explanation);
         if (!advisor.changesLogAtStart()) {
             return new Advice(null, List.of(), advisor.hints());
         }
@@ -107,8 +97,10 @@ final class AdapterHints {
     private static @Nullable ReportedMessage eventMessage(TraceEvent event) {
         TraceMessage kind = event.action().told();
         var fields = event.msg();
-        ReportedMessage message =
-                fields == null ? null : kind == null ? ReportedMessage.of(fields) : ReportedMessage.of(kind, fields);
+        if (fields == null) {
+            return null;
+        }
+        ReportedMessage message = kind == null ? ReportedMessage.of(fields) : ReportedMessage.of(kind, fields);
         return message == null ? null : message.between("", event.node());
     }
 

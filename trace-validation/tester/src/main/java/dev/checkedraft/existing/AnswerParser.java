@@ -92,6 +92,7 @@ final class AnswerParser {
                         }
                     }
                     case "again" -> {
+                        // A revised handshake. If it is valid, detect throws Detected, which restarts the test.
                         PortCapabilities.detect(PortJson.text(json, line));
                         throw new ProtocolException("\"again\" must contain a handshake response with \"protocol\":3");
                     }

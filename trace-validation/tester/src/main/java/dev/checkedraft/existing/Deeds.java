@@ -48,7 +48,6 @@ public final class Deeds {
     /** The server has shut itself down. */
     record Ended() implements Deed {}
 
-    /** A sent message. */
     static final class Sent implements Deed {
         final Object message;
         final String to;
@@ -67,11 +66,11 @@ public final class Deeds {
 
         boolean isSenderNotified = false;
 
-        /** The kind and sender's term as guessed by {@link StateEstimate}. Set only if the sender reports no state. */
+        // The sender's term and the message kind, as guessed by StateEstimate if the servers report no states.
+        long senderTerm = 0;
+
         @Nullable
         MessageKind estimatedKind = null;
-
-        long senderTerm = 0;
 
         Sent(Object message, String to, @Nullable MessageFields description, boolean notifiesSender) {
             this.message = message;
@@ -293,8 +292,8 @@ public final class Deeds {
         effects.add(effect);
     }
 
-    /** The state after the first of several recorded steps; {@code finalState} if there was only one step. */
-    StateFields firstState(StateFields finalState) {
+    /** The state after the first step among these effects; {@code finalState} if there is only one step. */
+    static StateFields firstState(List<Deed> effects, StateFields finalState) {
         return effects.stream()
                 .filter(Stepped.class::isInstance)
                 .map(effect -> ((Stepped) effect).state)

@@ -23,26 +23,14 @@ final class RpcResponses {
             Deed effect = effects.get(k);
             if (effect instanceof Stepped stepped) {
                 current = stepped.state();
-            } else if (effect instanceof Sent sent && sent.requestTerm > 0) {
-                ReportedMessage description = sent.description;
-                if (description != null) {
-                    MessageFields normalized =
-                            withEffectiveTerm(description, sent.requestTerm, current, nextState(effects, k, after));
-                    Sent corrected = new Sent(sent.message, sent.to, normalized, sent.notifiesSender);
-                    corrected.text = sent.text;
-                    effects.set(k, corrected);
-                }
+            } else if (effect instanceof Sent sent && sent.requestTerm > 0 && sent.description != null) {
+                StateFields next = Deeds.firstState(effects.subList(k, effects.size()), after);
+                MessageFields normalized = withEffectiveTerm(sent.description, sent.requestTerm, current, next);
+                Sent corrected = new Sent(sent.message, sent.to, normalized, sent.notifiesSender);
+                corrected.text = sent.text;
+                effects.set(k, corrected);
             }
         }
-    }
-
-    private static StateFields nextState(List<Deed> effects, int from, StateFields finalState) {
-        for (Deed effect : effects.subList(from, effects.size())) {
-            if (effect instanceof Stepped stepped) {
-                return stepped.state();
-            }
-        }
-        return finalState;
     }
 
     /** A vote or acknowledgement counts in the request's term. A rejection has the server's current term. */

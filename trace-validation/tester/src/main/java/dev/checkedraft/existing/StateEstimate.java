@@ -64,11 +64,8 @@ final class StateEstimate {
     void onLocalInput(InputKind kind, List<Deed> effects) {
         boolean writes = has(Written.class, effects);
         boolean maySendResponse = kind == InputKind.OTHER && !writes && !leads;
-        boolean sendsRequest = effects.stream()
-                .anyMatch(effect -> effect instanceof Sent sent
-                        && !(sent.description != null
-                                ? sent.description.isResponse()
-                                : maySendResponse && unanswered.containsKey(NodeIds.number(sent.to))));
+        boolean sendsRequest =
+                effects.stream().anyMatch(effect -> effect instanceof Sent sent && isRequest(sent, maySendResponse));
         if (kind == InputKind.PROPOSAL) {
             leads |= writes;
         } else if (isSingleNode) {
@@ -79,12 +76,19 @@ final class StateEstimate {
             leads = true; // a request that needs no write is a heartbeat
         }
         if (sendsRequest) {
-            unanswered.clear();
+            unanswered.clear(); // so that none of these messages is classified as a response
         }
-        classifyMessages(effects, null);
+        observeEffects(effects, null);
         if (has(Sent.class, effects)) {
             unanswered.clear();
         }
+    }
+
+    /** An undescribed message counts as a request, unless it may be the late response to an unanswered one. */
+    private boolean isRequest(Sent sent, boolean maySendResponse) {
+        return sent.description != null
+                ? !sent.description.isResponse()
+                : !(maySendResponse && unanswered.containsKey(NodeIds.number(sent.to)));
     }
 
     void onMessage(NetworkMessage message, List<Deed> effects) {
@@ -94,12 +98,12 @@ final class StateEstimate {
             leads = false;
         } else if (isResponse(message.kind()) && has(Sent.class, effects)) {
             if (isPreCandidate && !leads) {
-                campaign(true); // the PreVote has succeeded
+                campaign(/* persistsTerm= */ true); // the PreVote has succeeded
             } else {
-                leads = true;
+                leads = true; // only a leader reacts to a response by sending
             }
         }
-        classifyMessages(effects, message);
+        observeEffects(effects, message);
         if (!isResponse(message.kind()) && has(Written.class, effects) && !has(Sent.class, effects)) {
             unanswered.put(message.from(), message);
         }
@@ -111,8 +115,8 @@ final class StateEstimate {
         term += persistsTerm ? 1 : 0;
     }
 
-    /** Estimates each sent message's type and term. An adapter's description overrides the estimate. */
-    private void classifyMessages(List<Deed> effects, @Nullable NetworkMessage handled) {
+    /** Labels each sent message with a type and term, and learns from applied entries and described requests. */
+    private void observeEffects(List<Deed> effects, @Nullable NetworkMessage handled) {
         for (Deed effect : effects) {
             if (effect instanceof Applied applied) {
                 lastApplied = Math.max(lastApplied, applied.index());

@@ -69,9 +69,10 @@ final class StepEvents {
         StateFields traced = states.normalize(lastState, after, null);
         if (resumesAsLeader) {
             // To its peers, the leader has only paused. The spec requires the same log and a quorum of votes.
-            begin(ReportedState.of(lastTraced).leads() ? null : interruptedInput);
+            boolean isElectionTraced = ReportedState.of(lastTraced).leads();
+            begin(isElectionTraced ? null : interruptedInput);
             emitter.state(traced);
-            emitter.end(ReportedState.of(lastTraced).leads() ? TraceAction.IGNORE : null);
+            emitter.end(isElectionTraced ? TraceAction.IGNORE : null);
         } else {
             emitter.restarted(traced);
         }
@@ -95,7 +96,7 @@ final class StepEvents {
     boolean fitsTracedTermAndVote(ReportedMessage message) {
         if (message.isOfElection() && !message.refuses()) {
             return message.isResponse()
-                    && message.term() == ReportedState.of(lastTraced).currentTerm()
+                    && message.term() == tracedTerm()
                     && message.to().equals(ReportedState.of(lastTraced).votedFor());
         }
         return message.term() <= tracedTerm();
@@ -125,13 +126,14 @@ final class StepEvents {
         begin(onlyRaisesTerm ? null : step.input());
         for (int k = 0; k < step.effects().size(); k++) {
             Deed effect = step.effects().get(k);
+            boolean survives = k < completed || isDurable;
             if (effect instanceof Written written) {
                 traceWrite(written);
             } else if (effect instanceof Changed changed) {
                 emitter.changed(changed.log());
-            } else if (effect instanceof Synced && (k < completed || isDurable)) {
+            } else if (effect instanceof Synced && survives) {
                 emitter.flushed();
-            } else if (effect instanceof Sent sent && sent.description != null && (k < completed || isDurable)) {
+            } else if (effect instanceof Sent sent && sent.description != null && survives) {
                 traceSend(step, sent.description);
             }
         }
@@ -140,7 +142,7 @@ final class StepEvents {
         }
         traceMissingResponse(step);
         emitter.state(step.after());
-        emitter.end(onlyRaisesTerm || step.outcome() == Step.Outcome.LEARNS_COMMIT_INDEX ? TraceAction.IGNORE : null);
+        emitter.end((onlyRaisesTerm || step.outcome() == Step.Outcome.LEARNS_COMMIT_INDEX) ? TraceAction.IGNORE : null);
         lastTraced = step.after();
     }
 

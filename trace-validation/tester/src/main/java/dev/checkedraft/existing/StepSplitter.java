@@ -6,7 +6,6 @@ import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Synced;
 import dev.checkedraft.existing.Deeds.Written;
-import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
@@ -23,25 +22,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * Splits the effects between two reported states of a server into steps of AnyRaft.tla. An implementation may do in one
  * step what takes the spec several, such as counting a vote and then appending entries as leader.
+ *
+ * @param isStrict whether steps are checked against Raft.tla, whose leader handles a response in one step
+ * @param votersWaitForCommit whether a membership change takes effect only once it is committed
  */
-final class StepSplitter {
+record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForCommit) {
     /** One or more spec steps: their effects, the resulting state, and the handled message or null. */
     record Part(
             List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {}
-
-    private final SimulatedDisk disk;
-
-    /** Whether steps are checked against Raft.tla, whose leader handles a response in one step. */
-    private final boolean isStrict;
-
-    /** Whether a membership change takes effect only once it is committed. */
-    private final boolean votersWaitForCommit;
-
-    StepSplitter(@Nullable Membership membership, SimulatedDisk disk, boolean isStrict) {
-        this.isStrict = isStrict;
-        this.disk = disk;
-        votersWaitForCommit = membership != null && !membership.onAppend();
-    }
 
     /** Splits {@code whole}, which begins in {@code lastState}. Returns only {@code whole} if it is one step. */
     List<Part> split(StateFields lastState, Part whole) {
@@ -64,7 +52,7 @@ final class StepSplitter {
             // A leader that also commits must first have counted the response, with a matchIndex it never reported.
             boolean commits = ReportedState.of(after).commitIndex()
                     > ReportedState.of(lastState).commitIndex();
-            afterResponse = commits && afterResponse != null ? afterResponse.without("matchIndex") : lastState;
+            afterResponse = (commits && afterResponse != null) ? afterResponse.without("matchIndex") : lastState;
         }
         if (afterResponse == null) {
             return List.of(whole);
@@ -96,6 +84,7 @@ final class StepSplitter {
             List<Deed> current = effects.subList(k, k + 1);
             if (changesVoters(current)) {
                 long commit = Math.max(previousCommit, Math.min(finalCommit, requiredCommitIndex(log, term)));
+                // The part ends before this write, or before the first message that carries the change.
                 int end = start;
                 for (; end < k; end++) {
                     ReportedMessage message = effects.get(end) instanceof Sent sent ? sent.description : null;
@@ -122,7 +111,7 @@ final class StepSplitter {
         return appended(effects).stream().anyMatch(entry -> entry.voters() != null);
     }
 
-    /** The commit index that a membership change requires: the previous change and an entry of this term. */
+    /** What must be committed before a change: the last one and, if changes apply on append, an entry of this term. */
     private long requiredCommitIndex(List<Entry> log, long term) {
         for (int index = log.size(); index > 0; index--) {
             Entry entry = log.get(index - 1);
@@ -161,22 +150,18 @@ final class StepSplitter {
             return null;
         }
         ReportedState before = ReportedState.of(lastState);
-        boolean isNewTerm = before.currentTerm() != ReportedState.of(after).currentTerm();
+        long term = ReportedState.of(after).currentTerm();
+        boolean isNewTerm = before.currentTerm() != term;
         if (input != null && !isNewTerm && !before.follows() && !mayCauseStepDown(before, input)) {
             return before.role();
         }
         for (Deed effect : effects) {
             ReportedMessage message = effect instanceof Sent sent ? sent.description : null;
-            if (message == null
-                    || message.isResponse()
-                    || message.term() != ReportedState.of(after).currentTerm()) {
+            if (message == null || message.isResponse() || message.term() != term) {
                 continue;
-            }
-            if (isNewTerm && message.isOfElection()) {
+            } else if (isNewTerm && message.isOfElection()) {
                 return "Candidate";
-            }
-            boolean hasCommitted = message.leaderCommit() > before.commitIndex();
-            if (!isNewTerm && hasCommitted && ReportedState.of(lastState).leads()) {
+            } else if (!isNewTerm && before.leads() && message.leaderCommit() > before.commitIndex()) {
                 return "Leader";
             }
         }
@@ -186,10 +171,14 @@ final class StepSplitter {
     /** Whether the spec lets a leader or a candidate step down in its term when it handles this message. */
     private static boolean mayCauseStepDown(ReportedState state, ReportedMessage message) {
         long term = state.currentTerm();
-        if (message.term() < term || !message.isResponse()) {
-            return message.term() >= term && !message.isOfElection();
+        if (message.term() < term) {
+            return false;
+        } else if (!message.isResponse()) {
+            return message.isFromLeader();
+        } else if (message.isOfElection()) {
+            return !state.leads();
         }
-        return message.isOfElection() ? !state.leads() : message.term() > term || (state.leads() && message.accepts());
+        return message.term() > term || (state.leads() && message.accepts());
     }
 
     /** Whether a leader lowers matchIndex on a rejection or stale response. That is a separate spec step. */
@@ -217,18 +206,18 @@ final class StepSplitter {
         if (!oldState.leads()) {
             // The spec lets a candidate win and append its no-op in one step.
             boolean isOneStep = appended.size() <= 1 && appended.stream().allMatch(Entry::isNoOp);
-            return isOneStep || input.term() != newState.currentTerm() ? null : counted.commitIndex(oldCommit);
+            return (isOneStep || input.term() != newState.currentTerm()) ? null : counted.commitIndex(oldCommit);
         }
         long newCommit = Math.min(newState.commitIndex(), disk.log().size());
-        long firstCommit = firstActivatingCommit(oldCommit, newCommit);
+        long firstCommit = votersWaitForCommit ? firstConfigurationIndex(oldCommit, newCommit) : newCommit;
+        // A commit may rest on a matchIndex that the leader has lowered since.
         Map<String, Long> highestMatches = new LinkedHashMap<>(newState.matchIndex());
         if (newCommit > oldCommit) {
             oldState.matchIndex().forEach((server, index) -> highestMatches.merge(server, index, Math::max));
         }
-        boolean lowersMatch = !highestMatches.equals(newState.matchIndex());
         // A commit after a newly appended membership change may depend on the new voters.
-        counted.commitIndex(firstCommit == newCommit && changesVoters(effects) ? oldCommit : firstCommit);
-        if (lowersMatch) {
+        counted.commitIndex((firstCommit == newCommit && changesVoters(effects)) ? oldCommit : firstCommit);
+        if (!highestMatches.equals(newState.matchIndex())) {
             return counted.matchIndex(highestMatches);
         }
         boolean doesMore = firstCommit < newCommit || !appended.isEmpty();
@@ -244,9 +233,9 @@ final class StepSplitter {
         return entries;
     }
 
-    /** The first newly committed index that activates a new configuration; {@code newCommit} if there is none. */
-    private long firstActivatingCommit(long oldCommit, long newCommit) {
-        return LongStream.range(oldCommit + 1, votersWaitForCommit ? newCommit : 0)
+    /** The first newly committed index that holds a configuration; {@code newCommit} if there is none. */
+    private long firstConfigurationIndex(long oldCommit, long newCommit) {
+        return LongStream.range(oldCommit + 1, newCommit)
                 .filter(index -> disk.log().get((int) index - 1).voters() != null)
                 .findFirst()
                 .orElse(newCommit);

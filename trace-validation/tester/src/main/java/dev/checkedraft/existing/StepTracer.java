@@ -20,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -60,7 +61,7 @@ final class StepTracer {
         disk.setInitialLog(initialLog);
         this.received = received;
         this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict());
-        this.splitter = new StepSplitter(header.membership(), disk, specChecker.isStrict());
+        this.splitter = new StepSplitter(disk, specChecker.isStrict(), states.votersWaitForCommit);
         this.events = new StepEvents(name, header, specChecker, disk, states, initialState);
         this.isStrict = specChecker.isStrict();
         this.lastState = initialState;
@@ -80,27 +81,24 @@ final class StepTracer {
     void onEffects(
             List<Deed> effects, StateFields after, @Nullable ReportedMessage input, @Nullable CrashWithin crash) {
         ReportedMessage handled = input;
-        int lastWrite = effects.size() - 1;
-        while (lastWrite >= 0 && !(effects.get(lastWrite) instanceof Written)) {
-            lastWrite--;
-        }
         int stepStart = 0;
         for (int k = 0; k <= effects.size(); k++) {
-            Deed effect = k == effects.size() ? new Stepped(after) : effects.get(k);
+            Deed effect = k == effects.size() ? new Stepped(after) : effects.get(k); // the final state ends a step too
             if (effect instanceof Handles next && k == stepStart) {
                 handled = beginDeferred(next); // the input itself has no effect yet
                 stepStart = k + 1;
             } else if (effect instanceof Stepped || effect instanceof Handles) {
                 StateFields stepState = effect instanceof Stepped stepped ? stepped.state() : lastState;
                 List<Deed> stepEffects = effects.subList(stepStart, k);
-                continuesLater = k < lastWrite || respondsAfterOtherMessage(effects.subList(k, effects.size()));
+                List<Deed> rest = effects.subList(k, effects.size());
+                continuesLater = rest.stream().anyMatch(Written.class::isInstance) || respondsAfterOtherMessage(rest);
                 // If the server only steps down here and responds in the next step, the message belongs there.
-                boolean defersInput = effect instanceof Stepped
+                boolean belongsToNextStep = effect instanceof Stepped
                         && handled != null
                         && !isStrict
                         && StepSplitter.onlyStepsDown(lastState, stepEffects, stepState)
                         && respondsNext(effects.subList(Math.min(k + 1, effects.size()), effects.size()), handled);
-                ReportedMessage stepInput = defersInput ? null : handled;
+                ReportedMessage stepInput = belongsToNextStep ? null : handled;
                 List<StepSplitter.Part> parts =
                         splitter.split(lastState, new StepSplitter.Part(stepEffects, stepState, stepInput));
                 if (crash != null && (crash.deeds() <= k || k == effects.size())) {
@@ -108,7 +106,11 @@ final class StepTracer {
                     return;
                 }
                 parts.forEach(part -> bufferStep(part.effects(), part.after(), part.input()));
-                handled = effect instanceof Handles next ? beginDeferred(next) : defersInput ? handled : null;
+                if (effect instanceof Handles next) {
+                    handled = beginDeferred(next);
+                } else if (!belongsToNextStep) {
+                    handled = null;
+                }
                 stepStart = k + 1;
             }
         }
@@ -174,7 +176,7 @@ final class StepTracer {
             traceVisibleSteps();
         }
         boolean tracesAll = (disk.isSynced() && !continuesLater) || hasVisibleEffect;
-        while ((tracesAll ? !untraced.isEmpty() : hasUntracedDurableWrite()) && !isPersistingVote()) {
+        while (!untraced.isEmpty() && (tracesAll || hasUntracedDurableWrite()) && !isPersistingVote()) {
             traceNextStep();
         }
     }
@@ -272,18 +274,20 @@ final class StepTracer {
         List<Deed> rest = new ArrayList<>();
         for (Deed effect : effects) {
             ReportedMessage message = effect instanceof Sent sent ? sent.description : null;
-            Step cause = null;
-            if (message != null
-                    && (message.isResponse() || !ReportedState.of(after).maySend(message))) {
-                boolean takesEarliest = message.isOfElection() || message.isResponse();
-                for (Step step : untraced) {
-                    // An AppendEntries goes to the latest possible step, since it may carry all entries so far.
-                    cause = step.mayHaveCaused(message) && (cause == null || !takesEarliest) ? step : cause;
-                }
-            }
+            Step cause = message == null ? null : bufferedCause(message, after);
             (cause == null ? rest : cause.effects()).add(effect);
         }
         return rest;
+    }
+
+    /** The buffered step that caused a message; null if it belongs to the step that ends in {@code after}. */
+    private @Nullable Step bufferedCause(ReportedMessage message, StateFields after) {
+        if (!message.isResponse() && ReportedState.of(after).maySend(message)) {
+            return null;
+        }
+        Stream<Step> causes = untraced.stream().filter(step -> step.mayHaveCaused(message));
+        // An AppendEntries goes to the latest possible step, since it may carry all entries so far.
+        return (message.isFromLeader() ? causes.reduce((earlier, later) -> later) : causes.findFirst()).orElse(null);
     }
 
     /** Whether an effect is externally visible, so that a crash cannot undo the steps before it. */
@@ -326,7 +330,7 @@ final class StepTracer {
         int partIndex = 0;
         int completedLeft = completedEffects;
         int effectsLeft = parts.stream().mapToInt(part -> part.effects().size()).sum();
-        // Buffer the parts that the server completed. The rest of this method traces the part that was interrupted.
+        // Buffer the parts that the server completed.
         for (; partIndex < parts.size() - 1; partIndex++) {
             StepSplitter.Part part = parts.get(partIndex);
             int size = part.effects().size();
@@ -343,32 +347,35 @@ final class StepTracer {
             completedLeft -= size;
             effectsLeft -= size;
         }
-        List<Deed> effects = parts.get(partIndex).effects();
-        StateFields after = parts.get(partIndex).after();
-        ReportedMessage input = parts.get(partIndex).input();
-        applyToDisk(effects.subList(0, completedLeft));
-        StateFields tracedAfter = states.normalize(lastState, after, input);
+        traceInterruptedPart(parts.get(partIndex), completedLeft, survivingWrites);
+    }
+
+    /** Traces what survives a crash within a part: of that part, and of the steps buffered before it. */
+    private void traceInterruptedPart(StepSplitter.Part part, int completedEffects, int survivingWrites) {
+        List<Deed> effects = part.effects();
+        applyToDisk(effects.subList(0, completedEffects));
+        StateFields tracedAfter = states.normalize(lastState, part.after(), part.input());
         disk.syncOldest(survivingWrites);
-        List<Deed> completed = reassignLateMessages(effects.subList(0, completedLeft), after);
+        List<Deed> completed = reassignLateMessages(effects.subList(0, completedEffects), part.after());
         // A read confirmation may be sent in a message outside the spec.
         boolean sentConfirmation = completed.stream()
                 .dropWhile(effect -> !(effect instanceof Told))
                 .anyMatch(Sent.class::isInstance);
-        boolean isObservable = sentConfirmation || completed.stream().anyMatch(this::makesStepObservable);
+        boolean isRevealed = sentConfirmation || completed.stream().anyMatch(this::revealsWholeStep);
         traceVisibleSteps();
         if (completed.stream().anyMatch(StepTracer::isVisible)) {
             traceAllSteps();
         }
         List<Deed> lastEffects = new ArrayList<>(completed);
-        lastEffects.addAll(effects.subList(completedLeft, effects.size()));
-        untraced.add(new Step(lastEffects, tracedAfter, input, Step.Outcome.CHANGED));
-        // The last step survives if it is observable. Otherwise, the steps up to the last durable write do.
-        while (!untraced.isEmpty() && (isObservable || hasUntracedDurableWrite())) {
+        lastEffects.addAll(effects.subList(completedEffects, effects.size()));
+        untraced.add(new Step(lastEffects, tracedAfter, part.input(), Step.Outcome.CHANGED));
+        // The last step survives if an effect has revealed it. Otherwise, the steps up to the last durable write do.
+        while (!untraced.isEmpty() && (isRevealed || hasUntracedDurableWrite())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();
             List<Written> writes = step.writes();
             boolean isDurable = writes.stream().allMatch(disk::isDurable);
-            if ((isObservable && isLast) || isDurable || hasUntracedDurableWrite()) {
+            if ((isRevealed && isLast) || isDurable || hasUntracedDurableWrite()) {
                 events.trace(step, isLast ? completed.size() : step.effects().size(), isDurable && !writes.isEmpty());
                 events.traceReads(isLast ? completed : step.effects(), lastState);
             } else {
@@ -378,8 +385,8 @@ final class StepTracer {
         }
     }
 
-    /** Whether an effect makes its whole step observable: a sent message, or a higher durable commit index. */
-    private boolean makesStepObservable(Deed effect) {
+    /** Whether an effect reveals its whole step: a described message, or a higher durable commit index. */
+    private boolean revealsWholeStep(Deed effect) {
         return effect instanceof Written written
                 ? written.commitIndex > events.tracedCommitIndex() && disk.isDurable(written)
                 : effect instanceof Sent sent && sent.description != null;

@@ -22,7 +22,7 @@ final class TracedStates {
     private final @Nullable Voters initialVoters;
 
     /** Whether a membership change takes effect only once it is committed. */
-    private final boolean votersWaitForCommit;
+    final boolean votersWaitForCommit;
 
     /** Whether steps are checked against Raft.tla instead of the more permissive AnyRaft.tla. */
     private final boolean isStrict;

@@ -88,9 +88,8 @@ public final class CommittedLog {
                 return NOT_PROPOSED;
             }
             // A no-op's index may not be a log index. A skipped index is: adapters that number values leave no gaps.
-            return result instanceof Differs && applied != null && !encoding.isAligned() ? ENCODED : result;
-        }
-        if (proposed.contains(value)) {
+            return (result instanceof Differs && applied != null && !encoding.isAligned()) ? ENCODED : result;
+        } else if (proposed.contains(value)) {
             if (result instanceof Matches) {
                 matched.put(index, value);
                 encoding.appliedVerbatim(value);
@@ -98,6 +97,7 @@ public final class CommittedLog {
             hidesValues |= result.equals(NOT_PROPOSED);
             return result;
         }
+        // No client proposed this text. It may be an encoding, so only takeReplacement can report it as wrong.
         if (result instanceof Differs differs) {
             encoding.add(new Mismatch(node, index, value, differs.committed()));
             return differs.committed().isEmpty() ? NOT_PROPOSED : ENCODED;
@@ -126,6 +126,7 @@ public final class CommittedLog {
         return index + (offset == null ? 0 : offset.getValue());
     }
 
+    /** Looks for a value in the logs. May record a new offset, or find that the logs are unusable. */
     private Comparison compareWithLogs(NodeView node, long index, String value) {
         long logIndex = logIndex(index);
         NodeView mostUpToDate = nodes.stream().max(UP_TO_DATE).orElse(node);
@@ -133,14 +134,14 @@ public final class CommittedLog {
         Entry committed = entry(holder, logIndex);
         if (value.isEmpty() && committed != null && isInternal(committed) && containsProposedValue(committed.value())) {
             return IN_BATCH;
-        }
-        if (matches(entry(node, logIndex), value) || matches(committed, value)) {
+        } else if (matches(entry(node, logIndex), value) || matches(committed, value)) {
             return new Matches();
-        }
-        if (proposed.contains(value) && internalValues(holder, logIndex).anyMatch(text -> mayEncode(text, value))) {
+        } else if (proposed.contains(value)
+                && internalValues(holder, logIndex).anyMatch(text -> mayEncode(text, value))) {
             forgetLogs();
             return NOT_DESCRIBED;
         }
+        // An adapter that numbers the values itself does not count internal entries, so try the next client entry.
         for (NodeView source : List.of(holder, node)) {
             long next = afterInternalEntries(source, logIndex);
             if (matches(entry(source, next), value)) {
@@ -152,15 +153,19 @@ public final class CommittedLog {
         if (committed == null || lastTerm(mostUpToDate) < node.reportedTerm()) {
             return NOT_DESCRIBED;
         }
+        return provesMismatch(committed, value) ? new Differs(committed.value()) : NOT_PROPOSED;
+    }
+
+    /** Whether a committed entry that does not match a value is described well enough to contradict it. */
+    private boolean provesMismatch(Entry committed, String value) {
         if (!isInternal(committed)) {
-            return new Differs(committed.value());
+            return true;
         }
         // An adapter may describe only the terms of entries, or encode their values. All of them then look internal.
         // It may also label an internal entry, except for a no-op.
-        boolean isComparable = committed.isNoOp()
+        return committed.isNoOp()
                 && !hidesValues
                 && (proposed.contains(value) ? encoding.isVerbatim() : committed.voters() == null);
-        return isComparable ? new Differs(committed.value()) : NOT_PROPOSED;
     }
 
     private boolean containsProposedValue(String text) {

@@ -45,7 +45,7 @@ public final class ReportedStateCheck {
         /** Received AppendEntries whose entries may be in memory but not yet in a reported write. */
         final Set<ReportedMessage> unwrittenRequests = new HashSet<>();
 
-        // Whether the server has sent a request or a response since its last reported state.
+        // Whether it may have sent a request, and whether it has answered a leader, since its last reported state.
         boolean hasRequested = false;
         boolean hasAnswered = false;
     }
@@ -102,6 +102,7 @@ public final class ReportedStateCheck {
         }
         List<Entry> log = node.log();
         int lastCommitted = (int) Math.max(0, Math.min(state.commitIndex(), log.size()));
+        // Compare the last committed entry again, in case the log has changed.
         server.checkedUpTo = Math.min(server.checkedUpTo, Math.max(0, lastCommitted - 1));
         server.unwrittenRequests.removeIf(request -> request.lastIndex() <= node.snapshotEnd()
                 || RunRules.holds(log, new Position(request.lastTerm(), request.lastIndex())));

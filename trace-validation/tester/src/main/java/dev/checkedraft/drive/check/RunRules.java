@@ -60,7 +60,7 @@ public final class RunRules implements Promises {
         /** The senders of messages that the adapter has not described. Used only if nodes report no states. */
         final Set<String> undescribedSenders = new TreeSet<>();
         /** The configuration with which the node campaigned, by term. */
-        final Map<Long, Voters> voters = new HashMap<>();
+        final Map<Long, Voters> campaignVoters = new HashMap<>();
 
         long highestTerm = UNKNOWN;
         /** False once a reported write has left a gap in the log. */
@@ -229,7 +229,7 @@ public final class RunRules implements Promises {
                 && (!own.isNoOp() || (server.leads() && server.term() == own.term()))) {
             commit(node.name(), own.term(), index, true);
         } else if (!value.isEmpty() && !hasDescribedWrites && log.size() == server.initialLength) {
-            monitor.forgetLogs();
+            monitor.forgetLogs(); // the adapter evidently does not describe its log writes
             monitor.commit(node.name(), Position.unknownAt(index), true);
         }
     }
@@ -262,7 +262,10 @@ public final class RunRules implements Promises {
         List<Entry> log = server.log();
         Position lastBase =
                 upTo == 0 ? Position.EMPTY : monitor.base(log.get(upTo - 1).term());
-        for (int index = 1; index <= upTo && (lastBase == null || !lastBase.isKnown()); index++) {
+        if (lastBase != null && lastBase.isKnown()) {
+            return;
+        }
+        for (int index = 1; index <= upTo; index++) {
             Position before = Position.in(log, index - 1);
             long term = log.get(index - 1).term();
             if (term != before.term()) {
@@ -296,7 +299,7 @@ public final class RunRules implements Promises {
         Server server = server(candidate);
         server.highestTerm = Math.max(server.highestTerm, term);
         if (changesVoters) {
-            server.voters.computeIfAbsent(term, first -> server.node.voters());
+            server.campaignVoters.computeIfAbsent(term, first -> server.node.voters());
         }
         learnBases(server);
         // Some implementations bootstrap with committed entries in the term of their first election.
@@ -322,10 +325,9 @@ public final class RunRules implements Promises {
         if (monitor.leads(leader, term) && knownBase != null && knownBase.isKnown()) {
             return;
         }
-        Position base = monitor.advertised(leader, term);
-        boolean hasCampaigned = base != null;
-        base = base != null ? base : inferBase(server, term, request);
-        Voters voters = server.voters.get(term);
+        Position advertised = monitor.advertised(leader, term);
+        Position base = advertised != null ? advertised : inferBase(server, term, request);
+        Voters voters = server.campaignVoters.get(term);
         // The monitor counts no quorums if membership can change, so record here that the leader needed its own vote.
         if (voters != null
                 && !monitor.hasLeader(term)
@@ -333,14 +335,14 @@ public final class RunRules implements Promises {
                 && !voters.isQuorum(monitor.votersOf(leader, term))) {
             monitor.vote(leader, term, leader);
         }
-        monitor.lead(leader, term, base, hasCampaigned ? List.of() : List.copyOf(server.undescribedSenders));
+        monitor.lead(leader, term, base, advertised != null ? List.of() : List.copyOf(server.undescribedSenders));
         if (monitor.leads(leader, term)) {
             monitor.learn(term, base);
             termsWithUnseenLeader.remove(term);
         }
     }
 
-    /** A term's base, after which its own entries begin, according to its leader's request or log. */
+    /** A term's base, after which its own entries begin, according to its leader's request or log; may be unknown. */
     private Position inferBase(Server server, long term, @Nullable ReportedMessage request) {
         List<Entry> log = server.log();
         int first = (int) server.lastIndexOf(term);

@@ -20,7 +20,7 @@ public final class SnapshotBounds {
         /** From the node's initial log and reported writes. */
         long persisted = 0;
         /** From messages that the adapter has not described, any of which could be a snapshot. */
-        long hidden = 0;
+        long undescribed = 0;
         /** From all messages, including rejected ones. */
         private long received = 0;
         /** From described snapshots, except those rejected for a stale term. */
@@ -80,7 +80,7 @@ public final class SnapshotBounds {
 
     /** Records a possible snapshot, up to its sender's {@link StateMachineCheck#maxSnapshotIndex}. */
     public void onUndescribedMessage(int node, long maxIndex) {
-        of(node).hidden = Math.max(of(node).hidden, maxIndex);
+        of(node).undescribed = Math.max(of(node).undescribed, maxIndex);
         of(node).received = Math.max(of(node).received, maxIndex);
     }
 
@@ -101,15 +101,16 @@ public final class SnapshotBounds {
      * Consumes the snapshots that a state machine must have loaded before applying {@code nextIndex}, and returns its
      * applied index after them. If it was ahead of a snapshot, it may either keep its state or roll back and reapply.
      */
-    long loadPending(int node, long lastApplied, long nextIndex) {
+    long consumeLoaded(int node, long lastApplied, long nextIndex) {
         long applied = lastApplied;
         Deque<Installed> pending = of(node).pending;
         while (!pending.isEmpty()) {
             Installed snapshot = pending.element();
-            if (applied < nextIndex && nextIndex <= Math.min(snapshot.index, snapshot.committed)) {
-                break;
+            boolean rollsBack = nextIndex <= applied;
+            if (!rollsBack && nextIndex <= Math.min(snapshot.index, snapshot.committed)) {
+                break; // it is still applying entries that were committed before the installation
             }
-            applied = nextIndex <= applied ? snapshot.index : Math.max(applied, snapshot.index);
+            applied = rollsBack ? snapshot.index : Math.max(applied, snapshot.index);
             pending.remove();
         }
         return applied;

@@ -90,7 +90,7 @@ public final class StateMachineCheck {
     public long maxSnapshotIndex(int node) {
         SnapshotBounds.Node bounds = snapshots.of(node);
         long known = Math.max(highestEverApplied[node], bounds.persisted);
-        return Math.max(known, Math.max(bounds.offeredBefore(Long.MAX_VALUE), bounds.hidden));
+        return Math.max(known, Math.max(bounds.offeredBefore(Long.MAX_VALUE), bounds.undescribed));
     }
 
     /** The last index at which any node has applied a client's value; 0 if there is none. */
@@ -135,7 +135,7 @@ public final class StateMachineCheck {
         check.checkAgreement(recordApplied(node, index, value));
         check.checkGap();
         check.checkAgainstLog();
-        Problem problem = check.hasLoss() || check.logProblem == null ? check.replicaProblem : check.logProblem;
+        Problem problem = (check.hasLoss() || check.logProblem == null) ? check.replicaProblem : check.logProblem;
         if (value == null) {
             return problem != null && problem.isLoss() ? problem : null;
         }
@@ -183,7 +183,7 @@ public final class StateMachineCheck {
             this.node = node;
             this.index = index;
             this.value = value;
-            previous = snapshots.loadPending(node, lastApplied[node], index);
+            previous = snapshots.consumeLoaded(node, lastApplied[node], index);
             expected = (previous > 0 ? previous : highestEverApplied[node]) + 1;
             restorableUpTo = highestValueIndex[node] == 0 ? highestEverApplied[node] : highestValueIndex[node];
         }
@@ -214,26 +214,27 @@ public final class StateMachineCheck {
             if (index - MAX_SKIPPED > Math.max(expected, Math.max(bounds.persisted, offered) + 1)) {
                 uncheckedReason = UncheckedReasons.FAR_ADVANCE;
             }
-            // The node may have the values up to here from its own disk, and up to coveredUpTo from a received
-            // snapshot.
-            long locallyCovered = Math.max(bounds.persisted, restorableUpTo);
-            long coveredUpTo = Math.max(locallyCovered, Math.max(offered, snapshots.areEnabled() ? bounds.hidden : 0));
+            long onDiskUpTo = Math.max(bounds.persisted, restorableUpTo);
+            long receivedUpTo = Math.max(offered, snapshots.areEnabled() ? bounds.undescribed : 0);
             for (long skipped = Math.max(expected, index - MAX_SKIPPED); skipped < index && !hasLoss(); skipped++) {
-                boolean isCovered = skipped <= coveredUpTo;
-                FirstApplied missed =
-                        isCovered ? applied.get(skipped) : applied.putIfAbsent(skipped, new FirstApplied(null, node));
+                FirstApplied missed = applied.get(skipped);
+                boolean isCovered = skipped <= Math.max(onDiskUpTo, receivedUpTo);
                 if (missed != null && !missed.isNoOp()) {
-                    if (isCovered && skipped > locallyCovered) {
+                    if (isCovered && skipped > onDiskUpTo) {
                         uncheckedReason = skipped <= offered
                                 ? UncheckedReasons.OFFERED_SNAPSHOT
                                 : UncheckedReasons.HIDDEN_SNAPSHOT;
                     }
+                    // A covered value is not lost. Its skip is a milder problem, except directly after a restart.
                     if (!isCovered || (replicaProblem == null && previous > 0)) {
                         String why = "but skipped " + text(missed.value) + " at index " + skipped;
                         replicaProblem = problem(index, value, why, isCovered ? null : SKIPPED_VALUE);
                     }
-                } else if (!isCovered && logProblem == null) {
-                    checkSkippedEntry(skipped);
+                } else if (!isCovered) {
+                    applied.putIfAbsent(skipped, new FirstApplied(/* value= */ null, node));
+                    if (logProblem == null) {
+                        checkSkippedEntry(skipped);
+                    }
                 }
             }
         }
@@ -304,32 +305,33 @@ public final class StateMachineCheck {
     }
 
     /**
-     * Describes an applied value that a read misses; null if the read is not stale.
+     * Checks and counts a completed read. Returns a description of an applied value that it misses; otherwise null.
      *
      * @param index the read may reflect the entries up to here, even if they were not reported as applied
      */
-    public @Nullable String missedValue(String read, int node, long index) {
-        SnapshotBounds.Node bounds = snapshots.of(node);
-        long visible =
-                Math.max(Math.max(index, bounds.persisted), Math.max(lastApplied[node], highestValueIndex[node]));
+    public @Nullable String checkRead(String read, int node, long index) {
+        long persisted = snapshots.of(node).persisted;
+        long visible = Math.max(Math.max(index, persisted), Math.max(lastApplied[node], highestValueIndex[node]));
         long requiredIndex = reads.getOrDefault(read, NO_READ).requiredIndex;
         FirstApplied missed = visible >= requiredIndex ? null : applied.get(requiredIndex);
+        String source = missed == null ? null : unreportedSource(node, requiredIndex);
         String uncheckedReason = reads.containsKey(read) ? Checked.FULLY : UncheckedReasons.UNREQUESTED_READ;
-        // A state machine may be durable, or be restored from a snapshot, without reporting that.
-        boolean mayHaveKept = highestEverApplied[node] >= requiredIndex && highestValueIndex[node] == 0;
-        boolean isOffered = requiredIndex <= bounds.offeredBefore(Long.MAX_VALUE);
-        boolean mayHaveValue = missed != null
-                && (mayHaveKept || isOffered || (snapshots.areUnreported() && requiredIndex <= bounds.hidden));
-        if (mayHaveValue) {
-            uncheckedReason = mayHaveKept
-                    ? UncheckedReasons.KEPT_VALUES
-                    : isOffered ? UncheckedReasons.OFFERED_SNAPSHOT : UncheckedReasons.HIDDEN_SNAPSHOT;
-        }
-        checked.count(Subject.READS, 1, uncheckedReason);
-        return missed == null || mayHaveValue
+        checked.count(Subject.READS, 1, source == null ? uncheckedReason : source);
+        return (missed == null || source != null)
                 ? null
                 : text(missed.value) + " at index " + requiredIndex + ", which " + NodeIds.name(missed.node)
                         + " had applied before the read arrived";
+    }
+
+    /** How a node may have a value that it has not reported, as one of the {@link UncheckedReasons}; otherwise null. */
+    private @Nullable String unreportedSource(int node, long index) {
+        SnapshotBounds.Node bounds = snapshots.of(node);
+        if (highestEverApplied[node] >= index && highestValueIndex[node] == 0) {
+            return UncheckedReasons.KEPT_VALUES; // its state machine may be durable
+        } else if (index <= bounds.offeredBefore(Long.MAX_VALUE)) {
+            return UncheckedReasons.OFFERED_SNAPSHOT;
+        }
+        return (snapshots.areUnreported() && index <= bounds.undescribed) ? UncheckedReasons.HIDDEN_SNAPSHOT : null;
     }
 
     /** Whether a log has the last applied value, or a snapshot placeholder at its index. */

@@ -32,14 +32,14 @@ final class ValueEncoding {
     /** The first mismatch at each index, until it is reported. */
     private final Map<Long, Mismatch> mismatches = new TreeMap<>();
 
-    /** The first committed value that each text, and each wrapper, was used for. */
+    // The first committed value that each text, and each wrapper, was used for.
     private final Map<String, String> valueByText = new HashMap<>();
-
     private final Map<Wrapper, String> valueByWrapper = new HashMap<>();
 
     /** The texts applied at indexes without a known client value. */
     private final Set<String> unmatched = new HashSet<>();
 
+    /** The values that were applied verbatim, with their digits masked. */
     private final Set<String> verbatimPatterns = new HashSet<>();
     /** The first wrapper that was seen around two different values; null if there is none yet. */
     private @Nullable Wrapper confirmedWrapper = null;

@@ -27,21 +27,12 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks that a port's answer has the action and messages that its input calls for. The spec checks their values. */
-final class AnswerChecks {
-    private final ClusterRun run;
-    private final String name;
-    private final PortState state;
-    /** The messages that all nodes have sent so far. */
-    private final Set<PortMessage> sentBefore;
-
-    AnswerChecks(ClusterRun run, String name, PortState state, Set<PortMessage> sentBefore) {
-        this.run = run;
-        this.name = name;
-        this.state = state;
-        this.sentBefore = sentBefore;
-    }
-
+/**
+ * Checks that a port's answer has the action and messages that its input calls for. The spec checks their values.
+ *
+ * @param sentBefore the messages that all nodes have sent so far
+ */
+record AnswerChecks(ClusterRun run, String name, PortState state, Set<PortMessage> sentBefore) {
     /**
      * Checks the answer to {@code start}.
      *
@@ -89,11 +80,11 @@ final class AnswerChecks {
             throw misbehaved("rejected an input that it must handle: "
                     + PortText.value(exchange.answer().error()));
         }
-        checkNoEffects(exchange.answer(), "rejected an input");
+        checkUnchanged(exchange.answer(), "rejected an input");
     }
 
-    /** Checks that an answer has no effects. {@code event}, such as "rejected an input", is for the error message. */
-    void checkNoEffects(Answer answer, String event) {
+    /** Checks that an answer changes no state, and that a rejection has no effects. {@code event} begins the error. */
+    void checkUnchanged(Answer answer, String event) {
         if (state.isChangedBy(answer.persist())) {
             throw misbehaved(event + ", but persisted something");
         } else if (answer.error() != null && (hasEffects(answer) || answer.action() != null)) {
@@ -119,7 +110,7 @@ final class AnswerChecks {
         } else if (exchange.input() instanceof Compact) {
             checkCompacted(answer.persist());
         } else if (action == null) {
-            checkNoEffects(answer, "took no action");
+            checkUnchanged(answer, "took no action");
         }
         return action;
     }
@@ -137,14 +128,14 @@ final class AnswerChecks {
             expected = null;
         }
         boolean isOptionMessage = received == null && !exchange.received().isNone();
-        boolean mayHaveNoAction = exchange.isTick() || isOptionMessage;
+        boolean isElectionOptional = exchange.isTick() || isOptionMessage;
         Action action = exchange.answer().action();
         if (!exchange.answer().saysAction()) {
-            return mayHaveNoAction && !startsElection(exchange.answer()) ? null : expected;
+            return (isElectionOptional && !startsElection(exchange.answer())) ? null : expected;
         }
-        boolean mayDoNothing = mayHaveNoAction || (input instanceof Timeout && !state.isKnownNotToLead());
+        boolean mayReportNull = isElectionOptional || (input instanceof Timeout && !state.isKnownNotToLead());
         boolean mayStepDown = exchange.isTick() && run.hasOption(Extra.CHECK_QUORUM); // a Restart in the spec
-        if (action == expected || (action == null && mayDoNothing) || (action == Action.RESTART && mayStepDown)) {
+        if (action == expected || (action == null && mayReportNull) || (action == Action.RESTART && mayStepDown)) {
             return action;
         }
         throw misbehaved("answered with the action " + (action == null ? "null" : action.label()) + ", not "
@@ -159,7 +150,7 @@ final class AnswerChecks {
                         .anyMatch(message -> message.kind() == MessageKind.REQUEST_VOTE);
     }
 
-    /** Checks that the node replaced all applied entries by a snapshot, or declined to, and did nothing else. */
+    /** Checks that the node persisted no change other than a snapshot of all applied entries, which is optional. */
     private void checkCompacted(Answer.Persist persist) {
         Snapshot snapshot = persist.snapshot();
         if (snapshot != null && snapshot.index() != state.applied()) {
@@ -201,14 +192,14 @@ final class AnswerChecks {
                 }
                 sharedFields = contents;
             } else if (kind != MessageKind.APPEND_ENTRIES && !sentBefore.contains(message)) {
-                throw misbehaved(
-                        kind == expected && sentTo.contains(to)
-                                ? "performed " + actionName + " and sent a " + kind.label() + " twice to " + to
-                                        + missingReceivers(required, kind, exchange.answer())
-                                : "sent a " + kind.label() + " to " + to
-                                        + (action == null
-                                                ? ", but took no action"
-                                                : ", which " + actionName + " does not send to that server"));
+                if (kind == expected && sentTo.contains(to)) {
+                    throw misbehaved("performed " + actionName + " and sent a " + kind.label() + " twice to " + to
+                            + missingReceivers(required, kind, exchange.answer()));
+                }
+                String why = action == null
+                        ? ", but took no action"
+                        : ", which " + actionName + " does not send to that server";
+                throw misbehaved("sent a " + kind.label() + " to " + to + why);
             }
         }
         if (expected != null && sentTo.size() < required.size()) {

@@ -36,6 +36,7 @@ import java.util.TreeSet;
  * </ul>
  */
 final class OptionChecks {
+    /** A time long before the node's start. */
     private static final long NEVER = -1_000_000;
 
     final ReadChecks reads;
@@ -49,17 +50,16 @@ final class OptionChecks {
 
     private long clock = 0;
 
-    /** The last leader that the node heard from, its term, and when. */
+    // The last leader that the node heard from, its term, and when.
     private String leader = "";
-
     private long leaderTerm = 0;
     private long leaderHeardAt = NEVER;
+
     /** When the node last heard from a leader or granted a vote, in any term. */
     private long timerResetAt = NEVER;
 
-    /** The nodes that have granted a PreVote for {@code preVoteTerm}. */
+    // The nodes that have granted a PreVote, and the term for which they did.
     private final Set<String> preVotes = new HashSet<>();
-
     private long preVoteTerm = 0;
 
     /** For a leader: when its leadership began. */
@@ -69,9 +69,8 @@ final class OptionChecks {
     /** When each node last sent this node a response of any kind. */
     private final Map<String, Long> lastResponse = new HashMap<>();
 
-    /** The node to transfer leadership to, the term and time of the request, and whether a TimeoutNow was sent. */
+    // The node to transfer leadership to, the term and time of the request, and whether a TimeoutNow was sent.
     private String successor = "";
-
     private long transferTerm = 0;
     private long transferStart = 0;
     private boolean isTimeoutNowSent = false;

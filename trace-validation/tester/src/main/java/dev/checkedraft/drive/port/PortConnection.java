@@ -70,7 +70,7 @@ final class PortConnection {
 
     /**
      * Checks whether a failure was really caused by unsolicited output that was mistaken for an answer. All later
-     * answers are then off by one, so an extra line remains after stdin is closed.
+     * answers are then off by one, so this closes stdin, which ends the process, and looks for an extra line.
      *
      * @param kind the kind of failure in the last answer; null if the run has ended without a failure
      * @return the failure to report; null if there is no unsolicited output
@@ -86,8 +86,9 @@ final class PortConnection {
         if (extraLine == null) {
             return null;
         }
-        String detail = isMalformed || kind == null
-                ? ": " + JsonFields.shorten(isMalformed ? lastAnswer : extraLine)
+        String suspectLine = isMalformed ? lastAnswer : extraLine;
+        String detail = (isMalformed || kind == null)
+                ? ": " + JsonFields.shorten(suspectLine)
                 : ", now or earlier; the last two lines were " + JsonFields.shorten(lastAnswer) + " and "
                         + JsonFields.shorten(extraLine);
         return new RunAborted(Failure.Kind.UNASKED, "wrote an unsolicited output line" + detail);

@@ -110,8 +110,9 @@ final class TimingCheck {
             }
         }
         run.counts.heartbeats += isTick && hasSent ? 1 : 0;
-        for (int peer = 1; peer <= setup.nodes() && isTick && stillLeads && run.level != Level.ELECTION; peer++) {
-            if (peer != node && sinceAppendEntries[peer] >= setup.heartbeatInterval()) {
+        boolean isEnforced = isTick && stillLeads && run.level != Level.ELECTION;
+        for (int peer = 1; peer <= setup.nodes(); peer++) {
+            if (isEnforced && peer != node && sinceAppendEntries[peer] >= setup.heartbeatInterval()) {
                 throw new RunAborted(
                         Failure.Kind.CLOCK,
                         "is leader, but has sent " + NodeIds.name(peer) + " nothing for " + sinceAppendEntries[peer]

@@ -37,10 +37,11 @@ public final class TranscriptText {
     private static final String AGAIN = "#again";
     private static final Pattern FAILURE = Pattern.compile("(DIED|LATE|SLOW|MALFORMED|UNASKED) (.*)", Pattern.DOTALL);
 
+    /** The heading as written, or with a version and handshake if pasting has changed its whitespace or case. */
     private static final Pattern HEADING_LINE =
             Pattern.compile("(#transcript |\\s*(?i:#\\s*transcript) \\d+ \\{).*", Pattern.DOTALL);
 
-    /** The comment marker that starts a transcript line. */
+    /** The "#" and any spaces that start a transcript line. "# 3:" with a space is an ordinary comment, not stderr. */
     private static final Pattern LINE_MARKER =
             Pattern.compile("#\\s*(?=\\d+[<>!]|(?<=#)\\d+:|again( \\d|$)|(?i:transcript) \\d+ \\{)");
 
@@ -115,8 +116,8 @@ public final class TranscriptText {
         boolean isEscaped = false;
         for (int k = 0; k < line.length(); k++) {
             char c = line.charAt(k);
-            isInString ^= c == '"' && !isEscaped;
-            isEscaped = c == '\\' && !isEscaped;
+            isInString ^= (c == '"' && !isEscaped);
+            isEscaped = (c == '\\' && !isEscaped);
             if (!isInString && (c == '{' || c == '}')) {
                 depth += c == '{' ? 1 : -1;
             }

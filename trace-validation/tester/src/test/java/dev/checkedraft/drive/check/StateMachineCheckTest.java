@@ -133,10 +133,10 @@ class StateMachineCheckTest {
         three.snapshots.enableUnreported();
         three.onReadStart("r1", 2);
         three.snapshots.onUndescribedMessage(2, three.maxSnapshotIndex(3));
-        assertEquals("y at index 2, which n1 had applied before the read arrived", three.missedValue("r1", 2, 0));
+        assertEquals("y at index 2, which n1 had applied before the read arrived", three.checkRead("r1", 2, 0));
         three.snapshots.onUndescribedMessage(3, three.maxSnapshotIndex(1));
         three.snapshots.onUndescribedMessage(2, three.maxSnapshotIndex(3));
-        assertNull(three.missedValue("r1", 2, 0));
+        assertNull(three.checkRead("r1", 2, 0));
         assertEquals(1, three.checked().checked(Subject.READS));
     }
 
@@ -144,7 +144,7 @@ class StateMachineCheckTest {
     void readThatOnlyADurableStateMachineExplainsIsNotCountedAsChecked() {
         check.restarted(1);
         check.onReadStart("r1", 1);
-        assertNull(check.missedValue("r1", 1, 0));
+        assertNull(check.checkRead("r1", 1, 0));
         assertEquals(0, check.checked().checked(Subject.READS));
     }
 
@@ -157,7 +157,7 @@ class StateMachineCheckTest {
         plain.restarted(1);
         plain.onApply(1, 1, "", 9);
         plain.onReadStart("r1", 1);
-        assertNull(plain.missedValue("r1", 1, 0));
+        assertNull(plain.checkRead("r1", 1, 0));
         assertFalse(plain.onApply(1, 3, "y", 9).isLoss());
     }
 }
