@@ -1,6 +1,5 @@
 package dev.checkedraft.cause;
 
-import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.RunHistory.Applied;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.ReportedMessage;
@@ -105,7 +104,7 @@ final class CommitAnalyzer {
     private List<Event> responsesFromNonReplicas(Event commit, List<String> replicas) {
         List<Event> events = new ArrayList<>();
         for (Event event : history.eventsOf(commit.node)) {
-            ReportedMessage response = responseIn(event);
+            ReportedMessage response = event.received(TraceMessage.APPEND_ENTRIES_RESPONSE);
             if (response != null && !replicas.contains(response.from())) {
                 events.add(0, event);
             }
@@ -113,33 +112,27 @@ final class CommitAnalyzer {
         return events;
     }
 
-    private static @Nullable ReportedMessage responseIn(Event event) {
-        NetworkMessage received = event.source.received;
-        ReportedMessage description = received == null ? null : received.description;
-        return description != null && description.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE ? description : null;
-    }
-
     /** Finds a follower that acknowledged the entry being committed without having it. */
     private @Nullable SuspectStep falseAcknowledgement(Event commit, long term, List<String> replicas) {
         long index = Math.min(commit.commit, commit.log.lastIndex());
         for (Event event : responsesFromNonReplicas(commit, replicas)) {
-            ReportedMessage response = responseIn(event);
+            ReportedMessage response = event.received(TraceMessage.APPEND_ENTRIES_RESPONSE);
             Event follower = history.senderFor(event);
             if (response == null || follower == null || !response.accepts()) {
                 continue;
             }
             ReportedMessage request = follower.requestOf(response);
             boolean isCovered = request != null && request.lastIndex() >= index;
-            if ((request == null ? response.term() : request.term()) != term
-                    || (!isCovered && response.matchIndex() < index)) {
+            if (history.requestTerm(event, response) != term || (!isCovered && response.matchIndex() < index)) {
                 continue;
             }
-            String what = request == null
-                    ? "acknowledges index " + response.matchIndex()
-                    : isCovered
-                            ? "acknowledges " + Event.nameOf(request) + ", which covers index " + index
-                            : "acknowledges index " + response.matchIndex() + ", although " + Event.nameOf(request)
-                                    + " only covers the log up to index " + request.lastIndex();
+            String what = "acknowledges index " + response.matchIndex();
+            if (request != null && isCovered) {
+                what = "acknowledges " + Event.nameOf(request) + ", which covers index " + index;
+            } else if (request != null) {
+                what += ", although " + Event.nameOf(request) + " only covers the log up to index "
+                        + request.lastIndex();
+            }
             return new SuspectStep(
                     follower,
                     what + (request == null || isCovered ? ", but its log " : ". Its log ")
@@ -159,13 +152,11 @@ final class CommitAnalyzer {
     private String describeResponses(Event commit, long term, List<String> replicas) {
         Map<String, String> latestByServer = new TreeMap<>();
         for (Event event : responsesFromNonReplicas(commit, replicas)) {
-            ReportedMessage response = responseIn(event);
+            ReportedMessage response = event.received(TraceMessage.APPEND_ENTRIES_RESPONSE);
             if (response != null && (response.accepts() || event.equals(commit))) {
-                Event follower = history.senderFor(event);
-                ReportedMessage request = follower == null ? null : follower.requestOf(response);
                 String what =
                         response.accepts() ? " acknowledged index " + response.matchIndex() : " rejected the request";
-                long requestTerm = request == null ? response.term() : request.term();
+                long requestTerm = history.requestTerm(event, response);
                 String when = requestTerm == term ? "" : " in the earlier term " + requestTerm;
                 latestByServer.putIfAbsent(
                         response.from(), response.from() + what + when + ", which arrived in step " + event.step());
@@ -179,31 +170,17 @@ final class CommitAnalyzer {
     private void checkFollowerCommit(Event event) {
         ReportedMessage request = event.fromLeader();
         Event leader = history.leaderOf(request == null ? event.after.term() : request.term());
-        long from = event.restarts() ? 1 : event.commitBefore + 1;
-        String trigger = request == null
-                ? event.restarts() ? " on restart" : ""
-                : " when it " + (event.accepts() ? "accepts " : "receives ") + Event.nameOf(request)
-                        + " with leaderCommit " + request.leaderCommit();
-        for (long index = from;
-                leader != null && !event.restarts() && index <= Math.min(event.commit, event.log.lastIndex());
-                index++) {
-            if (event.log.knows(index) && leader.log.conflicts(index, event.log.termAt(index))) {
-                boolean isHeartbeat = request != null && request.kind() != TraceMessage.APPEND_ENTRIES;
-                String coverageNote = request == null || isHeartbeat
-                        ? ""
-                        : ". The message only verifies its log up to index " + request.lastIndex();
-                addCommitMistake(new SuspectStep(
-                        event,
-                        "commits " + event.log.describe(index) + trigger + ", although " + leader.name + " has "
-                                + leader.log.describe(index)
-                                + (request != null && request.lastIndex() >= index ? "" : coverageNote),
-                        isHeartbeat
-                                ? "A heartbeat does not show that the logs match. So its commit index must be at most the"
-                                        + " follower's matchIndex, or the follower must ignore it (5.3)."
-                                : FOLLOWER_COMMIT_RULE,
-                        index,
-                        event.commit));
-                return;
+        String trigger = event.restarts() ? " on restart" : "";
+        if (request != null) {
+            trigger = " when it " + (event.accepts() ? "accepts " : "receives ") + Event.nameOf(request)
+                    + " with leaderCommit " + request.leaderCommit();
+        }
+        if (leader != null && !event.restarts()) {
+            for (long index = event.commitBefore + 1; index <= Math.min(event.commit, event.log.lastIndex()); index++) {
+                if (event.log.knows(index) && leader.log.conflicts(index, event.log.termAt(index))) {
+                    addCommitMistake(conflictingCommit(event, leader, index, trigger));
+                    return;
+                }
             }
         }
         if (event.commit > highestCommitted && event.after.isReported()) {
@@ -217,10 +194,28 @@ final class CommitAnalyzer {
         }
     }
 
+    /** Blames a follower for committing an entry that conflicts with the leader's. */
+    private static SuspectStep conflictingCommit(Event event, Event leader, long index, String trigger) {
+        ReportedMessage request = event.fromLeader();
+        boolean isHeartbeat = request != null && request.kind() != TraceMessage.APPEND_ENTRIES;
+        String coverageNote = request != null && !isHeartbeat && request.lastIndex() < index
+                ? ". The message only verifies its log up to index " + request.lastIndex()
+                : "";
+        return new SuspectStep(
+                event,
+                "commits " + event.log.describe(index) + trigger + ", although " + leader.name + " has "
+                        + leader.log.describe(index) + coverageNote,
+                isHeartbeat
+                        ? "A heartbeat does not show that the logs match. So its commit index must be at most the"
+                                + " follower's matchIndex, or the follower must ignore it (5.3)."
+                        : FOLLOWER_COMMIT_RULE,
+                index,
+                event.commit);
+    }
+
     private void checkApply(Event event, Applied value) {
         long index = value.index();
         Long last = lastAppliedByNode.put(event.node, index);
-        String rule = SkipAnalyzer.APPLY_RULE;
         if (value.isSkipped()) {
             return;
         } else if (index > event.log.snapshotEnd()
@@ -230,44 +225,40 @@ final class CommitAnalyzer {
                     event,
                     "applies " + value.text() + ", although its log has " + event.log.describe(index)
                             + history.recentLogChange(event),
-                    rule,
+                    SkipAnalyzer.APPLY_RULE,
                     index,
                     index));
         } else if (last != null && index > Math.max(last, event.log.snapshotEnd()) + 1) {
-            // Many implementations apply neither no-ops nor configuration entries.
-            long gapStart = last;
-            LongPredicate isSkipped = skipped -> gapStart < skipped && skipped < index && event.log.hasValue(skipped);
-            if (LongStream.range(gapStart + 1, Math.min(index, event.log.lastIndex() + 1))
-                    .noneMatch(isSkipped)) {
-                return;
-            }
-            Event tooFar = history.last(
-                    event.node,
-                    earlier -> earlier.commit > Math.max(earlier.commitBefore, earlier.log.lastIndex())
-                            && earlier.commit > gapStart);
-            suspects.add(
-                    MistakeKind.SKIP,
-                    tooFar == null
-                            ? new SuspectStep(
-                                    event,
-                                    "applies index " + index + " after index " + last + history.recentLogChange(event),
-                                    rule,
-                                    isSkipped)
-                            : new SuspectStep(
-                                    tooFar,
-                                    "commits index " + tooFar.commit + ", although its log ends at index "
-                                            + tooFar.log.lastIndex() + ". In step " + event.step()
-                                            + ", it applies index "
-                                            + index + " after index " + last,
-                                    FOLLOWER_COMMIT_RULE,
-                                    isSkipped));
+            checkGap(event, last, index);
         } else if (event.after.commitIndex() >= 0 && index > event.after.commitIndex()) {
             addCommitMistake(new SuspectStep(
                     event,
                     "applies index " + index + ", although its commitIndex is " + event.after.commitIndex(),
-                    rule,
+                    SkipAnalyzer.APPLY_RULE,
                     index,
                     index));
+        }
+    }
+
+    /** A server applied {@code index} right after {@code last}. It may only omit no-ops and configuration entries. */
+    private void checkGap(Event event, long last, long index) {
+        LongPredicate isSkipped = skipped -> last < skipped && skipped < index && event.log.hasValue(skipped);
+        if (LongStream.range(last + 1, Math.min(index, event.log.lastIndex() + 1))
+                .noneMatch(isSkipped)) {
+            return;
+        }
+        Event commitBeyondLog = history.last(
+                event.node,
+                earlier -> earlier.commit > Math.max(earlier.commitBefore, earlier.log.lastIndex())
+                        && earlier.commit > last);
+        if (commitBeyondLog == null) {
+            String text = "applies index " + index + " after index " + last + history.recentLogChange(event);
+            suspects.add(MistakeKind.SKIP, new SuspectStep(event, text, SkipAnalyzer.APPLY_RULE, isSkipped));
+        } else {
+            String text = "commits index " + commitBeyondLog.commit + ", although its log ends at index "
+                    + commitBeyondLog.log.lastIndex() + ". In step " + event.step() + ", it applies index " + index
+                    + " after index " + last;
+            suspects.add(MistakeKind.SKIP, new SuspectStep(commitBeyondLog, text, FOLLOWER_COMMIT_RULE, isSkipped));
         }
     }
 }

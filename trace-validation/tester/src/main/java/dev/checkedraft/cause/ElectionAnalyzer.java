@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -28,18 +27,22 @@ final class ElectionAnalyzer {
 
     private record Vote(Event event, String candidate) {}
 
-    private record Request(Event event, Position last) {}
+    private record Request(Event event, long term, Position last) {}
+
+    private record SentTerm(Event event, long term) {}
+
+    /** The servers whose votes count for a candidate, and descriptions of the responses that it may have miscounted. */
+    private record Tally(Set<String> supporters, List<String> uncounted) {}
 
     private final EventIndex history;
     private final SuspectStep.Sink suspects;
-    private final Map<ServerTerm, Vote> votes = new HashMap<>();
-    /** Each server's last vote request, with its term. */
-    private final Map<String, Map.Entry<Long, Request>> lastRequests = new HashMap<>();
+    private final Map<ServerTerm, Vote> firstVoteByVoter = new HashMap<>();
+    /** The servers that have granted each candidate a vote in a term. A candidate's own vote is not included. */
+    private final Map<ServerTerm, Set<String>> supportersByCandidate = new HashMap<>();
 
-    private final Map<ServerTerm, Set<String>> granted = new HashMap<>();
+    private final Map<String, Request> lastRequestByCandidate = new HashMap<>();
+    private final Map<Integer, SentTerm> highestSentByNode = new HashMap<>();
     private final Set<ServerTerm> leaders = new HashSet<>();
-    /** The highest term that each server has sent, with the event that sent it. */
-    private final Map<Integer, Map.Entry<Event, Long>> highestSent = new HashMap<>();
 
     ElectionAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
         this.history = history;
@@ -63,9 +66,9 @@ final class ElectionAnalyzer {
             checkStaleRequest(event, request);
         }
         for (ReportedMessage message : event.sent) {
-            Map.Entry<Event, Long> highest = highestSent.get(event.node);
-            if (highest == null || message.term() > highest.getValue()) {
-                highestSent.put(event.node, Map.entry(event, message.term()));
+            SentTerm highest = highestSentByNode.get(event.node);
+            if (highest == null || message.term() > highest.term) {
+                highestSentByNode.put(event.node, new SentTerm(event, message.term()));
             }
         }
     }
@@ -78,9 +81,10 @@ final class ElectionAnalyzer {
     private void checkVoteRequest(Event event, ReportedMessage request) {
         checkSingleVote(event, request.term(), event.name);
         Position advertised = new Position(request.logTerm(), request.logIndex());
-        var previous = lastRequests.put(event.name, Map.entry(request.term(), new Request(event, advertised)));
+        Request current = new Request(event, request.term(), advertised);
+        Request previous = lastRequestByCandidate.put(event.name, current);
         if (previous != null) {
-            compareVoteRequests(previous.getValue(), previous.getKey() == request.term(), event, request);
+            compareVoteRequests(previous, current);
         }
         Position own = lastPosition(event.log);
         if (history.knowsLogs && !event.crashes() && !own.isAtLeast(advertised)) {
@@ -97,17 +101,18 @@ final class ElectionAnalyzer {
     }
 
     /** Compares two vote requests from one server. This works even if its log is unknown. */
-    private void compareVoteRequests(Request first, boolean isSameTerm, Event event, ReportedMessage request) {
-        Position advertised = new Position(request.logTerm(), request.logIndex());
-        LongPredicate endangers = ifElected(event.name, request.term());
-        if (isSameTerm
+    private void compareVoteRequests(Request first, Request second) {
+        Event event = second.event;
+        Position advertised = second.last;
+        LongPredicate endangers = ifElected(event.name, second.term);
+        if (first.term == second.term
                 && !advertised.isAtLeast(first.last)
                 && eventsBetween(first.event, event).stream().anyMatch(Event::restarts)) {
             suspects.add(
                     MistakeKind.REQUEST,
                     new SuspectStep(
                             first.event,
-                            "requests votes in term " + request.term() + " with " + first.last.asLog()
+                            "requests votes in term " + second.term + " with " + first.last.asLog()
                                     + ", before persisting it. After a crash, in step " + event.step()
                                     + ", it campaigns in the same term with " + advertised.asLog(),
                             "A candidate persists its term, vote and log before it sends RequestVote (figure 2).",
@@ -132,9 +137,9 @@ final class ElectionAnalyzer {
     /** Whether the votes seen so far show that no candidate has won this term. */
     private boolean hadNoLeader(long term) {
         return !history.hasMembershipChanges
-                && !granted.isEmpty()
+                && !supportersByCandidate.isEmpty()
                 && history.servers > 1
-                && granted.entrySet().stream()
+                && supportersByCandidate.entrySet().stream()
                         .noneMatch(entry -> entry.getKey().term == term
                                 && 2 * (entry.getValue().size() + 1) > history.servers)
                 && leaders.stream().noneMatch(leader -> leader.term == term);
@@ -144,7 +149,8 @@ final class ElectionAnalyzer {
         ReportedMessage request = event.requestOf(response);
         long term = request == null ? response.term() : request.term();
         checkSingleVote(event, term, response.to());
-        granted.computeIfAbsent(new ServerTerm(response.to(), term), first -> new HashSet<>())
+        supportersByCandidate
+                .computeIfAbsent(new ServerTerm(response.to(), term), first -> new HashSet<>())
                 .add(event.name);
         Position own = lastPosition(event.logBefore);
         // A vote granted after the election, as for a duplicate request, did not affect it.
@@ -174,14 +180,18 @@ final class ElectionAnalyzer {
     }
 
     private void checkSingleVote(Event event, long term, String candidate) {
-        Vote first = votes.putIfAbsent(new ServerTerm(event.name, term), new Vote(event, candidate));
+        Vote first = firstVoteByVoter.putIfAbsent(new ServerTerm(event.name, term), new Vote(event, candidate));
         if (first == null || first.candidate.equals(candidate)) {
             return;
         }
         // A double vote loses data only if both candidates win.
         LongPredicate endangers = ifElected(first.candidate, term).and(ifElected(candidate, term));
-        Consumer<SuspectStep> addVoteMistake = mistake -> suspects.add(
-                MistakeKind.VOTE, new SuspectStep(mistake.event(), mistake.text(), mistake.rule(), endangers));
+        SuspectStep mistake = explainDoubleVote(first, event, term, candidate);
+        suspects.add(MistakeKind.VOTE, new SuspectStep(mistake.event(), mistake.text(), mistake.rule(), endangers));
+    }
+
+    /** Blames the event in which the server lost its term or its first vote, or else the second vote itself. */
+    private SuspectStep explainDoubleVote(Vote first, Event event, long term, String candidate) {
         String vote = "vote for " + first.candidate + " in term " + term;
         String again = ". In step " + event.step() + ", it votes for " + candidate + " in that term";
         Event regression = findTermRegression(first.event, term);
@@ -191,31 +201,30 @@ final class ElectionAnalyzer {
                 .findFirst()
                 .orElse(null);
         if (regression != null && (voteLoss == null || regression.step() <= voteLoss.step())) {
-            addVoteMistake.accept(termRegression(regression, first.event, term, again));
+            return termRegression(regression, first.event, term, again);
         } else if (voteLoss == null) {
             String since =
                     eventsBetween(first.event, event).stream().anyMatch(Event::restarts) && event.after.vote() == null
                             ? ", and has restarted since"
                             : "";
-            addVoteMistake.accept(new SuspectStep(
+            return new SuspectStep(
                     event,
                     "votes for " + candidate + ", although it cast its " + vote + " in step " + first.event.step()
                             + since,
-                    ONE_VOTE_RULE));
+                    ONE_VOTE_RULE);
         } else if (voteLoss.equals(first.event)) {
-            addVoteMistake.accept(new SuspectStep(
-                    voteLoss, "does not record its " + vote + again, ONE_VOTE_RULE + " So it must record each vote."));
+            return new SuspectStep(
+                    voteLoss, "does not record its " + vote + again, ONE_VOTE_RULE + " So it must record each vote.");
         } else if (voteLoss.restarts()) {
-            addVoteMistake.accept(new SuspectStep(
+            return new SuspectStep(
                     voteLoss,
                     "restarts without its " + vote + ", which it cast in step " + first.event.step() + again,
-                    "A server persists its vote before sending it, and restores it on restart (figure 2)."));
-        } else {
-            addVoteMistake.accept(new SuspectStep(
-                    voteLoss,
-                    "forgets its " + vote + voteLoss.describeTrigger() + again,
-                    ONE_VOTE_RULE + " So votedFor is only reset when the term increases, not when the role changes."));
+                    "A server persists its vote before sending it, and restores it on restart (figure 2).");
         }
+        return new SuspectStep(
+                voteLoss,
+                "forgets its " + vote + voteLoss.describeTrigger() + again,
+                ONE_VOTE_RULE + " So votedFor is only reset when the term increases, not when the role changes.");
     }
 
     /** A server's events from {@code first}, inclusive, to {@code end}, exclusive. */
@@ -253,9 +262,9 @@ final class ElectionAnalyzer {
 
     /** A server must not act on a request with a stale term. */
     private void checkStaleRequest(Event event, ReportedMessage request) {
-        Map.Entry<Event, Long> highest = highestSent.get(event.node);
+        SentTerm highest = highestSentByNode.get(event.node);
         long highestTerm =
-                Math.max(event.before.isReported() ? event.before.term() : 0, highest == null ? 0 : highest.getValue());
+                Math.max(event.before.isReported() ? event.before.term() : 0, highest == null ? 0 : highest.term);
         boolean acts = request.isFromLeader() ? event.changesLog() && !event.crashes() : event.accepts();
         if (request.term() >= highestTerm || !acts) {
             return;
@@ -263,11 +272,10 @@ final class ElectionAnalyzer {
         String what = request.isFromLeader()
                 ? "accepts " + Event.nameOf(request)
                 : "grants " + request.from() + "'s RequestVote";
-        Event regression = highest == null ? null : findTermRegression(highest.getKey(), highest.getValue());
+        Event regression = highest == null ? null : findTermRegression(highest.event, highest.term);
         if (highest != null && regression != null && event.before.term() < highestTerm) {
             String consequence = ". In step " + event.step() + ", it " + what + " of term " + request.term();
-            suspects.add(
-                    MistakeKind.LOG, termRegression(regression, highest.getKey(), highest.getValue(), consequence));
+            suspects.add(MistakeKind.LOG, termRegression(regression, highest.event, highest.term, consequence));
         } else {
             suspects.add(
                     MistakeKind.LOG,
@@ -294,34 +302,15 @@ final class ElectionAnalyzer {
                                         + " becoming leader (5.2).")));
     }
 
+    /** Checks the first event in which a server acts as leader of a term: it must have won that term's election. */
     private void checkElection(Event event, long term) {
-        Set<String> voters = new TreeSet<>(Set.of(event.name));
-        List<String> uncounted = new ArrayList<>();
-        Vote ownVote = votes.get(new ServerTerm(event.name, term));
-        boolean hasCampaigned = ownVote != null && ownVote.candidate.equals(event.name);
-        for (Event earlier : history.eventsOf(event.node)) {
-            NetworkMessage received = earlier.source.received;
-            ReportedMessage response = received == null ? null : received.description;
-            boolean isInElection = ownVote == null ? votes.isEmpty() : earlier.step() > ownVote.event.step();
-            if (received != null && response == null && isInElection) {
-                return; // an undescribed message may be a vote
-            } else if (response == null || response.kind() != TraceMessage.REQUEST_VOTE_RESPONSE) {
-                continue;
-            }
-            Event voter = history.senderFor(earlier);
-            ReportedMessage request = voter == null ? null : voter.requestOf(response);
-            long voteTerm = request == null ? response.term() : request.term();
-            boolean isCounted = response.accepts() && voteTerm == term && voters.add(response.from());
-            if (!isCounted && (earlier.equals(event) || (response.accepts() && voteTerm == term))) {
-                String what = response.accepts() ? "vote" : "rejection";
-                uncounted.add(response.from() + "'s " + what
-                        + (voteTerm == term ? response.accepts() ? " again" : "" : " of term " + voteTerm) + " in step "
-                        + earlier.step());
-            } else if (!isCounted && response.accepts() && ownVote != null && earlier.step() > ownVote.event.step()) {
-                uncounted.add(response.from() + "'s vote of term " + voteTerm + " in step " + earlier.step());
-            }
+        Vote ownVote = firstVoteByVoter.get(new ServerTerm(event.name, term));
+        if (history.eventsOf(event.node).stream().anyMatch(earlier -> mayHideVote(earlier, ownVote))) {
+            return;
         }
-        if (EventIndex.isQuorum(event, voters)) {
+        boolean hasCampaigned = ownVote != null && ownVote.candidate.equals(event.name);
+        Tally tally = countVotes(event, term, ownVote);
+        if (EventIndex.isQuorum(event, tally.supporters)) {
             if (!hasCampaigned) {
                 checkSoleVoter(event, term);
             }
@@ -338,6 +327,7 @@ final class ElectionAnalyzer {
                                     + " sees a higher term steps down and stops sending entries (5.1, 5.2)."));
             return;
         }
+        List<String> uncounted = tally.uncounted;
         String uncountedNote = uncounted.isEmpty()
                 ? ""
                 : ". It also received "
@@ -346,9 +336,39 @@ final class ElectionAnalyzer {
                 MistakeKind.ELECTION,
                 new SuspectStep(
                         event,
-                        "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
-                                + history.describeCluster(event) + EventIndex.nonVoterNote(event) + uncountedNote,
+                        "becomes leader of term " + term + " with only the votes of "
+                                + String.join(", ", tally.supporters) + history.describeCluster(event)
+                                + EventIndex.nonVoterNote(event) + uncountedNote,
                         "A candidate needs votes from a majority of voters. Each voter counts once, and"
                                 + " only for a vote granted in the current term (5.2)."));
+    }
+
+    /** Whether an event received an undescribed message during the election, which may have been a vote. */
+    private boolean mayHideVote(Event event, @Nullable Vote ownVote) {
+        boolean isInElection = ownVote == null ? firstVoteByVoter.isEmpty() : event.step() > ownVote.event.step();
+        NetworkMessage received = event.source.received;
+        return isInElection && received != null && received.description == null;
+    }
+
+    private Tally countVotes(Event election, long term, @Nullable Vote ownVote) {
+        Set<String> supporters = new TreeSet<>(Set.of(election.name));
+        List<String> uncounted = new ArrayList<>();
+        for (Event event : history.eventsOf(election.node)) {
+            ReportedMessage response = event.received(TraceMessage.REQUEST_VOTE_RESPONSE);
+            if (response == null) {
+                continue;
+            }
+            long voteTerm = history.requestTerm(event, response);
+            String what = response.from() + "'s " + (response.accepts() ? "vote" : "rejection");
+            boolean followsOwnVote = ownVote != null && event.step() > ownVote.event.step();
+            if (response.accepts() && voteTerm == term) {
+                if (!supporters.add(response.from())) {
+                    uncounted.add(what + " again in step " + event.step());
+                }
+            } else if (event.equals(election) || (response.accepts() && followsOwnVote)) {
+                uncounted.add(what + (voteTerm == term ? "" : " of term " + voteTerm) + " in step " + event.step());
+            }
+        }
+        return new Tally(supporters, uncounted);
     }
 }

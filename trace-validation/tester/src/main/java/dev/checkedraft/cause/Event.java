@@ -98,6 +98,14 @@ final class Event {
         return handled != null && handled.isFromLeader() ? handled : null;
     }
 
+    /** The received message if it is described and of this kind, even if queued ones were handled too; else null. */
+    @Nullable
+    ReportedMessage received(TraceMessage kind) {
+        NetworkMessage received = source.received;
+        ReportedMessage description = received == null ? null : received.description;
+        return description != null && description.kind() == kind ? description : null;
+    }
+
     /** The request that a response sent in this event answers; null if unknown. */
     @Nullable
     ReportedMessage requestOf(ReportedMessage response) {

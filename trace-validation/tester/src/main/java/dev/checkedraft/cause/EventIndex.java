@@ -4,6 +4,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.RunHistory.NodeEvent;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,9 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** The history that the analyzers query: the events so far, indexed by server, sent message and term. */
 final class EventIndex {
     final int servers;
-
     final boolean hasMembershipChanges;
-
     final Voters initialVoters;
 
     /** Whether the servers' logs are known. An adapter need not describe its log writes. */
@@ -93,6 +92,13 @@ final class EventIndex {
     Event senderFor(Event event) {
         NetworkMessage message = event.source.received;
         return message == null ? null : senders.get(message);
+    }
+
+    /** The term of the request behind the response that this event received; the response's own term if unknown. */
+    long requestTerm(Event event, ReportedMessage response) {
+        Event responder = senderFor(event);
+        ReportedMessage request = responder == null ? null : responder.requestOf(response);
+        return request == null ? response.term() : request.term();
     }
 
     /** The last event of a term's leader; null if the term has none. */

@@ -91,6 +91,7 @@ final class LogAnalyzer {
         }
     }
 
+    /** Reports the first part of a request that contradicts the sender's log: its log position, or else an entry. */
     private void checkSend(Event event, ReportedMessage request) {
         long index = request.isSnapshot() ? request.lastIndex() : request.logIndex();
         long term = request.isSnapshot() ? request.lastTerm() : request.logTerm();
@@ -203,7 +204,7 @@ final class LogAnalyzer {
                     && event.fromLeader() == null
                     && event.after.isReported()
                     && event.ledTerm() == 0
-                    && history.last(leader.node, earlier -> hasEntryOf(earlier.log, entryIndex, log)) == null) {
+                    && history.last(leader.node, earlier -> mayShareEntry(earlier.log, log, entryIndex)) == null) {
                 addMistake(new SuspectStep(
                         event,
                         "appends " + log.describe(index) + " of its own" + event.describeTrigger() + ", although "
@@ -215,7 +216,7 @@ final class LogAnalyzer {
         }
     }
 
-    private static boolean hasEntryOf(ObservedLog log, long index, ObservedLog other) {
+    private static boolean mayShareEntry(ObservedLog log, ObservedLog other, long index) {
         return index <= log.snapshotEnd() || (log.knows(index) && hasEntry(log, index, other.entryAt(index)));
     }
 
@@ -233,6 +234,7 @@ final class LogAnalyzer {
         if (violated.isEmpty() || first > before.lastIndex()) {
             return;
         }
+        // From now on, the violated obligations cover only the entries that remain.
         all.removeAll(violated);
         violated.forEach(obligation -> addObligation(
                 new Obligation(firstRemoved - 1, obligation.since, obligation.verb, obligation.needsDisk)));

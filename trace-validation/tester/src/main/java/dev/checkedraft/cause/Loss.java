@@ -17,35 +17,32 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param step the step in which that server applied it
  */
 public record Loss(Applied value, int node, int step) {
-    public long index() {
-        return value.index();
-    }
-
-    /** Finds the value that is lost in a step; null if the applied values show none. */
+    /** Finds the value that is lost in a step: one that it replaces, or else the last that it omits; null if none. */
     public static @Nullable Loss find(RunHistory history, int step) {
         NavigableMap<Long, Loss> firstApplied = new TreeMap<>();
-        Map<Integer, Long> lastIndexes = new HashMap<>();
-        Loss skipped = null;
+        Map<Integer, Long> lastIndexByNode = new HashMap<>();
+        Loss lastOmitted = null;
         for (NodeEvent nodeEvent : history.upTo(step)) {
             if (nodeEvent.decision instanceof Decision.Restart) {
-                lastIndexes.remove(nodeEvent.node);
+                lastIndexByNode.remove(nodeEvent.node);
             }
             for (Applied value : nodeEvent.applied) {
                 Loss current = new Loss(value, nodeEvent.node, nodeEvent.step());
                 Loss first = firstApplied.putIfAbsent(value.index(), current);
-                long before = Math.min(lastIndexes.getOrDefault(nodeEvent.node, 0L), value.index());
-                lastIndexes.put(nodeEvent.node, value.index());
+                long previous = Math.min(lastIndexByNode.getOrDefault(nodeEvent.node, 0L), value.index());
+                lastIndexByNode.put(nodeEvent.node, value.index());
                 if (nodeEvent.step() < step) {
                     continue;
                 } else if (first != null && !first.value.value().equals(value.value())) {
                     return first.value.isSkipped() ? current : first;
                 }
-                for (Loss missed :
-                        firstApplied.subMap(before, false, value.index(), false).values()) {
-                    skipped = missed.value.value().isEmpty() ? skipped : missed;
+                for (Loss omitted : firstApplied
+                        .subMap(previous, false, value.index(), false)
+                        .values()) {
+                    lastOmitted = omitted.value.value().isEmpty() ? lastOmitted : omitted;
                 }
             }
         }
-        return skipped;
+        return lastOmitted;
     }
 }

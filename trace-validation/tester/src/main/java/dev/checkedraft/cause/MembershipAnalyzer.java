@@ -65,16 +65,17 @@ final class MembershipAnalyzer {
                 + prior.step()
                 + " under configuration " + commitVoters + describeLogged(prior.logBefore, commitVoters);
         String consequence = ". In step " + event.step() + ", " + event.name + " " + text;
-        SuspectStep first =
-                new SuspectStep(event, text + history.recentLogChange(event), OVERLAP_RULE, 1, prior.commit);
+        SuspectStep earliest = new SuspectStep(event, text + history.recentLogChange(event), OVERLAP_RULE);
         for (Event start : List.of(event, prior)) {
             // Trace each configuration back through the leaders that appended it and its predecessors.
             for (Event origin = start; origin != null; origin = appendEvent(origin)) {
-                first = earlier(first, configurationWithoutEntry(origin, consequence, prior.commit));
-                first = earlier(first, prematureChange(origin, consequence, prior.commit));
+                earliest = earlier(earliest, configurationWithoutEntry(origin, consequence));
+                earliest = earlier(earliest, prematureChange(origin, consequence));
             }
         }
-        suspects.add(MistakeKind.ELECTION, first);
+        suspects.add(
+                MistakeKind.ELECTION,
+                new SuspectStep(earliest.event(), earliest.text(), earliest.rule(), 1, prior.commit));
     }
 
     private static SuspectStep earlier(SuspectStep one, @Nullable SuspectStep other) {
@@ -91,7 +92,7 @@ final class MembershipAnalyzer {
     }
 
     /** Finds the event since which a server has used a configuration that is not in its log. */
-    private @Nullable SuspectStep configurationWithoutEntry(Event event, String consequence, long lastIndexAtRisk) {
+    private @Nullable SuspectStep configurationWithoutEntry(Event event, String consequence) {
         Voters ownVoters = event.before.voters();
         Event lastConsistent = history.last(
                 event.node,
@@ -118,9 +119,7 @@ final class MembershipAnalyzer {
                     "still uses configuration " + ownVoters + ", although it loses that configuration's entry at index "
                             + entryIndex + (first.crashes() ? " in a crash" : first.describeTrigger()) + snapshot
                             + consequence,
-                    LATEST_CONFIGURATION_RULE,
-                    1,
-                    lastIndexAtRisk);
+                    LATEST_CONFIGURATION_RULE);
         }
         // A snapshot may cover the configuration's entry.
         return appendEvent(first) != null
@@ -129,13 +128,11 @@ final class MembershipAnalyzer {
                         first,
                         "adopts configuration " + ownVoters + first.describeTrigger()
                                 + ", although no leader has appended it" + consequence,
-                        LATEST_CONFIGURATION_RULE,
-                        1,
-                        lastIndexAtRisk);
+                        LATEST_CONFIGURATION_RULE);
     }
 
     /** Finds a membership change that a leader appended while another could still take effect. */
-    private @Nullable SuspectStep prematureChange(Event change, String consequence, long lastIndexAtRisk) {
+    private @Nullable SuspectStep prematureChange(Event change, String consequence) {
         if (!changes.contains(change)) {
             return null;
         }
@@ -156,18 +153,16 @@ final class MembershipAnalyzer {
         return new SuspectStep(
                 change,
                 "appends " + change.log.describe(change.log.lastIndex()) + ", " + why + consequence,
-                OVERLAP_RULE,
-                1,
-                lastIndexAtRisk);
+                OVERLAP_RULE);
     }
 
     /** Describes the log's latest configuration, relative to the one in use. */
     private static String describeLogged(ObservedLog log, Voters used) {
         long index = log.lastConfigurationIndex();
-        return index == 0
-                ? ""
-                : Objects.equals(used, log.votersAt(index))
-                        ? " of index " + index
-                        : " (its log has " + log.describe(index) + ")";
+        if (index == 0) {
+            return "";
+        }
+        boolean isUsed = Objects.equals(used, log.votersAt(index));
+        return isUsed ? " of index " + index : " (its log has " + log.describe(index) + ")";
     }
 }

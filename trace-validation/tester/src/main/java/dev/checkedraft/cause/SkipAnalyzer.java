@@ -4,7 +4,7 @@ import dev.checkedraft.drive.RunHistory.Applied;
 import dev.checkedraft.trace.ReportedMessage;
 
 /** Explains why a state machine skipped an index. It works even if messages and log writes are opaque. */
-final class SkipAnalyzer {
+record SkipAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
     static final String APPLY_RULE =
             "A server applies committed entries in order, starting after the snapshot that its state machine"
                     + " loaded (5.3, 7).";
@@ -12,14 +12,6 @@ final class SkipAnalyzer {
     private static final String SNAPSHOT_RULE =
             "A server persists a snapshot before discarding the entries it covers, or does both"
                     + " atomically. Later writes must preserve the snapshot (7).";
-
-    private final EventIndex history;
-    private final SuspectStep.Sink suspects;
-
-    SkipAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
-        this.history = history;
-        this.suspects = suspects;
-    }
 
     void analyze(Event event) {
         event.source.applied.stream()

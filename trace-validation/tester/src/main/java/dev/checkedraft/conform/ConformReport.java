@@ -248,16 +248,13 @@ public record ConformReport(
     }
 
     ConformReport withDetails(List<String> more) {
-        List<String> all = new ArrayList<>(details);
-        all.addAll(more);
-        return with(all, findings, listing, eventSteps);
+        return with(more, findings);
     }
 
-    ConformReport with(
-            List<String> newDetails,
-            List<Finding> newFindings,
-            List<StepRecord.Line> newListing,
-            List<Integer> newEventSteps) {
+    /** Returns a copy with details appended, and the findings replaced. */
+    ConformReport with(List<String> moreDetails, List<Finding> newFindings) {
+        List<String> newDetails = new ArrayList<>(details);
+        newDetails.addAll(moreDetails);
         return new ConformReport(
                 verdict,
                 run,
@@ -272,8 +269,8 @@ public record ConformReport(
                 header,
                 kind,
                 newFindings,
-                newListing,
-                newEventSteps);
+                listing,
+                eventSteps);
     }
 
     /** The full report, line by line: verdict, reason and schedule, then the same for the other findings. */
@@ -305,32 +302,38 @@ public record ConformReport(
     private static final int MAX_REPETITIONS = 3;
 
     private static void addNumberedSteps(List<String> lines, List<StepRecord.Line> steps) {
-        for (int k = 0; k < steps.size(); k++) {
-            int idleEnd = k;
+        int next = 0;
+        while (next < steps.size()) {
+            int idleEnd = next;
             while (idleEnd < steps.size() && steps.get(idleEnd).isIdle()) {
                 idleEnd++;
             }
-            boolean isFolded = idleEnd - k > MAX_IDLE_TICKS;
-            String step = isFolded
+            boolean foldsTicks = idleEnd - next > MAX_IDLE_TICKS;
+            String step = foldsTicks
                     ? "clocks tick without effect, up to step " + idleEnd
-                    : steps.get(k).text();
-            lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, step));
-            k = isFolded ? idleEnd - 1 : k;
-            for (int cycleLength = 1; cycleLength <= Math.min(k + 1, MAX_CYCLE_LENGTH) && !isFolded; cycleLength++) {
-                int times = countRepetitions(steps, k + 1, cycleLength);
-                isFolded = times > MAX_REPETITIONS;
-                if (isFolded) {
-                    lines.add(String.format(
-                            Locale.ROOT,
-                            "%4d  the sequence from step %d repeats %d more times, up to step %d",
-                            k + 2,
-                            k + 2 - cycleLength,
-                            times,
-                            k + 1 + times * cycleLength));
-                    k += times * cycleLength;
-                }
+                    : steps.get(next).text();
+            lines.add(String.format(Locale.ROOT, "%4d  %s", next + 1, step));
+            next = foldsTicks ? idleEnd : foldCycle(lines, steps, next + 1);
+        }
+    }
+
+    /** Adds one line for the steps at {@code from} if they repeat a cycle. Returns the next position to print. */
+    private static int foldCycle(List<String> lines, List<StepRecord.Line> steps, int from) {
+        for (int length = 1; length <= Math.min(from, MAX_CYCLE_LENGTH); length++) {
+            int times = countRepetitions(steps, from, length);
+            if (times > MAX_REPETITIONS) {
+                int end = from + times * length;
+                lines.add(String.format(
+                        Locale.ROOT,
+                        "%4d  the sequence from step %d repeats %d more times, up to step %d",
+                        from + 1,
+                        from + 1 - length,
+                        times,
+                        end));
+                return end;
             }
         }
+        return from;
     }
 
     /** How often the {@code length} steps before {@code from} repeat after it. */

@@ -34,9 +34,8 @@ final class Diagnosis {
         RunResult run = failed.result();
         boolean isStaleRead = failure.name().equals(RunMonitor.STALE_READ);
         boolean losesValue = failure.grade() == Grade.LOSES_DATA && !isStaleRead;
-        Loss lost = losesValue ? Loss.find(run.history(), failure.step()) : null;
-        Cause root = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure, lost) : null;
-        loss = lost;
+        loss = losesValue ? Loss.find(run.history(), failure.step()) : null;
+        Cause root = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure, loss) : null;
         cause = root;
         if (failure.grade() == Grade.DEVIATES) {
             return;

@@ -122,13 +122,7 @@ final class FailureLog {
                 .orElse(null);
     }
 
-    /** Whether no finding so far fails the test. */
-    synchronized boolean passes() {
-        return findings().stream().noneMatch(failed -> acceptance.fails(failed.failure));
-    }
-
     private boolean endsTest(Failure failure) {
-
         boolean isProcessUnusable = failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED;
         // An accepted finding must not end the test, or the test would pass without executing its remaining runs.
         return acceptance.fails(failure) && !isUndecidedRun(failure) && (isProcessUnusable || options.known() == null);

@@ -32,7 +32,6 @@ final class Investigation {
     private static final String SEARCH_MESSAGE = "searching for a schedule in which this loses data";
 
     private final List<FailedRun> finished = new CopyOnWriteArrayList<>();
-
     private final List<FailedRun> searchResults = new CopyOnWriteArrayList<>();
 
     private final TestCluster cluster;
@@ -61,7 +60,7 @@ final class Investigation {
             return investigateAll(unshrunk, headline);
         }
         FailedRun worst = unshrunk.get(0);
-        List<FailedRun> shown = new ArrayList<>(unshrunk);
+        List<FailedRun> selected = new ArrayList<>(unshrunk);
         boolean showsAllFindings = options.failOn() != Grade.DEVIATES;
         if (!showsAllFindings) {
             // All findings are from one run. The earliest has the shortest schedule, and best locates the bug.
@@ -70,13 +69,14 @@ final class Investigation {
                             .thenComparingInt(failed -> failed.failure().step())
                             .thenComparing(FailedRun::failure, Failure.WORST_FIRST.reversed()))
                     .orElse(worst);
-            shown.removeIf(failed -> !failed.equals(worst) && !failed.equals(earliest));
+            selected.removeIf(failed -> !failed.equals(worst) && !failed.equals(earliest));
         }
         // Search before shrinking, so that an interrupted test can still report the worst finding.
-        List<FailedRun> all = withSearch(shown, unshrunk);
+        List<FailedRun> all = withSearch(selected, unshrunk);
+        // By default, the report has at most two findings: the worst and the earliest.
         List<FailedRun> kept = showsAllFindings || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
         // A search result has already been shrunk.
-        boolean searchSucceeded = all.size() > shown.size();
+        boolean searchSucceeded = all.size() > selected.size();
         finished.add(
                 searchSucceeded ? kept.get(0) : preferShorterScenario(shrink(kept.get(0), budget), showsAllFindings));
         FailedRun reported = finished.get(0);
@@ -109,7 +109,7 @@ final class Investigation {
         long lossCount = all.stream()
                 .filter(failed -> failed.failure().isAtLeast(Grade.LOSES_DATA))
                 .count();
-        long severeCount = Math.max(1, lossCount);
+        long severeCount = Math.max(1, lossCount); // without a loss, the worst finding gets that budget
         Set<String> bugKeys = new HashSet<>();
         for (int k = 0; k < all.size(); k++) {
             FailedRun shortest = shrink(all.get(k), budget / (k < severeCount ? severeCount : all.size()));
@@ -164,7 +164,7 @@ final class Investigation {
         return Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP);
     }
 
-    /** Returns the findings, preceded by a worse one if the search finds any. It also extends {@code unshrunk}. */
+    /** Returns the findings, preceded by a worse one if a search from the runs of either list finds any. */
     private List<FailedRun> withSearch(List<FailedRun> findings, List<FailedRun> unshrunk) throws InterruptedException {
         FailedRun worst = findings.get(0);
         Grade grade = worst.failure().grade();

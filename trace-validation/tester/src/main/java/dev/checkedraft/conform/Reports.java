@@ -23,7 +23,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Builds the {@link ConformReport} from a test's findings, with their root causes and any adapter warnings. */
 record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
-
     /**
      * Builds a test's report.
      *
@@ -109,10 +108,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         }
         RunSummary summary =
                 totals.summary(!reported.isEmpty(), notes.on(Occasion.ALWAYS).isEmpty());
-        ConformReport report = verdict.apply(summary);
-        List<String> details = new ArrayList<>(report.details());
-        details.addAll(notes.on(Occasion.ALWAYS));
-        return report.with(details, reported, report.listing(), report.eventSteps());
+        return verdict.apply(summary).with(notes.on(Occasion.ALWAYS), reported);
     }
 
     /** The report of a test that could not run. */
@@ -128,6 +124,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 totals.totals());
     }
 
+    /** The report for the finding that fails the test. An adapter warning may take over its headline. */
     private ConformReport failureReport(Diagnosis diagnosis, @Nullable AdapterWarning warning, RunSummary summary) {
         FailedRun failed = diagnosis.failed;
         Failure failure = failed.failure();
@@ -143,60 +140,51 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
             default -> "does not conform: ";
         };
         String headline = headline(failed);
-        List<String> details = new ArrayList<>();
+        List<String> details = details(diagnosis);
         // An adapter's own note on a failed smoke test replaces the generic advice to check the adapter.
         List<String> smokeTestNotes = notes.on(Occasion.BASICS);
-        boolean lossOutranksWarning = diagnosis.explainsLoss() && warning != null && !warning.concernsDisk();
-        if (warning != null && failure.grade() == null) {
+        if (warning == null) {
+            if (failure.grade() == Grade.UNSAFE && smokeTestNotes.isEmpty() && traceHeader(result) != null) {
+                details.add("This grade relies on the adapter's descriptions of messages and writes.");
+            }
+        } else if (failure.grade() == null) {
             headline = (smokeTestNotes.isEmpty() ? AdapterWarning.TITLE : "") + headline;
-            details.addAll(
-                    warning.advice().isEmpty()
-                            ? List.of()
-                            : List.of("likely: " + warning.fact() + ". " + warning.advice()));
-        } else if (warning != null && smokeTestNotes.isEmpty() && !lossOutranksWarning) {
-            details.add(warning.advice());
-            details.add("If the adapter is right, this is a finding: " + headline);
-            headline = AdapterWarning.TITLE + warning.fact();
-        }
-        details.addAll(details(diagnosis));
-        if (warning != null && failure.grade() != null) {
+            if (!warning.advice().isEmpty()) {
+                details.add(0, "likely: " + warning.fact() + ". " + warning.advice());
+            }
+        } else if (!smokeTestNotes.isEmpty()) {
             smokeTestNotes.forEach(advice -> details.add("basics: " + warning.fact() + ". " + advice));
-            details.addAll(smokeTestNotes.isEmpty() && lossOutranksWarning ? List.of(warning.line()) : List.of());
-        } else if (failure.grade() == Grade.UNSAFE && smokeTestNotes.isEmpty() && traceHeader(result) != null) {
-            details.add("This grade relies on the adapter's descriptions of messages and writes.");
+        } else if (diagnosis.explainsLoss() && !warning.concernsDisk()) {
+            details.add(warning.line()); // a data loss with a root cause keeps the headline
+        } else {
+            details.addAll(0, List.of(warning.advice(), "If the adapter is right, this is a finding: " + headline));
+            headline = AdapterWarning.TITLE + warning.fact();
         }
         if (failure.grade() != null && traceHeader(result) != null) {
             details.addAll(result.counts().checked.lines());
         }
         details.addAll(summary.skippedChecks());
-        return withSteps(
-                new ConformReport(
-                        verdict,
-                        failed.run(),
-                        prefix + headline,
-                        details,
-                        result.stepTexts(),
-                        result.checker().events(),
-                        schedule(result),
-                        result.conversations(),
-                        result.context().activeNode(),
-                        totals.totals(),
-                        traceHeader(result),
-                        failure.kind()),
-                result);
-    }
-
-    private static ConformReport withSteps(ConformReport report, RunResult result) {
-        return report.with(
-                report.details(),
-                report.findings(),
+        return new ConformReport(
+                verdict,
+                failed.run(),
+                prefix + headline,
+                details,
+                result.stepTexts(),
+                result.checker().events(),
+                schedule(result),
+                result.conversations(),
+                result.context().activeNode(),
+                totals.totals(),
+                traceHeader(result),
+                failure.kind(),
+                List.of(),
                 result.lines(),
                 result.checker().eventSteps());
     }
 
     /** The report of a replay in which nothing fails the test. */
     ConformReport replayed(Schedule schedule, RunResult result, List<String> remarks, RunSummary summary) {
-        ConformReport report = new ConformReport(
+        return new ConformReport(
                 Verdict.CONFORMS,
                 0,
                 summary.conforms() + " in this schedule of " + result.steps().size() + " steps",
@@ -209,8 +197,11 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 result.conversations(),
                 result.context().activeNode(),
                 totals.totals(),
-                traceHeader(result));
-        return withSteps(report, result);
+                traceHeader(result),
+                /* kind= */ null,
+                List.of(),
+                result.lines(),
+                result.checker().eventSteps());
     }
 
     private Finding describe(Diagnosis diagnosis, Grade grade, Place place) {

@@ -36,7 +36,6 @@ record RunSummary(
         Evidence evidence,
         Map<String, Integer> optionRuns,
         long elections,
-
         boolean hasFindings,
         boolean advises) {
     /** The report names branches that were never taken if there are at most this many. */
@@ -50,7 +49,6 @@ record RunSummary(
         return hasFindings ? "conforms apart from accepted findings" : "conforms";
     }
 
-    /** The report of a test that was stopped early. */
     ConformReport stopped() {
         return report(
                 ConformReport.Verdict.UNDECIDED,
@@ -77,7 +75,6 @@ record RunSummary(
     /** The report of a test in which nothing failed. */
     ConformReport passed() {
         String missing = String.join(", no ", neverOccurred());
-
         return missing.isEmpty()
                 ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + scope())
                 : report(

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 
 /** Accumulates the step, fault and coverage counts of all runs of a test. Thread-safe. */
 final class RunTotals {
-
     private final ConformOptions options;
     private final long startNanos = System.nanoTime();
     private final RunCounts counts = new RunCounts();

@@ -20,7 +20,6 @@ final class Shrinker {
     /** Idle ticks are split into at most this many chunks for removal. */
     private static final int MAX_CHUNKS = 16;
 
-    /** Report notes on the shrinking. */
     final List<String> notes = new ArrayList<>();
 
     private final TestCluster cluster;

@@ -98,7 +98,7 @@ final class TargetedSearch {
         // Many bugs break the same rule, so a deviation identifies the bug best.
         Set<String> names = namesOf(Grade.DEVIATES).isEmpty() ? namesOf(Grade.UNSAFE) : namesOf(Grade.DEVIATES);
         search.restrictTo(names::contains);
-        Set<String> otherBugs = new HashSet<>();
+        Set<String> unrelatedBugKeys = new HashSet<>();
         FailedRun best = null;
         while (cluster.cost() < costLimit && (best == null || !isLoss(best))) {
             FailedRun next = runOnce();
@@ -107,13 +107,15 @@ final class TargetedSearch {
             }
             // A long run may contain the finding by coincidence. After shrinking, only relevant steps remain.
             String bugKey = new Diagnosis(next).bugKey();
-            FailedRun shortest = !otherBugs.contains(bugKey) && followsFrom(withSpecCheck(next), names)
+            FailedRun shortest = !unrelatedBugKeys.contains(bugKey) && followsFrom(withSpecCheck(next), names)
                     ? shrinker.shrink(next)
                     : null;
             if (shortest != null && followsFrom(shortest, names)) {
                 best = shortest;
             } else {
-                otherBugs.addAll(shortest == null ? Set.of() : Set.of(bugKey));
+                if (shortest != null) {
+                    unrelatedBugKeys.add(bugKey); // so that this bug is not shrunk again
+                }
                 unrelated.add(gradeOf(next).label() + ": " + next.failure().name());
             }
         }

@@ -15,11 +15,13 @@ import java.util.List;
  * @param voters the number of initial voters, starting with n1; 0 to disable membership changes
  */
 public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int voters) {
+    static final int MAX_NODES = 5;
+
     /** The maximum number of membership changes in a log. */
     static final int MAX_CHANGES = 1;
 
     public Bounds {
-        if (nodes < 1 || nodes > 5 || maxTerm < 1 || maxLog < 1 || maxRestarts < 0) {
+        if (nodes < 1 || nodes > MAX_NODES || maxTerm < 1 || maxLog < 1 || maxRestarts < 0) {
             throw new IllegalArgumentException(
                     "the bounds must be 1 to 5 nodes, at least 1 term and 1 entry, and at least 0 restarts");
         }

@@ -33,7 +33,6 @@ public final class Explorer {
     /** A step of the cluster: an input of the server with this index. */
     record Step(int node, int input) {}
 
-    /** A violation, and the step that caused it. */
     private record Violation(String what, Step step) {}
 
     private static final int PROGRESS_INTERVAL = 1 << 14;
@@ -165,7 +164,7 @@ public final class Explorer {
             queue.add(next);
             return checked.add(fingerprint(Arrays.copyOf(next, nodes + 2))) ? violatedOnPathTo(seen.size() - 1) : null;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return LocalSteps.checkFailed(e);
+            return LocalSteps.describeCheckError(e);
         }
     }
 
@@ -186,6 +185,7 @@ public final class Explorer {
     /**
      * A server's inputs for one position of the state array. A fact's position gives the messages that change the
      * server's state. The position of the restart count gives the other inputs: timeouts, proposals and restarts.
+     * This also notifies the listener, and counts the messages that leave the state unchanged as transitions.
      */
     private int[] inputsAt(int[] state, int node, int position) {
         if (position > nodes + 1) {
@@ -260,7 +260,7 @@ public final class Explorer {
             incomingSteps = Arrays.copyOf(incomingSteps, 2 * incomingSteps.length);
         }
         parents[number] = explored;
-        incomingSteps[number] = (long) node << 32 | input;
+        incomingSteps[number] = ((long) node << 32) | input;
     }
 
     /** The steps from the initial state to a state. */

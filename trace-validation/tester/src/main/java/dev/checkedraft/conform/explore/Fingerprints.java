@@ -36,7 +36,7 @@ final class Fingerprints {
     }
 
     private int slot(long value) {
-        int slot = (int) (value ^ value >>> 32) & (table.length - 1);
+        int slot = (int) (value ^ (value >>> 32)) & (table.length - 1);
         while (table[slot] != 0 && table[slot] != value) {
             slot = (slot + 1) & (table.length - 1);
         }

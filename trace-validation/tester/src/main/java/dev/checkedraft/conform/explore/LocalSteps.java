@@ -25,24 +25,24 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The memoized transition function of a single server. Its states and inputs are ints. The core is deterministic, so
- * each pair of state and input is executed only once. It is also checked against the spec only once, because a spec
- * action touches only one server's variables and messages.
+ * the result for each pair of state and input is computed once. It holds in every cluster state, because a spec action
+ * touches only one server's variables and messages.
  *
  * <p>Each step is repeated under every {@link Renaming} of the servers and with higher terms, and must have the same
  * result. So the core's symmetry in servers and terms is tested, not assumed. The spec is known to be symmetric, and is
  * consulted only once.
  */
 final class LocalSteps {
-    /** The codes of the inputs that are not messages. The message with ID m has the code {@code FIRST_MESSAGE + m}. */
+    // The input codes: these three, then the membership changes, then the messages.
     static final int START_ELECTION = 0;
-
     static final int PROPOSE = 1;
     static final int RESTART = 2;
 
-    /** Input {@code CHANGE_VOTERS + set} requests a non-empty set of voters, with bit k for the server at index k. */
-    static final int CHANGE_VOTERS = 2;
+    /** A membership change's code is this plus a non-zero mask of the voters, with bit k for the server at index k. */
+    private static final int VOTER_MASK_OFFSET = RESTART;
 
-    static final int FIRST_MESSAGE = CHANGE_VOTERS + (1 << 5);
+    /** A message's code is this plus its ID. The codes below it suffice for the voter masks of the largest cluster. */
+    static final int FIRST_MESSAGE = VOTER_MASK_OFFSET + (1 << Bounds.MAX_NODES);
 
     static final String VALUE = "v";
 
@@ -57,10 +57,13 @@ final class LocalSteps {
      */
     record LocalStep(int next, @Nullable String failure) {}
 
+    private record StateAndInput(int state, int input) {}
+
     /** The outcome of executing the core. If it threw, {@code after} is null and {@code error} says why. */
     private record CoreStep(@Nullable RaftNode after, Ready ready, String error) {}
 
     private static final Ready RESTARTED = new Ready(Action.RESTART, null, null, List.of(), 1, List.of());
+    private static final Ready NO_OUTPUT = new Ready(null, null, null, List.of(), 1, List.of());
 
     private final Bounds bounds;
     private final List<Renaming> renamings;
@@ -71,9 +74,7 @@ final class LocalSteps {
     /** For each state ID, a server in that state for each of the {@link #TERM_SHIFTS}. */
     private final List<List<RaftNode>> nodes = new ArrayList<>();
 
-    /** A cache for {@link #membershipInputs}. */
     private final Map<Integer, int[]> membershipInputsByState = new HashMap<>();
-
     private final PairTable<LocalStep> cache = new PairTable<>();
     private int checkedSteps = 0;
 
@@ -110,11 +111,11 @@ final class LocalSteps {
         return input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE);
     }
 
-    /** The single-voter membership changes that the leader accepts in this state. It may reject any of them. */
+    /** The inputs that add or remove one voter, without those that this leader rejects, which is never an error. */
     int[] membershipInputs(int state) {
         return membershipInputsByState.computeIfAbsent(
                 state,
-                key -> IntStream.range(CHANGE_VOTERS + 1, CHANGE_VOTERS + (1 << bounds.nodes()))
+                key -> IntStream.range(VOTER_MASK_OFFSET + 1, VOTER_MASK_OFFSET + (1 << bounds.nodes()))
                         .filter(input -> isAccepted(nodes.get(key).get(0), input))
                         .toArray());
     }
@@ -132,22 +133,22 @@ final class LocalSteps {
     }
 
     /** The voters that an input requests. */
-    List<String> voters(int input) {
+    private List<String> voters(int input) {
         List<String> servers = bounds.servers();
         return servers.stream()
-                .filter(server -> (input - CHANGE_VOTERS & 1 << servers.indexOf(server)) != 0)
+                .filter(server -> ((input - VOTER_MASK_OFFSET) & (1 << servers.indexOf(server))) != 0)
                 .toList();
     }
 
     private int renameInput(int input, Renaming names) {
-        if (input <= CHANGE_VOTERS) {
+        if (input <= RESTART) {
             return input;
         }
-        int set = 0;
+        int mask = 0;
         for (String voter : voters(input)) {
-            set |= 1 << bounds.servers().indexOf(names.rename(voter));
+            mask |= 1 << bounds.servers().indexOf(names.rename(voter));
         }
-        return CHANGE_VOTERS + set;
+        return VOTER_MASK_OFFSET + mask;
     }
 
     private int internState(List<RaftNode> shifted) {
@@ -159,13 +160,13 @@ final class LocalSteps {
     }
 
     LocalStep step(int state, int input) {
-        return cache.computeIfAbsent(state, input, this::takeWithHangDetection);
+        return cache.computeIfAbsent(state, input, this::computeWithHangDetection);
     }
 
-    private LocalStep takeWithHangDetection(int state, int input) {
+    private LocalStep computeWithHangDetection(int state, int input) {
         HangDetector.begin(() -> describe(states.get(state).id(), input) + " in state " + states.get(state));
         try {
-            return take(state, input);
+            return computeForAllRenamings(state, input);
         } finally {
             HangDetector.end();
         }
@@ -183,40 +184,43 @@ final class LocalSteps {
         };
     }
 
-    /** Takes a step under all renamings. If the results differ, the step is wrong under all of them. */
-    private LocalStep take(int state, int input) {
+    /** Computes and caches a step under all renamings. If the results differ, it is wrong under all of them. */
+    private LocalStep computeForAllRenamings(int state, int input) {
         checkedSteps++;
         NodeState before = states.get(state);
         Message message = message(input);
-        CoreStep coreStep = run(nodes.get(state).get(0), input, message);
-        String failure = checkStep(nodes.get(state).get(0), input, coreStep);
-        Map<List<Integer>, LocalStep> steps = new LinkedHashMap<>();
+        CoreStep coreStep = executeCore(nodes.get(state).get(0), input, message);
+        String failure = findFailure(nodes.get(state).get(0), input, coreStep);
+        Map<StateAndInput, LocalStep> steps = new LinkedHashMap<>();
         for (Renaming names : renamings) {
-            int renamed = states.intern(names.rename(before));
-            int otherInput = message == null ? renameInput(input, names) : input(names.rename(message));
-            if (!steps.containsKey(List.of(renamed, otherInput))) {
-                LocalStep step = repeat(renamed, otherInput, coreStep, names, failure);
+            StateAndInput renamed = new StateAndInput(
+                    states.intern(names.rename(before)),
+                    message == null ? renameInput(input, names) : input(names.rename(message)));
+            if (!steps.containsKey(renamed)) {
+                LocalStep step = computeRenamed(renamed.state, renamed.input, coreStep, names, failure);
                 failure = step.failure();
-                steps.put(List.of(renamed, otherInput), step);
+                steps.put(renamed, step);
             }
         }
         String finalFailure = failure;
         if (finalFailure != null) {
             steps.replaceAll((key, step) -> new LocalStep(-1, finalFailure));
         }
-        steps.forEach((key, step) -> cache.put(key.get(0), key.get(1), step));
+        steps.forEach((key, step) -> cache.put(key.state, key.input, step));
         return steps.values().iterator().next(); // the identity comes first
     }
 
-    /** Repeats a step with other names and terms; its result must differ only in those. */
-    private LocalStep repeat(int state, int input, CoreStep coreStep, Renaming names, @Nullable String failure) {
+    /** Executes a renamed step with each term shift. Only names and terms may differ from the original's result. */
+    private LocalStep computeRenamed(
+            int state, int input, CoreStep original, Renaming names, @Nullable String failure) {
         Message message = message(input);
         List<RaftNode> after = new ArrayList<>();
         for (int k = 0; k < TERM_SHIFTS.length; k++) {
             int shift = TERM_SHIFTS[k];
             Renaming onlyTerms = renamings.get(0).shifted(shift);
-            CoreStep other = run(nodes.get(state).get(k), input, message == null ? null : onlyTerms.rename(message));
-            if (failure == null && !isEquivalent(coreStep, other, names.shifted(shift))) {
+            CoreStep other =
+                    executeCore(nodes.get(state).get(k), input, message == null ? null : onlyTerms.rename(message));
+            if (failure == null && !isEquivalent(original, other, names.shifted(shift))) {
                 String change = shift == 0
                         ? "renamed from " + names.servers() + " to " + names.renamed()
                         : "shifted to terms higher by " + shift;
@@ -228,13 +232,13 @@ final class LocalSteps {
             }
             after.add(next);
         }
-        boolean outOfBounds = failure != null || isOutOfBounds(after.get(0));
-        return new LocalStep(outOfBounds ? -1 : internState(after), failure);
+        boolean hasNext = failure == null && !isOutOfBounds(after.get(0));
+        return new LocalStep(hasNext ? internState(after) : -1, failure);
     }
 
     /** The messages that a server sends in a valid step, and the heartbeats that it can send after it. */
     List<Message> sent(int state, int input) {
-        CoreStep coreStep = run(nodes.get(state).get(0), input, message(input));
+        CoreStep coreStep = executeCore(nodes.get(state).get(0), input, message(input));
         List<Message> sent = new ArrayList<>(coreStep.ready().messages());
         if (coreStep.after() != null) {
             sent.addAll(coreStep.after().sendHeartbeats().messages());
@@ -264,7 +268,7 @@ final class LocalSteps {
         return log.stream().filter(entry -> entry.voters() != null).count();
     }
 
-    private CoreStep run(RaftNode before, int input, @Nullable Message message) {
+    private CoreStep executeCore(RaftNode before, int input, @Nullable Message message) {
         RaftNode after = before.copy();
         try {
             if (message != null) {
@@ -279,38 +283,38 @@ final class LocalSteps {
                 default -> new CoreStep(after, Reconfiguration.changeVoters(after, Voters.of(voters(input))), "");
             };
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return new CoreStep(null, RESTARTED, e.toString());
+            return new CoreStep(null, NO_OUTPUT, e.toString());
         } catch (OutOfMemoryError e) {
             if (HangDetector.tookAllMemory()) {
-                return new CoreStep(null, RESTARTED, e.toString());
+                return new CoreStep(null, NO_OUTPUT, e.toString());
             }
             throw e;
         }
     }
 
     /** Describes what is wrong with a step; null if it is correct, or exceeds the bounds. */
-    private @Nullable String checkStep(RaftNode before, int input, CoreStep coreStep) {
+    private @Nullable String findFailure(RaftNode before, int input, CoreStep coreStep) {
         RaftNode after = coreStep.after();
         if (after == null) {
             // The core must handle every input from a correct cluster, without failing or refusing it.
             return "the core fails: " + coreStep.error();
         }
         try {
-            return isOutOfBounds(after) ? null : mismatch(before, input, after, coreStep.ready());
+            return isOutOfBounds(after) ? null : checkSpecAndSafety(before, input, after, coreStep.ready());
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return checkFailed(e);
+            return describeCheckError(e);
         }
     }
 
     /** Describes a core whose state or output is so wrong that the check itself failed. */
-    static String checkFailed(Throwable failure) {
-        if (failure instanceof NotEvaluated edit) {
-            throw edit;
+    static String describeCheckError(Throwable failure) {
+        if (failure instanceof NotEvaluated notEvaluated) {
+            throw notEvaluated; // the spec could not be evaluated, which is not the core's fault
         }
         return "the core's state or output is invalid, and its check failed: " + failure;
     }
 
-    private @Nullable String mismatch(RaftNode before, int input, RaftNode after, Ready ready) {
+    private @Nullable String checkSpecAndSafety(RaftNode before, int input, RaftNode after, Ready ready) {
         String failure = check.mismatch(before, input == PROPOSE ? VALUE : null, message(input), after, ready);
         if (failure == null) {
             failure = SafetyCheck.ofStep(before, after, ready);

@@ -60,6 +60,6 @@ final class PairTable<T extends Object> {
     }
 
     private static long key(int first, int second) {
-        return (long) first << 32 | second;
+        return ((long) first << 32) | second;
     }
 }

@@ -138,7 +138,6 @@ public final class PathCover {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Waypoint(int[] state, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
 
-    /** A path through the cluster's states. */
     private final class Path {
         private final List<Waypoint> waypoints = new ArrayList<>();
 

@@ -49,7 +49,9 @@ final class ReceivableMessages {
 
     private final LocalSteps local;
     final Interner<HistoryFact> facts;
+    /** An ID for each {@link HistoryFact#key}, so that {@link #add} only compares ints. */
     private final Map<Object, Integer> keyIds = new HashMap<>();
+
     private int[] keyIdByFact = new int[1 << 10];
     private final PairTable<int[]> replyFactsCache = new PairTable<>();
     private final Map<Integer, int[]> ownFactsByState = new HashMap<>();
@@ -60,6 +62,7 @@ final class ReceivableMessages {
     private int[] buffer = new int[64];
 
     private int length = 0;
+    /** For each position in the buffer, whether the current step has added or extended that fact. */
     private boolean[] isChanged = new boolean[64];
 
     ReceivableMessages(LocalSteps local, List<Renaming> renamings) {
@@ -107,6 +110,7 @@ final class ReceivableMessages {
         for (int fact : ownFactsByState.computeIfAbsent(state[changedNode], this::ownFacts)) {
             add(fact);
         }
+        // A server can only have new replies if its state or the request has changed.
         int requestCount = length;
         for (int k = 0; k < requestCount; k++) {
             int fact = buffer[k];
@@ -124,6 +128,7 @@ final class ReceivableMessages {
         return result;
     }
 
+    /** Adds a fact to the buffer, or joins it with the one that has the same key. */
     private void add(int fact) {
         int key = keyIdByFact[fact];
         for (int k = 0; k < length; k++) {
@@ -211,6 +216,7 @@ final class ReceivableMessages {
             for (long prev = m.log().size(); prev >= 0; prev--) {
                 boolean matches =
                         !isStale && prev <= node.log().size() && termAt(node.log(), prev) == termAt(m.log(), prev);
+                // A match also acknowledges all lower indexes.
                 if (matches || !acknowledged.isEmpty()) {
                     acknowledged.add(prev);
                 }

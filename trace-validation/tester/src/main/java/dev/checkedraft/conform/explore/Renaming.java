@@ -22,7 +22,6 @@ import java.util.TreeMap;
  * @param termShift the offset added to terms; 0 when renaming facts and histories, in which only names change
  */
 record Renaming(List<String> servers, List<String> renamed, long termShift) {
-
     /** All permutations of the servers, the identity first, without a shift of terms. */
     static List<Renaming> all(List<String> servers) {
         List<List<String>> orders = new ArrayList<>();

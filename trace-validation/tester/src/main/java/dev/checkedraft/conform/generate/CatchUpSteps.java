@@ -16,14 +16,8 @@ import java.util.List;
  * Generates steady load while a node is isolated and then catches up. An implementation that compacts its log
  * automatically sends a snapshot only after such a long series of commits.
  */
-public final class CatchUpSteps implements Scheduler {
+public record CatchUpSteps(long seed) implements Scheduler {
     private static final int OUTAGES = 2;
-
-    private final long seed;
-
-    public CatchUpSteps(long seed) {
-        this.seed = seed;
-    }
 
     @Override
     public void decide(ClusterRun run) {

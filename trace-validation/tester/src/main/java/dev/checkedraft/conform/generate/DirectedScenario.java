@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Scripted scenarios that need a particular cluster. Unlike the {@link ScenarioPrefixes}, one of these is chosen first,
@@ -74,8 +73,7 @@ public enum DirectedScenario {
     }
 
     List<Phase> phases(Setup setup, Rng rng) {
-        List<Integer> servers = Phase.shuffled(
-                rng, IntStream.rangeClosed(1, setup.nodes()).boxed().toList());
+        List<Integer> servers = Phase.shuffled(rng, Phase.allServers(setup.nodes()));
         servers.sort(Comparator.comparing(node -> setup.voters() > 0 && node > setup.voters())); // the voters first
         return switch (this) {
             case INTERRUPTED_VOTE -> interruptedVote(servers);
@@ -92,12 +90,6 @@ public enum DirectedScenario {
         return servers;
     }
 
-    private static List<Integer> reverseFollowers(List<Integer> servers) {
-        List<Integer> reversed = new ArrayList<>(servers);
-        Collections.reverse(reversed.subList(1, servers.size()));
-        return reversed;
-    }
-
     private static Phase electionOnly(List<Integer> servers, Election election) {
         return new Phase(servers, election, List.of(), Replication.NOTHING, CatchUp.NOTHING);
     }
@@ -107,7 +99,7 @@ public enum DirectedScenario {
         int rival = servers.get(servers.size() - 1);
         return List.of(
                 electionOnly(Phase.withFirst(rival, servers), Election.RESPONSES_HELD),
-                electionOnly(reverseFollowers(servers), Election.NEW),
+                electionOnly(Phase.reverseFollowers(servers), Election.NEW),
                 Phase.commitOneValue(servers, Election.RESUMED),
                 electionOnly(servers, Election.INTERRUPTED),
                 Phase.commitOneValue(Phase.withFirst(rival, servers), Election.RESUMED));
@@ -163,6 +155,7 @@ public enum DirectedScenario {
                         .with(new Fault(Kind.LATE_TRANSFER, Trigger.CATCH_UP, Target.FARTHEST)),
                 new Phase(servers, Election.RESUMED, List.of(ADD_NEAREST), Replication.FULL_COMMIT, CatchUp.EVERYTHING),
                 new Phase(newVoterLast, Election.RESUMED, removal, Replication.FULL_COMMIT, CatchUp.NOTHING),
-                Phase.commitOneValue(reverseFollowers(Phase.withFirst(candidate, newVoterLast)), Election.RESUMED));
+                Phase.commitOneValue(
+                        Phase.reverseFollowers(Phase.withFirst(candidate, newVoterLast)), Election.RESUMED));
     }
 }

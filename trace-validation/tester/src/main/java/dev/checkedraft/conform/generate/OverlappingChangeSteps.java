@@ -15,7 +15,6 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.sim.search.Rng;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Generates a timer-driven run in which a pending membership change overlaps another event: a read, a partition longer
@@ -54,9 +53,9 @@ public final class OverlappingChangeSteps implements Scheduler {
 
     /** Requests that all nodes become voters. With joint consensus, this takes two calls. */
     private static void makeAllVoters(ClusterRun run, ProgressCheck progress) {
-        int allNodesMask = (1 << run.setup().nodes()) - 1;
         if (progress.leader() > 0) {
-            run.step(new ChangeVoters(progress.leader(), NodeIds.members(allNodesMask << 1)));
+            run.step(new ChangeVoters(
+                    progress.leader(), Phase.allServers(run.setup().nodes())));
         }
         progress.rounds(3 * run.setup().heartbeatInterval());
     }
@@ -80,10 +79,8 @@ public final class OverlappingChangeSteps implements Scheduler {
     private void overwriteChange(ClusterRun run, ProgressCheck progress, int leader) {
         int nodes = run.setup().nodes();
         int removed = 1 + (leader + rng.below(nodes - 1)) % nodes;
-        List<Integer> voters = IntStream.rangeClosed(1, nodes)
-                .filter(node -> node != removed)
-                .boxed()
-                .toList();
+        List<Integer> voters =
+                Phase.allServers(nodes).stream().filter(node -> node != removed).toList();
         run.step(new Partition(List.of(leader)));
         boolean hasSnapshots = run.hasOption(Extra.SNAPSHOTS);
         for (int k = hasSnapshots ? 0 : rng.below(3); k > 0; k--) {
@@ -116,9 +113,9 @@ public final class OverlappingChangeSteps implements Scheduler {
     /** Requests a random configuration, often of one or two voters, whose quorums differ most from the old ones. */
     private void changeMembership(ClusterRun run, int leader) {
         int allNodesMask = (1 << run.setup().nodes()) - 1;
-        int oneOrTwoMask = 1 << (leader - 1) | 1 << (randomNode(run) - 1);
+        int oneOrTwoMask = (1 << (leader - 1)) | (1 << (randomNode(run) - 1));
         int votersMask = rng.chance(0.5) ? oneOrTwoMask : 1 + rng.below(allNodesMask);
-        run.step(new ChangeVoters(leader, NodeIds.members(votersMask << 1)));
+        run.step(new ChangeVoters(leader, NodeIds.members(votersMask << 1))); // which has bit k for node k
     }
 
     private int randomNode(ClusterRun run) {

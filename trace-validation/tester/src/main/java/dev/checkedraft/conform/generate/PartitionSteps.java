@@ -23,7 +23,6 @@ import java.util.List;
 final class PartitionSteps implements Scheduler {
     private final Rng rng;
     private final int rounds;
-
     private final boolean losesMessages;
 
     /** @param losesMessages whether to drop the messages held by a partition, so that a follower needs a snapshot */

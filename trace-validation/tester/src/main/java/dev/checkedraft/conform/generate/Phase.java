@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -89,6 +90,7 @@ record Phase(
 
     /** A fault that a correct implementation tolerates on any number of servers. */
     record Fault(Kind kind, Trigger after, Target target) {
+        /** {@link PhaseGenerator} draws only CRASH_WITHIN to DUPLICATE_EXCHANGE. Later kinds must be scripted. */
         enum Kind {
             /** A server crashes between the writes and sends of one of its next inputs, and restarts. */
             CRASH_WITHIN,
@@ -157,11 +159,21 @@ record Phase(
         return new Phase(servers, election, List.of(Request.VALUE), Replication.FULL_COMMIT, CatchUp.NOTHING);
     }
 
+    static List<Integer> allServers(int nodes) {
+        return IntStream.rangeClosed(1, nodes).boxed().toList();
+    }
+
     /** The servers with one of them moved to the front. */
     static List<Integer> withFirst(int first, List<Integer> servers) {
         List<Integer> all = new ArrayList<>(servers);
         all.sort(Comparator.comparing(node -> node != first));
         return all;
+    }
+
+    static List<Integer> reverseFollowers(List<Integer> servers) {
+        List<Integer> reversed = new ArrayList<>(servers);
+        Collections.reverse(reversed.subList(1, servers.size()));
+        return reversed;
     }
 
     static <T> T pick(Rng rng, List<T> all) {

@@ -43,7 +43,6 @@ final class PhaseGenerator {
         this.changesMembership = setup.voters() > 0;
         this.preferredChange = randomChange();
         this.compactionTarget = rng.chance(0.4) ? null : rng.chance(0.6) ? Target.FOLLOWERS : Target.LEADER;
-        // The fault kinds outside this range need a prefix or directed scenario that sets them up.
         for (Kind kind : EnumSet.range(Kind.CRASH_WITHIN, Kind.DUPLICATE_EXCHANGE)) {
             boolean compacts = hasSnapshots && (!isContended || rng.chance(0.4));
             if (kind == Kind.COMPACT ? compacts : rng.chance(isContended ? 0.3 : 0.5)) {
@@ -56,7 +55,8 @@ final class PhaseGenerator {
     Phase phase(List<Integer> servers) {
         List<Fault> faults = new ArrayList<>();
         for (Kind kind : faultKinds) {
-            for (int k = 0; k < 2 && rng.chance(k > 0 ? 0.35 : kind == Kind.COMPACT ? 0.75 : 0.55); k++) {
+            double firstChance = kind == Kind.COMPACT ? 0.75 : 0.55;
+            for (int k = 0; k < 2 && rng.chance(k == 0 ? firstChance : 0.35); k++) {
                 faults.add(fault(kind, trigger(kind)));
             }
         }
@@ -68,12 +68,17 @@ final class PhaseGenerator {
         boolean hasChanges = changesMembership && rng.chance(0.6);
         List<Request> requests =
                 hasChanges ? changeRequests() : Collections.nCopies(rng.oneOf(0, 1, 1, 1, 2, 3, 4), Request.VALUE);
-        CatchUp catchUp = isContended
-                ? draw(CatchUp.values(), 80, 12, 3, 3, 1, 1)
-                : hasChanges
-                        ? draw(CatchUp.values(), 20, 12, 8, 30, 20, 10)
-                        : draw(CatchUp.values(), 20, 32, 22, 8, 6, 12);
+        CatchUp catchUp = catchUp(hasChanges);
         return new Phase(servers, election, requests, replication(servers.get(0)), catchUp, faults);
+    }
+
+    private CatchUp catchUp(boolean hasChanges) {
+        if (isContended) {
+            return draw(CatchUp.values(), 80, 12, 3, 3, 1, 1);
+        }
+        return hasChanges
+                ? draw(CatchUp.values(), 20, 12, 8, 30, 20, 10)
+                : draw(CatchUp.values(), 20, 32, 22, 8, 6, 12);
     }
 
     /** One or usually two membership changes, since it takes two to get disjoint quorums, and then a proposal. */
@@ -90,10 +95,7 @@ final class PhaseGenerator {
 
     /** A phase that commits one more value, often with a different quorum, and may inject faults into it. */
     Phase lastCommit(Phase last) {
-        List<Integer> servers = new ArrayList<>(last.servers());
-        if (rng.chance(0.6)) {
-            Collections.reverse(servers.subList(1, servers.size()));
-        }
+        List<Integer> servers = rng.chance(0.6) ? Phase.reverseFollowers(last.servers()) : last.servers();
         List<Fault> faults = faultKinds.stream()
                 .filter(kind -> kind != Kind.CRASH_WITHIN && rng.chance(0.6))
                 .map(kind -> new Fault(kind, Trigger.CATCH_UP, Target.QUORUM))
@@ -106,8 +108,7 @@ final class PhaseGenerator {
         if (!isContended) {
             return draw(Replication.values(), 9, 9, 19, 46, 17);
         }
-        boolean isFormerLeader = formerLeaders.contains(leader);
-        return isFormerLeader
+        return formerLeaders.contains(leader)
                 ? draw(Replication.values(), 10, 10, 45, 30, 5)
                 : draw(Replication.values(), 30, 40, 8, 20, 2);
     }

@@ -25,7 +25,6 @@ public final class PortSteps implements Scheduler {
 
     private final Plan plan;
     private final Rng rng;
-
     private final boolean hasUnusualValues;
 
     /** Whether the value of 100 kB is still to be proposed. */

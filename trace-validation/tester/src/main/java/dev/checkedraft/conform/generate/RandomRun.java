@@ -22,7 +22,6 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
         this(options, number, false);
     }
 
-    /** The number of the first timer-driven run. */
     private static final int FIRST_TIMER_RUN = 2;
 
     /** The first runs cycle through the cluster sizes and generators, so that even a small test has them all. */
@@ -59,7 +58,10 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
         return options.seed() * 1_000_003 + number;
     }
 
-    /** Draws a number below the bound, independently for each aspect. The first runs cycle through the values. */
+    /**
+     * Draws a number below the bound, independently for each aspect. The first runs cycle through the values, so a test
+     * such as {@code draw(aspect, 20) == 16} holds in run 16, and later in one run in 20.
+     */
     @SuppressWarnings("EnumOrdinal") // any distinct numbers will do
     private int draw(Aspect aspect, int bound) {
         return number <= ROUND_ROBIN_RUNS
@@ -134,19 +136,12 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
             // Strict mode forbids changes that take effect on commit. If --members asks for them, the run says so.
             supported.remove(PortCapabilities.MEMBERS);
         }
+        // These three only modify another feature, so they are not drawn by themselves.
         boolean mayShrinkToOne = supported.remove(PortCapabilities.ONE_VOTER);
         boolean hasLearners = supported.remove(PortCapabilities.LEARNERS);
         boolean followersRead = supported.remove(PortCapabilities.FOLLOWER_READS);
-        List<String> enabled = new ArrayList<>(options.extras().isEmpty() ? supported : Extra.names(options.extras()));
-        if (options.extras().isEmpty()) {
-            boolean changesMembership =
-                    enabled.remove(PortCapabilities.MEMBERS) && draw(Aspect.MEMBERS, isForScenario ? 2 : 3) == 0;
-            // Few runs change membership, so most of those enable all other features too.
-            enabled = changesMembership && !isForScenario && draw(Aspect.OPTIONS, 6) % 3 != 2
-                    ? enabled
-                    : selectFeatures(enabled);
-            enabled.addAll(changesMembership ? List.of(PortCapabilities.MEMBERS) : List.of());
-        }
+        List<String> enabled =
+                options.extras().isEmpty() ? drawFeatures(supported) : new ArrayList<>(Extra.names(options.extras()));
         enabled.remove(PortCapabilities.SLICES);
         if (followersRead && enabled.contains(Extra.READS.label())) {
             enabled.add(PortCapabilities.FOLLOWER_READS);
@@ -172,8 +167,19 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
         return setup.doing(enabled);
     }
 
+    private List<String> drawFeatures(List<String> supported) {
+        List<String> others = new ArrayList<>(supported);
+        boolean changesMembership =
+                others.remove(PortCapabilities.MEMBERS) && draw(Aspect.MEMBERS, isForScenario ? 2 : 3) == 0;
+        // Few runs change membership, so two thirds of those enable all other features too.
+        boolean enablesAll = changesMembership && !isForScenario && draw(Aspect.OPTIONS, 6) % 3 != 2;
+        List<String> enabled = enablesAll ? others : randomSubset(others);
+        enabled.addAll(changesMembership ? List.of(PortCapabilities.MEMBERS) : List.of());
+        return enabled;
+    }
+
     /** Swarm testing: enables all features, none, some or just one, since one feature can hide another's bugs. */
-    private List<String> selectFeatures(List<String> offered) {
+    private List<String> randomSubset(List<String> offered) {
         Rng rng = new Rng(~seed());
         List<String> enabled = new ArrayList<>(offered);
         if (isForScenario) {
@@ -192,7 +198,6 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
         return enabled;
     }
 
-    /** The step generator for this run. */
     public Scheduler steps(Setup setup, boolean isPort) {
         return run -> {
             // Without trace validation, a bug shows only as a safety violation, which scenarios reach much sooner.
@@ -211,12 +216,14 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
     Scheduler randomSteps(Setup setup, boolean isPort) {
         boolean changesMembership = setup.voters() > 0;
         boolean hasOtherFeatures = !Set.of(Extra.MEMBERS).containsAll(options.extras());
+        // Each special generator takes a share of these 40 values, by remainder or range. The rest get random steps.
         int kind = draw(Aspect.KIND, 40);
         // A single node may report a commit before its fsync, so by default it gets no crashes.
         boolean isSingleNode = setup.nodes() == 1 && options.nodes() == 0;
         boolean testsPartitions =
                 isPort ? hasOtherFeatures && kind % 4 == 3 : !changesMembership && (kind % 10 == 4 || isSingleNode);
-        boolean overlapsChanges = changesMembership && (isPort ? kind % (hasOtherFeatures ? 4 : 8) == 1 : kind >= 35);
+        int portOverlapInterval = hasOtherFeatures ? 4 : 8;
+        boolean overlapsChanges = changesMembership && (isPort ? kind % portOverlapInterval == 1 : kind >= 35);
         if (isPort && kind % 20 == FIRST_TIMER_RUN) {
             return new ClockSteps();
         } else if (testsPartitions) {

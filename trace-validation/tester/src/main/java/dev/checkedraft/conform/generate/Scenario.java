@@ -30,7 +30,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 
 /**
  * Generates a structured run: a few random {@linkplain Phase phases}, followed by a failover to the most outdated
@@ -75,7 +74,7 @@ public final class Scenario {
         this.network = new ScenarioNetwork(run, rng, /* duplicatesResponses= */ rng.chance(0.06));
         this.elections = new ScenarioElections(run, network, rng);
         this.generator = new PhaseGenerator(rng, run.setup(), run.hasOption(Extra.SNAPSHOTS));
-        this.nodes = IntStream.rangeClosed(1, run.setup().nodes()).boxed().toList();
+        this.nodes = Phase.allServers(run.setup().nodes());
         this.hasReads = run.hasOption(Extra.READS) && rng.chance(0.55);
         this.sendsSlices = sendsSlices;
         List<Integer> servers = Phase.shuffled(rng, nodes);
@@ -90,9 +89,9 @@ public final class Scenario {
     /** Plays a random scenario of about 200 inputs, often starting with one of the {@link ScenarioPrefixes}. */
     public void play() {
         if (nodes.size() > 2 && rarePrefixRng.chance(hasReads ? 0.15 : 0.04)) {
-            play(new ScenarioPrefixes(rng, phase.servers()).staleRequests(run.hasOption(Extra.SNAPSHOTS)), 0);
+            playScenario(new ScenarioPrefixes(rng, phase.servers()).staleRequests(run.hasOption(Extra.SNAPSHOTS)), 0);
         } else if (nodes.size() > 2 && rng.chance(0.35)) {
-            play(
+            playScenario(
                     new ScenarioPrefixes(rng, phase.servers()).choose(run.setup(), run.hasOption(Extra.SNAPSHOTS)),
                     rng.oneOf(0, 0, 1));
         } else {
@@ -103,62 +102,69 @@ public final class Scenario {
     /** Plays a directed scenario, which must fit the cluster. */
     public void play(DirectedScenario directed) {
         isDirected = true;
-        play(directed.phases(run.setup(), rng), 0);
+        playScenario(directed.phases(run.setup(), rng), 0);
     }
 
     /** Extends the run by this many phases and a failover, sometimes after delivering its latest messages. */
     public void play(int phases) {
-        play(phases > 0 ? List.of(phase) : List.of(), Math.max(0, phases - 1));
+        playScenario(phases > 0 ? List.of(phase) : List.of(), Math.max(0, phases - 1));
     }
 
-    /** @param extraPhases the number of random phases after the prefix */
-    private void play(List<Phase> prefix, int extraPhases) {
-        for (int rounds = rng.oneOf(0, 0, 1, 2, 3), step = run.record().id; rounds > 0; rounds--) {
-            long since = step;
-            step = run.record().id + 1;
+    /** Plays the prefix, then this many random phases, and finally tries to lose a committed value. */
+    private void playScenario(List<Phase> prefix, int extraPhases) {
+        // The first round delivers the messages of the run's last step, and each later one those of the round before.
+        int roundStart = run.record().id;
+        for (int rounds = rng.oneOf(0, 0, 1, 2, 3); rounds > 0; rounds--) {
+            long since = roundStart;
+            roundStart = run.record().id + 1;
             network.deliver(network.inFlight(message -> message.sentAt() >= since));
         }
         run.step(new HealAll());
         nodes.forEach(node -> run.step(new Restart(node)));
         for (int k = 0; k < prefix.size() + extraPhases; k++) {
-            play(k < prefix.size() ? prefix.get(k) : generator.phase(generator.serversAfter(phase)));
+            playPhase(k < prefix.size() ? prefix.get(k) : generator.phase(generator.serversAfter(phase)));
             List<Integer> disjointOrder = elections.findDisjointQuorum(phase.leader());
             if (!disjointOrder.isEmpty()) {
-                runPhase(Phase.commitOneValue(disjointOrder, Election.RESUMED));
+                electAndReplicate(Phase.commitOneValue(disjointOrder, Election.RESUMED));
             }
             if (run.candidateWithoutLastValue() > 0 || hasSecondLeader()) {
                 failOver();
             }
         }
+        commitLastValues();
+        failOver();
+    }
+
+    /** May commit further values before the final failover. Those with the fewest replicas are the easiest to lose. */
+    private void commitLastValues() {
         // Without described logs, a value at risk cannot be detected, and another commit might mask the bug.
         boolean commitsMore = knowsLogs() || rng.chance(phase.replication() == Replication.PARTIAL_COMMIT ? 0.3 : 0.75);
-        // A value with the fewest possible replicas is the easiest to lose.
         List<Integer> next = generator.serversAfter(phase);
         if (commitsMore && hasLeader() && rng.chance(generator.isContended ? 0.15 : 0.6)) {
-            play(generator.lastCommit(phase));
+            playPhase(generator.lastCommit(phase));
         }
         if (commitsMore && run.candidateWithoutLastValue() == 0 && rng.chance(generator.isContended ? 0.35 : 0.6)) {
-            play(Phase.commitOneValue(next, Election.NEW));
+            playPhase(Phase.commitOneValue(next, Election.NEW));
         }
         if (network.hasSlowDisks() && hasLeader() && rng.chance(0.7)) {
             // The remaining followers receive the last entries, and campaign before fsyncing them.
-            play(new Phase(phase.servers(), Election.RESUMED, List.of(), Replication.NOTHING, CatchUp.EVERYTHING));
-            play(new Phase(
+            playPhase(new Phase(phase.servers(), Election.RESUMED, List.of(), Replication.NOTHING, CatchUp.EVERYTHING));
+            playPhase(new Phase(
                     phase.servers(),
                     Election.RESUMED,
                     List.of(Request.VALUE),
                     Replication.FULL_COMMIT,
                     CatchUp.RESPONSES_HELD));
         }
-        failOver();
     }
 
     /** Plays a phase. If its first server cannot win, the next one campaigns. */
-    private void play(Phase next) {
+    private void playPhase(Phase next) {
         for (int candidate : next.servers()) {
             boolean campaigns = isDirected || run.leads(candidate) || elections.canWin(candidate) || rng.chance(0.15);
             if (campaigns
-                    && (runPhase(next.withLeader(candidate)) || !next.election().needsWinner())) {
+                    && (electAndReplicate(next.withLeader(candidate))
+                            || !next.election().needsWinner())) {
                 break;
             }
         }
@@ -172,7 +178,7 @@ public final class Scenario {
     }
 
     /** Runs a phase except for its final faults, and returns whether its leader was elected. */
-    private boolean runPhase(Phase next) {
+    private boolean electAndReplicate(Phase next) {
         phase = next;
         contacted = 1;
         pendingValue = "";
@@ -207,10 +213,10 @@ public final class Scenario {
         int lastLeader = phase.leader();
         for (int rival : hasSecondLeader() || rng.chance(0.3) ? run.leaders() : List.<Integer>of()) {
             if (rival != lastLeader && run.leads(rival)) {
-                runPhase(Phase.commitOneValue(Phase.withFirst(rival, order), Election.RESUMED));
+                electAndReplicate(Phase.commitOneValue(Phase.withFirst(rival, order), Election.RESUMED));
             }
         }
-        // For each server, how recently it sent or received AppendEntries, as a position in the message order.
+        // Ranks each server by its last AppendEntries: 0 if it has none, and a recipient before the sender.
         long[] lastHeard = new long[nodes.size() + 1];
         for (NetworkMessage message : network.sent(sent -> sent.kind() == MessageKind.APPEND_ENTRIES)) {
             lastHeard[message.from()] = message.age() + 2;
@@ -223,11 +229,11 @@ public final class Scenario {
                 .thenComparing(node -> lastHeard[node]));
         for (int candidate : order) {
             Phase election = Phase.commitOneValue(Phase.withFirst(candidate, order), Election.NEW);
-            boolean wins = runPhase(election);
+            boolean wins = electAndReplicate(election);
             if (!wins && candidate == order.get(0) && rng.chance(knowsLogs() ? 0.3 : 0.5)) {
                 // It may win once the servers have lost their unsynced writes.
                 inject(new Fault(Fault.Kind.RESTART, Trigger.CATCH_UP, Fault.Target.ALL));
-                wins = runPhase(election);
+                wins = electAndReplicate(election);
             }
             if (wins) {
                 readEverywhere();
@@ -361,9 +367,8 @@ public final class Scenario {
         List<Integer> remaining = phase.servers().subList(contacted, nodes.size());
         int leader = phase.leader();
         int farthest = phase.farthest();
-        switch (!hasLeader() || (remaining.isEmpty() && phase.catchUp() != CatchUp.EVERYTHING)
-                ? CatchUp.NOTHING
-                : phase.catchUp()) {
+        boolean isSkipped = !hasLeader() || (remaining.isEmpty() && phase.catchUp() != CatchUp.EVERYTHING);
+        switch (isSkipped ? CatchUp.NOTHING : phase.catchUp()) {
             case NOTHING -> {}
             case RESPONSES_HELD, DELAYED -> {
                 if (rng.chance(phase.catchUp() == CatchUp.RESPONSES_HELD ? 0.65 : 0.25)) {
@@ -502,7 +507,7 @@ public final class Scenario {
         network.exchange(firstNew, false, behind, NEVER);
     }
 
-    /** Without described logs, only the applied values show the leader's progress. */
+    /** Whether the last proposal is yet to be applied; false if no server reports applies. Caches what it finds. */
     private boolean hasPendingValue() {
         if (run.counts.applied > lastAppliedCount && !pendingValue.isEmpty()) {
             lastAppliedCount = run.counts.applied;

@@ -67,6 +67,7 @@ final class ScenarioElections {
         }
         contacted = run.leads(candidate) ? contacted : campaign(phase, hasLeases, afterTimeout);
         boolean hasFailed = !run.leads(candidate) && phase.election() != Election.RESPONSES_HELD;
+        // Leases may explain the failure. If the candidate wins once they have expired, assume them from now on.
         if (hasFailed && !hasLeases && (run.context.hasStates() ? canWin(candidate) : rng.chance(0.3))) {
             contacted = campaign(phase, /* expiresLeases= */ true, afterTimeout);
             hasLeases = run.leads(candidate);
@@ -89,11 +90,11 @@ final class ScenarioElections {
         int nodes = run.setup().nodes();
         for (int rival = 1; rival <= nodes && run.leads(leader); rival++) {
             List<Integer> likely = run.voters(rival).equals(run.voters(leader)) ? List.of() : run.likelyVoters(rival);
-            for (int mask = 1; mask < 1 << likely.size(); mask++) {
+            for (int mask = 1; mask < (1 << likely.size()); mask++) { // each non-empty subset
                 List<Integer> rivalQuorum = BitSet.valueOf(new long[] {mask}).stream()
                         .mapToObj(likely::get)
                         .toList();
-                List<Integer> others = new ArrayList<>(NodeIds.members((2 << nodes) - 2)); // all nodes
+                List<Integer> others = new ArrayList<>(Phase.allServers(nodes));
                 others.removeAll(rivalQuorum);
                 if (rivalQuorum.contains(rival)
                         && others.contains(leader)
@@ -221,15 +222,16 @@ final class ScenarioElections {
     private void expireLeases(Phase phase) {
         int technique = rng.below(3);
         for (int node : phase.followers()) {
-            if (run.leads(node) || run.currentTerm(node) == 0) {
-                continue;
-            } else if (technique == 0) {
-                network.restart(node);
-            } else if (technique == 1) {
-                network.submit(new Timeout(node));
-            }
-            for (int tick = 0; technique == 2 && tick <= run.setup().minElectionTimeout(); tick++) {
-                network.submit(new Tick(node));
+            if (!run.leads(node) && run.currentTerm(node) != 0) {
+                switch (technique) {
+                    case 0 -> network.restart(node);
+                    case 1 -> network.submit(new Timeout(node));
+                    default -> {
+                        for (int tick = 0; tick <= run.setup().minElectionTimeout(); tick++) {
+                            network.submit(new Tick(node));
+                        }
+                    }
+                }
             }
         }
         network.holdBack();

@@ -48,7 +48,7 @@ final class ScenarioNetwork {
     /** Whether any server has deferred a response until a later fsync. */
     private boolean hasSlowDisks = false;
 
-    /** For each message, its sender's term at the end of that step. */
+    /** For each message, its sender's term after the step that sent it; 0 if it predates the scenario. */
     private final List<Long> terms = new ArrayList<>();
     /** Messages before this position in {@link ClusterRun#messages} are held back. */
     private int firstDeliverable = 0;
@@ -84,11 +84,11 @@ final class ScenarioNetwork {
         if (!run.isUp(node)) {
             run.step(new Restart(node));
         }
-        if (run.messages().size() > sentBefore || !run.hasUnsyncedWrites(node)) {
-            hasSlowDisks |= !run.hasUnsyncedWrites(node)
-                    && waitingForDisk.contains(node)
-                    && input instanceof Tick
-                    && run.messages().size() > sentBefore;
+        boolean hasSent = run.messages().size() > sentBefore;
+        boolean isSynced = !run.hasUnsyncedWrites(node);
+        if (hasSent || isSynced) {
+            // A disk is slow if it takes a tick to complete the fsync and release the response.
+            hasSlowDisks |= hasSent && isSynced && input instanceof Tick && waitingForDisk.contains(node);
             waitingForDisk.remove(node);
         } else if (input instanceof Deliver) {
             waitingForDisk.add(node);
@@ -127,7 +127,7 @@ final class ScenarioNetwork {
         return crashChances.containsKey(node);
     }
 
-    /** Begins a phase: holds back all messages in flight. */
+    /** Holds back all messages in flight, and cancels the scheduled crashes. Each phase begins with this. */
     void holdBack() {
         firstDeliverable = run.messages().size();
         crashChances.clear();
@@ -167,6 +167,7 @@ final class ScenarioNetwork {
                     && group.contains(message.from())
                     && group.contains(message.to())
                     && !hasNewer[message.from()][message.to()];
+            // The scan runs backwards, so each message replaces a newer choice, unless only that one has priority.
             if (mayArrive && (next == null || next.to() != group.get(0) || message.to() == group.get(0))) {
                 next = message;
             }
@@ -223,12 +224,12 @@ final class ScenarioNetwork {
      * Those look fresh, since they carry the recipient's current term.
      */
     void deliverStale(int sender, List<Integer> receivers) {
-        Map<List<Object>, NetworkMessage> last = new LinkedHashMap<>();
+        Map<List<Object>, NetworkMessage> lastByRecipientAndType = new LinkedHashMap<>();
         for (NetworkMessage old : sent(message ->
                 message.age() < firstDeliverable && message.from() == sender && receivers.contains(message.to()))) {
-            last.put(List.of(old.to(), typeKey(old)), old);
+            lastByRecipientAndType.put(List.of(old.to(), typeKey(old)), old);
         }
-        for (NetworkMessage old : Phase.shuffled(rng, last.values()).stream()
+        for (NetworkMessage old : Phase.shuffled(rng, lastByRecipientAndType.values()).stream()
                 .limit(MAX_LATE_MESSAGES)
                 .toList()) {
             int first = run.messages().size();

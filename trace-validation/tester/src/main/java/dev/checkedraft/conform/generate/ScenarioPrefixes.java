@@ -31,7 +31,8 @@ final class ScenarioPrefixes {
     /** Chooses a prefix for a cluster of at least three servers. */
     List<Phase> choose(Setup setup, boolean hasSnapshots) {
         List<Phase> phases = new ArrayList<>(hardCase(setup, hasSnapshots));
-        if (rng.chance(phases.get(0).election() == Election.CONTESTED ? 0.8 : servers.size() == 3 ? 0.4 : 0.1)) {
+        double chanceBySize = servers.size() == 3 ? 0.4 : 0.1;
+        if (rng.chance(phases.get(0).election() == Election.CONTESTED ? 0.8 : chanceBySize)) {
             // All servers first commit some entries, which they can compact, and to which old messages can refer.
             phases.add(0, new Phase(servers, Election.NEW, proposals(1), Replication.FULL_COMMIT, CatchUp.EVERYTHING));
         }
@@ -135,9 +136,7 @@ final class ScenarioPrefixes {
 
     /** A snapshot overlaps the lagging followers' logs. The leader then needs those followers for a quorum. */
     private List<Phase> overlappingSnapshot() {
-        List<Integer> farthestFirst = new ArrayList<>(servers);
-        Collections.reverse(farthestFirst.subList(1, servers.size()));
-        Phase commitWithLaggards = Phase.commitOneValue(farthestFirst, Election.RESUMED);
+        Phase commitWithLaggards = Phase.commitOneValue(Phase.reverseFollowers(servers), Election.RESUMED);
         return switch (rng.below(3)) {
             // The delayed responses commit the rest, and the leader's snapshot is then behind the follower's log.
             case 0 ->
