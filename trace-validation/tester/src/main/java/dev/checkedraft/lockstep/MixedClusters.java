@@ -76,7 +76,7 @@ public final class MixedClusters implements AutoCloseable {
         return transcript;
     }
 
-    /** How many inputs the port has answered in all runs. */
+    /** How many inputs the port was sent in all runs. */
     public long portInputs() {
         return portInputs;
     }

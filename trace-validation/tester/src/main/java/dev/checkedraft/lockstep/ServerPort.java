@@ -79,13 +79,12 @@ public final class ServerPort implements AutoCloseable {
 
     public Set<Feature> features() {
         askAll(List.of()); // Starts the process, which lists its features.
-        String answer = listedFeatures;
         try {
-            return Feature.parse(Line.of(answer).items("features"));
+            return Feature.parse(Line.of(listedFeatures).items("features"));
         } catch (BadLineException e) {
             throw abort(new PortException(
                     Failure.Kind.MALFORMED,
-                    "answered features with \"" + JsonFields.shorten(answer) + "\": " + e.getMessage()));
+                    "answered features with \"" + JsonFields.shorten(listedFeatures) + "\": " + e.getMessage()));
         }
     }
 

@@ -119,8 +119,8 @@ public final class JavaPort implements FullPort {
                 requestConfirmation();
             }
             List<Long> done = new ArrayList<>();
-            rounds.entrySet()
-                    .removeIf(round -> Guard.isConfirmed(node, round.getKey()) && done.addAll(round.getValue()));
+            rounds.forEach((round, ids) -> done.addAll(Guard.isConfirmed(node, round) ? ids : List.of()));
+            rounds.keySet().removeIf(round -> Guard.isConfirmed(node, round));
             return answer.reading(done).state(StateFields.of(node, node.config().peers()));
         }
     }

@@ -31,8 +31,8 @@ public final class Messages {
         String type = fields.oneOf("type", TYPES);
         MessageKind kind = MessageKind.named(type);
         OptionMessages optionMessage = OptionMessages.named(type);
-        List<String> names =
-                kind != null ? kind.fields() : optionMessage != null ? optionMessage.fields() : SNAPSHOT_FIELDS;
+        List<String> nonCoreFields = optionMessage != null ? optionMessage.fields() : SNAPSHOT_FIELDS;
+        List<String> names = kind != null ? kind.fields() : nonCoreFields;
         fields.only(names);
         Map<String, Object> message = new LinkedHashMap<>();
         for (String name : names) {

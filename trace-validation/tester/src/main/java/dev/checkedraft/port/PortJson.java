@@ -143,7 +143,7 @@ public final class PortJson {
     private static Object number(JsonParser parser) throws IOException {
         if (parser.currentToken() == JsonToken.VALUE_NUMBER_FLOAT) {
             double number = parser.getDoubleValue();
-            if (number == Math.rint(number) && Math.abs(number) <= 1L << 53) {
+            if (number == Math.rint(number) && Math.abs(number) <= (1L << 53)) {
                 return (long) number;
             }
         } else if (parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {

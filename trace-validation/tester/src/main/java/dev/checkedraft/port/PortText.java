@@ -74,9 +74,8 @@ public final class PortText {
         } else if (json instanceof List<?> array) {
             return array.stream().map(PortText::withoutQuotes).collect(Collectors.joining(", ", "[", "]"));
         } else if (json instanceof String string) {
-            return string.isEmpty()
-                    ? "\"\""
-                    : string.contains(" ") ? string : JsonFields.shorten(string, MAX_TOKEN_LENGTH);
+            String shown = string.contains(" ") ? string : JsonFields.shorten(string, MAX_TOKEN_LENGTH);
+            return string.isEmpty() ? "\"\"" : shown;
         }
         return PortJson.write(json);
     }

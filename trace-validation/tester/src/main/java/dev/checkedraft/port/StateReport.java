@@ -55,6 +55,7 @@ public record StateReport(Map<String, Object> fields) {
         for (Map.Entry<String, Object> field : answer.state().entrySet()) {
             Object before = fields.get(field.getKey());
             Object after = field.getValue();
+            // A matchIndex may be partial. Overlaying both ways compares only the servers that both values list.
             boolean isSame = after instanceof LogChange change
                     ? change.from() == logLength + 1L && change.entries().isEmpty()
                     : before == null || overlay(before, after).equals(overlay(after, before));

@@ -66,7 +66,7 @@ final class FaultInjector {
         boolean targetsLeader = random.nextBoolean();
         boolean prefersPartition = random.nextBoolean();
         int mode = random.nextInt(4);
-        boolean crashesAtWrite = mode < 2;
+        boolean crashesAtWrite = mode < 2; // A crash has no network mode, so it uses that draw as a coin flip.
         Surroundings leader = run.leader();
         Surroundings victim = targetsLeader && leader != null ? leader : randomServer;
         switch (faults) {

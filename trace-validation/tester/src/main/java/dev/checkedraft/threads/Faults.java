@@ -16,6 +16,6 @@ public enum Faults {
     TAILS,
     /** Like {@link #TAILS}, but the next leader can reach only the old one, and is then isolated too. */
     LOST_WRITES,
-    /** The first leader is isolated before replicating its first entry, until there is a new leader. */
+    /** The first leader is isolated before replicating its first entry, and reconnected in a fixed round. */
     FIRST_ENTRY
 }

@@ -56,7 +56,7 @@ public final class Surroundings {
 
     private final Object diskLock = new Object();
 
-    /** The number of writes, counted from now, after which the server crashes; 0 for no crash. */
+    /** The write at which the server crashes, where 1 is the next one; 0 for no crash. */
     private int writesUntilCrash = 0;
 
     /** Whether the server can send and receive messages. */

@@ -62,8 +62,8 @@ final class ThreadedNetwork implements AutoCloseable {
                 int jitterMillis = link.random.nextInt(3);
                 boolean isLost = link.random.nextDouble() < lossRate;
                 boolean isCut = cutLinks.contains(new LinkId(from, to, /* isResponse= */ false));
-                int delayMillis = isCut ? lossDelayMillis : isLate ? 80 : jitterMillis;
-                if (WallClock.sleep(delayMillis) && !isCut && !isLost) {
+                int transitMillis = isLate ? 80 : jitterMillis;
+                if (WallClock.sleep(isCut ? lossDelayMillis : transitMillis) && !isCut && !isLost) {
                     deliver.run();
                 } else {
                     onLoss.accept(new IOException("message lost between " + from + " and " + to));

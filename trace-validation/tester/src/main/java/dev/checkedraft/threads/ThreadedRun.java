@@ -117,7 +117,10 @@ public final class ThreadedRun {
                 recorded);
     }
 
-    /** Ends all faults, and waits until all servers have applied a new write. Returns those that time out. */
+    /**
+     * Heals partitions, restarts crashed servers, and waits until all servers have applied a new write. Returns those
+     * that time out. Random message loss continues, and a crash that is scheduled for a write may still happen.
+     */
     private List<String> awaitCatchUp() throws IOException {
         network.heal();
         for (Surroundings server : servers.values()) {
@@ -150,7 +153,7 @@ public final class ThreadedRun {
         return leader;
     }
 
-    /** Called when a server has become leader, before its first messages as a leader are sent. */
+    /** Called each time a server is traced as leader, before the messages of that step are sent. */
     void onLeader(String leader) {
         if (isolatesFirstLeader.compareAndSet(true, false)) {
             for (String other : servers()) {

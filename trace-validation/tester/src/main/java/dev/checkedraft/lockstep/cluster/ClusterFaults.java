@@ -39,7 +39,8 @@ final class ClusterFaults {
         setup = cluster.setup;
         network = cluster.network;
         for (Fault fault : Fault.values()) {
-            int weight = fault.feature == focus ? 3 : random.below(2) * (fault.feature == Feature.ELECTIONS ? 1 : 2);
+            int usualWeight = fault.feature == Feature.ELECTIONS ? 1 : 2;
+            int weight = fault.feature == focus ? 3 : random.oneOf(0, usualWeight);
             for (int k = 0; k < weight && setup.has(fault.feature); k++) {
                 enabled.add(fault);
             }

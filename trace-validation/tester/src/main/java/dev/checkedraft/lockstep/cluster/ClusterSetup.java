@@ -49,10 +49,10 @@ public final class ClusterSetup {
         initialTerm = backupIndex == 0 && random.oneIn(10) ? largeNumber(random) : 0;
         int voterCount = backupIndex > 0 ? 1 : random.oneOf(1, 2, 3, 3, 3, 3, 3, 4, 5);
         int spareCount = mayGrow ? random.below(3) + (voterCount == 1 ? 1 : 0) : 0;
-        servers = (random.oneIn(6) ? random.shuffled(UNUSUAL_NAMES) : PLAIN_NAMES)
-                .subList(0, voterCount + spareCount).stream()
-                        .map(Tokens::ofName)
-                        .toList();
+        List<String> names = random.oneIn(6) ? random.shuffled(UNUSUAL_NAMES) : PLAIN_NAMES;
+        servers = names.subList(0, voterCount + spareCount).stream()
+                .map(Tokens::ofName)
+                .toList();
         initialVoters = servers.subList(0, voterCount);
         // With one-nanosecond steps, the clock often lands exactly on a lease's expiry.
         stepNanos = random.oneOf(1L, 1L, 25_000_000L);
@@ -84,6 +84,7 @@ public final class ClusterSetup {
     String settings(long clock) {
         StringBuilder settings = new StringBuilder(clusterName());
         if (minTimeout != DEFAULT_MIN_TIMEOUT || random.oneIn(2)) {
+            // Timeouts differ slightly between starts, and are occasionally twice as long.
             int shortest = minTimeout + random.below(2) + (random.oneIn(12) ? minTimeout : 0);
             settings.append(" electionTimeout=" + shortest + ":" + (2 * shortest - random.below(shortest / 2 + 1)));
             settings.append(" heartbeatInterval=" + (1 + random.below(Math.min(3, shortest - 1))));
@@ -99,6 +100,7 @@ public final class ClusterSetup {
             settings.append(hasSmallLimits ? " maxKeptBytes=" + random.oneOf(0, 36, 90, 400) : "");
         }
         if (has(Feature.LEASES)) {
+            // A lease lasts from zero to three minimum election timeouts.
             long duration = stepNanos * STEPS_PER_TICK * minTimeout * random.oneOf(0, 1, 2, 2, 4, 6) / 2;
             settings.append(" leases=" + duration + ":" + duration / 10 + " clock=" + Long.toUnsignedString(clock));
         }

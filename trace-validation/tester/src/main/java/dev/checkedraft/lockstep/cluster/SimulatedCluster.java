@@ -111,7 +111,7 @@ public final class SimulatedCluster {
         runUntil(() -> hosts().stream().anyMatch(SimulatedCluster::leads), /* timeouts= */ 4);
     }
 
-    /** Runs for at most this many election timeouts. Returns whether the condition holds. */
+    /** Runs until the condition holds. Returns false if this many election timeouts pass first. */
     boolean runUntil(BooleanSupplier condition, int timeouts) {
         for (int left = timeouts * setup.timeout() * ClusterSetup.STEPS_PER_TICK; left > 0; left--) {
             if (condition.getAsBoolean()) {

@@ -27,11 +27,8 @@ final class CodecCalls {
 
     /** Merges a server's records into its complete state. */
     static Reply sum(String records) {
-        return describe(Save.sum(records(records)));
-    }
-
-    private static List<byte[]> records(String list) {
-        return Tokens.items(list).stream().map(Tokens::bytes).toList();
+        List<byte[]> encoded = Tokens.items(records).stream().map(Tokens::bytes).toList();
+        return describe(Save.sum(encoded));
     }
 
     static Reply toTable(String record) {

@@ -46,13 +46,19 @@ public record Field(String name, String type, String token, List<Field> parts, i
         return Tokens.number(part(part).token);
     }
 
+    /** Whether this field has named parts, unlike a scalar or a list. */
+    public boolean isGroup() {
+        return !parts.isEmpty() && !parts.get(0).name.isEmpty();
+    }
+
     /** Visits all descendants in preorder, with paths such as {@code entries[0].term}. */
     public void visit(String path, BiConsumer<String, Field> visitor) {
+        String namePrefix = path.isEmpty() ? "" : path + ".";
         for (int k = 0; k < parts.size(); k++) {
             Field part = parts.get(k);
-            String step = part.name.isEmpty() ? "[" + k + "]" : path.isEmpty() ? part.name : "." + part.name;
-            visitor.accept(path + step, part);
-            part.visit(path + step, visitor);
+            String partPath = part.name.isEmpty() ? path + "[" + k + "]" : namePrefix + part.name;
+            visitor.accept(partPath, part);
+            part.visit(partPath, visitor);
         }
     }
 
@@ -61,7 +67,7 @@ public record Field(String name, String type, String token, List<Field> parts, i
     public String toString() {
         if (!token.isEmpty()) {
             return token;
-        } else if (parts.isEmpty() || parts.get(0).name.isEmpty()) {
+        } else if (!isGroup()) {
             return parts.stream().map(Field::toString).collect(Collectors.joining(" ", "[", "]"));
         }
         return parts.stream().map(part -> part.name + "=" + part).collect(Collectors.joining(" ", "{", "}"));

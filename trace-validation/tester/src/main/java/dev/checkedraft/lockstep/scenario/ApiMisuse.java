@@ -113,11 +113,7 @@ final class ApiMisuse {
             default -> mutated.tokens().set(2, corruptedState(input));
         }
         inputs.add(mutated.toString());
-        inputs.add("status");
-        if (!random.oneIn(4)) {
-            inputs.remove(inputs.size() - 1);
-            inputs.add(input.toString());
-        }
+        inputs.add(random.oneIn(4) ? "status" : input.toString());
     }
 
     private String corruptedState(Line input) {

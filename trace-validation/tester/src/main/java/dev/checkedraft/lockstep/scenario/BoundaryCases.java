@@ -30,7 +30,7 @@ public final class BoundaryCases {
     private static final int JOINT_CONSENSUS_SCRIPTS = 48;
     private static final int STATELESS_INPUTS = 300;
 
-    /** Long names and commands are slow, so only cases up to this size get them. */
+    /** Long commands are slow, so only cases up to this size get them. For long names, the limit is twice this. */
     private static final int SHORT_CASE_CHARACTERS = 3_000;
 
     private final Feature focus;
@@ -60,10 +60,10 @@ public final class BoundaryCases {
         }
         List<TestCase> cases = new ArrayList<>();
         for (CaseProfile profile : directed) {
-            if (!isGapRound() || random.oneIn(2)) { // A gap ends many cases early.
+            if (boundary() != Boundary.GAP || random.oneIn(2)) { // A gap ends many cases early.
                 ValueMapping mapping = randomMapping(profile);
                 cases.add(rewritten(profile, mapping));
-                // This may be the only test of some comparison, so every seed must run it where doubles round.
+                // This may be the only test of some comparison, so every seed must run it near 2^58.
                 if (boundary() == Boundary.DOUBLE && raiseBeyondDoubles(mapping)) {
                     cases.add(rewritten(profile, mapping));
                 }
@@ -104,15 +104,11 @@ public final class BoundaryCases {
                                         .limit(10),
                                 leaderScripts(10).stream())
                         .toList();
-            case VOTERS -> leaderScripts(isGapRound() ? 2 : 16);
+            case VOTERS -> leaderScripts(boundary() == Boundary.GAP ? 2 : 16);
             case SLIPS, START -> List.of();
             case REJOIN -> leaderScripts(3);
-            default -> leaderScripts(isGapRound() ? 2 : 8);
+            default -> leaderScripts(boundary() == Boundary.GAP ? 2 : 8);
         };
-    }
-
-    private boolean isGapRound() {
-        return boundary() == Boundary.GAP;
     }
 
     private Boundary boundary() {
@@ -158,7 +154,7 @@ public final class BoundaryCases {
     }
 
     private static ValueMapping.Shift raised(ValueMapping.Shift shift) {
-        boolean isLow = shift.distance() > 0 && shift.distance() <= 1L << 53;
+        boolean isLow = shift.distance() > 0 && shift.distance() <= (1L << 53);
         return isLow ? new ValueMapping.Shift(0, shift.distance() + (1L << 58) - (1L << 53)) : shift;
     }
 
@@ -179,6 +175,7 @@ public final class BoundaryCases {
         return features.contains(Feature.SLIPS) ? testCase : NeededFeatures.prefixWithin(testCase, features);
     }
 
+    /** Shifts numbers to this round's boundary, and varies names, times, settings and command lengths at random. */
     private ValueMapping randomMapping(CaseProfile profile) {
         ValueMapping mapping = new ValueMapping();
         boolean isStateless = CodecInputs.isCodecCall(profile.inputs.get(0));
@@ -189,18 +186,14 @@ public final class BoundaryCases {
                 mapping.indexes = shiftToBoundary(profile.maxIndex);
             }
         }
-        boolean isShort = profile.characters <= SHORT_CASE_CHARACTERS;
+        boolean isShortCase = profile.characters <= SHORT_CASE_CHARACTERS;
         if (profile.characters <= 2 * SHORT_CASE_CHARACTERS && random.oneIn(20)) {
             mapping.lengthenNames(random);
         } else if (!random.oneIn(3)) {
             mapping.rename(random);
         }
         if (profile.leaseDuration > 0) {
-            long duration = random.oneOf(1L, 3L << 30, 5L << 30, MAX_LEASE_NANOS);
-            mapping.timeScale = Math.max(1, duration / profile.leaseDuration);
-            mapping.uptime = random.oneOf(0L, 0L, (1L << random.oneOf(31, 32, 53, 57)) - 1);
-            // The clock itself crosses a boundary within the first lease.
-            mapping.clockOffset = random.oneOf(1L << 32, 1L << 53, Long.MIN_VALUE, 0L) - duration / 2 - 1;
+            stretchTime(mapping, profile.leaseDuration);
         }
         mapping.firstSeed = random.oneOf(0L, random.nextLong());
         if (!random.oneIn(4)) {
@@ -209,11 +202,23 @@ public final class BoundaryCases {
         if (profile.hasDefaultTiming && random.oneIn(16)) {
             mapping.defaults.putAll(WideSettings.timing(random));
         }
-        if (random.oneIn(isShort ? 4 : 12)) {
-            boolean isLong = isShort && random.oneIn(focus == Feature.REPLICATION ? 3 : 24);
-            mapping.padding = (1 << (isLong ? random.oneOf(14, 16) : random.oneOf(7, 8))) - random.below(4);
+        if (random.oneIn(isShortCase ? 4 : 12)) {
+            boolean hasLongCommands = isShortCase && random.oneIn(focus == Feature.REPLICATION ? 3 : 24);
+            // A command's length needs another varint byte at 2^7 and 2^14, and another fixed byte at 2^8 and 2^16.
+            int lengthBits = hasLongCommands ? random.oneOf(14, 16) : random.oneOf(7, 8);
+            mapping.padding = (1 << lengthBits) - random.below(4);
         }
         return mapping;
+    }
+
+    /** Moves the lease duration, the uptime and the clock to values that overflow narrow numeric types. */
+    private void stretchTime(ValueMapping mapping, long leaseDuration) {
+        // The lease stays as it is, or grows to overflow a signed or an unsigned 32-bit integer, or to the maximum.
+        long duration = random.oneOf(1L, 3L << 30, 5L << 30, MAX_LEASE_NANOS);
+        mapping.timeScale = Math.max(1, duration / leaseDuration);
+        mapping.uptime = random.oneOf(0L, 0L, (1L << random.oneOf(31, 32, 53, 57)) - 1);
+        // The clock starts shortly before 2^32, 2^53, or its signed or unsigned wraparound.
+        mapping.clockOffset = random.oneOf(1L << 32, 1L << 53, Long.MIN_VALUE, 0L) - duration / 2 - 1;
     }
 
     /** Picks a value from 1 to {@code max}, usually a high one, and shifts it onto this round's boundary. */

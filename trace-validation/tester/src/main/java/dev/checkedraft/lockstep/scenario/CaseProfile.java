@@ -58,6 +58,6 @@ final class CaseProfile {
 
     /** Whether the case's terms and indexes are small enough to be shifted to a boundary. */
     boolean canBeShifted() {
-        return Math.max(maxIndex, maxTerm) < 1 << 16;
+        return Math.max(maxIndex, maxTerm) < (1 << 16);
     }
 }

@@ -3,7 +3,6 @@ package dev.checkedraft.lockstep.scenario;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -34,7 +33,7 @@ final class CaseRepair {
     /** Submits an input, after as many of the {@link #FLUSH} calls as it takes to make the input plausible. */
     private void submitWhenPlausible(String text) {
         Line input = Line.of(text);
-        for (int k = 0; !history.isPlausible(input); k++) {
+        for (int k = 0; !history.addInput(input); k++) {
             if (k == FLUSH.size()) {
                 submitForEarlierAttempt(input);
                 return;
@@ -50,12 +49,12 @@ final class CaseRepair {
      */
     private void submitForEarlierAttempt(Line input) {
         String packet = input.argument(0);
-        Field fields = Formats.read(Tokens.bytes(packet));
+        Field fields = Formats.readHex(packet);
         if (fields.name().equals("AppendResponse")
                 && fields.tokenOf(Formats.CORRUPTION).isEmpty()) {
             LongStream.iterate(Math.min(fields.number("attempt"), recorder.testCase.size()), k -> k > 0, k -> k - 1)
-                    .mapToObj(attempt -> "receive " + ForgedPackets.withAttempt(packet, attempt))
-                    .filter(text -> history.isPlausible(Line.of(text)))
+                    .mapToObj(attempt -> "receive " + ForgedPackets.withNumber(packet, "attempt", attempt))
+                    .filter(text -> history.addInput(Line.of(text)))
                     .findFirst()
                     .ifPresent(this::submit);
         }

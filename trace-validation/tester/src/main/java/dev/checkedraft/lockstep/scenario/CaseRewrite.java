@@ -70,7 +70,7 @@ final class CaseRewrite {
                     default -> mapIndex(token);
                 };
             case "create", "rejoin", "changeVoters", "setLearners", "transferLeadership" ->
-                position == 2 ? token : mapNames(token);
+                position == 2 ? token : mapNames(token); // A backup index or a rejoin UUID stays as it is.
             case "packet", "record", "sum", "toTable", "receive", "receiveSnapshot", "reportSnapshot" ->
                 position == 0 ? mapBytes(token) : mapNames(token);
             case "compact", "offerSnapshot" -> position == 0 ? mapIndex(token) : mapNames(token);
@@ -118,7 +118,7 @@ final class CaseRewrite {
 
     /** Scales a small byte limit, so that it admits as many padded commands as it did unpadded ones. */
     private long withPadding(long limit) {
-        return limit < 1 << 16 ? limit + limit / USUAL_ENTRY_BYTES * mapping.padding : limit;
+        return limit < (1 << 16) ? limit + (limit / USUAL_ENTRY_BYTES) * mapping.padding : limit;
     }
 
     /** Finds a seed that preserves the most election timeouts, which depend on the seed, server name and term. */

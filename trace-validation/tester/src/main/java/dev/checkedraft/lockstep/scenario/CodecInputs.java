@@ -32,7 +32,7 @@ final class CodecInputs {
         for (TestCase testCase : cases) {
             for (String key : List.of("packets", "save", "record")) {
                 for (String token : testCase.collect(key)) {
-                    String kind = Formats.read(Tokens.bytes(token)).name();
+                    String kind = Formats.readHex(token).name();
                     byKind.computeIfAbsent(kind, unused -> new ArrayList<>()).add(token);
                 }
             }

@@ -86,8 +86,7 @@ public final class Corruption {
         } else if (!field.token().isEmpty()) {
             return replace(field, Tokens.bytes(random.pick(EDGE_CASE_STRINGS)));
         }
-        boolean isList = field.parts().isEmpty() || field.parts().get(0).name().isEmpty();
-        return isList ? changeList(field) : changeField(random.pick(field.parts()));
+        return field.isGroup() ? changeField(random.pick(field.parts())) : changeList(field);
     }
 
     private byte[] changeNumber(Field field) {

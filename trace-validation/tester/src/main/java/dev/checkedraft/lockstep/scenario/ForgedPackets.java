@@ -17,12 +17,8 @@ final class ForgedPackets {
         return withField(packet, "from", encodeName(sender));
     }
 
-    static String withTerm(String packet, long term) {
-        return withField(packet, "term", Formats.varint(term));
-    }
-
-    static String withAttempt(String response, long attempt) {
-        return withField(response, "attempt", Formats.varint(attempt));
+    static String withNumber(String packet, String name, long number) {
+        return withField(packet, name, Formats.varint(number));
     }
 
     private static String withField(String packet, String name, byte[] value) {
@@ -44,22 +40,28 @@ final class ForgedPackets {
                         request.number("lastLogIndex"),
                         request.number("lastLogTerm"));
             case "Append" -> {
-                long prevLogIndex = request.number("prevLogIndex");
-                long matchIndex =
-                        accepts ? prevLogIndex + request.part("entries").parts().size() : prevLogIndex / 2;
+                long matchIndex = accepts ? lastIndex(request) : request.number("prevLogIndex") / 2;
                 yield response(request, "AppendResponse", flag, matchIndex, request.number("attempt"));
             }
-            case "Install", "UseSnapshot" -> {
-                long index = request.part("snapshot").number("index");
-                yield accepts
-                        ? response(request, "AppendResponse", flag, index, /* attempt= */ 0)
-                        : response(request, "HasSnapshot", index);
-            }
+            case "Install", "UseSnapshot" ->
+                accepts
+                        ? response(request, "AppendResponse", flag, lastIndex(request), /* attempt= */ 0)
+                        : response(request, "HasSnapshot", lastIndex(request));
             case "Confirm" -> {
                 long promise = accepts ? request.number("promise") : 0;
                 yield response(request, "ConfirmResponse", request.number("round"), request.number("stamp"), promise);
             }
             default -> null;
+        };
+    }
+
+    /** The last log index that a packet covers; -1 if it is not about the log. */
+    static long lastIndex(Field packet) {
+        return switch (packet.name()) {
+            case "Append" ->
+                packet.number("prevLogIndex") + packet.part("entries").parts().size();
+            case "Install", "UseSnapshot" -> packet.part("snapshot").number("index");
+            default -> -1;
         };
     }
 

@@ -57,6 +57,9 @@ final class LeaderScript {
             script.campaign();
         }
         script.becomeLeader();
+        if (features.contains(Feature.VOTERS)) {
+            script.enterJointConsensus();
+        }
         for (int actions = 0; actions < 3 && features.contains(Feature.REPLICATION); actions++) {
             script.randomAction();
         }
@@ -71,24 +74,23 @@ final class LeaderScript {
     }
 
     private void becomeLeader() {
-        peers.submit("campaign");
-        peers.flush();
+        peers.submitAndFlush("campaign");
         // A voter that never responds keeps the match index 0, far from the others' once indexes are large.
         List<String> responding =
                 oldVoters.size() > 2 && random.oneIn(2) ? oldVoters.subList(0, oldVoters.size() - 1) : oldVoters;
         for (int round = 0; round < 4; round++) {
             peers.respond(responding, Response.ACCEPT);
         }
-        if (features.contains(Feature.VOTERS)) {
-            if (random.oneIn(3)) { // Only a majority responds, so the change may have to wait for the rest.
-                tick(random.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_ELECTION_TIMEOUT + 1);
-            }
-            peers.submit("changeVoters " + Tokens.list(newVoters));
-            peers.flush();
-            for (int round = 0; round < 4 && !peers.hasEnteredJointConsensus(); round++) {
-                peers.respond(
-                        round < 2 ? servers.subList(oldVoters.size(), servers.size()) : servers, Response.STAY_JOINT);
-            }
+    }
+
+    private void enterJointConsensus() {
+        if (random.oneIn(3)) { // Only a majority responds, so the change may have to wait for the rest.
+            tick(random.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_ELECTION_TIMEOUT + 1);
+        }
+        peers.submitAndFlush("changeVoters " + Tokens.list(newVoters));
+        List<String> nonVoters = servers.subList(oldVoters.size(), servers.size()); // These catch up first.
+        for (int round = 0; round < 4 && !peers.hasEnteredJointConsensus(); round++) {
+            peers.respond(round < 2 ? nonVoters : servers, Response.STAY_JOINT);
         }
     }
 
@@ -139,8 +141,7 @@ final class LeaderScript {
         }
         expireLeases();
         for (int reads = 0; reads < 2; reads++) { // The second may use the lease.
-            peers.submit("readIndex");
-            peers.flush();
+            peers.submitAndFlush("readIndex");
             peers.respond(someServers(), Response.STAY_JOINT);
         }
     }
@@ -177,8 +178,7 @@ final class LeaderScript {
         }
         String successor = random.pick(someServers());
         expireLeases();
-        peers.submit("transferLeadership " + successor);
-        peers.flush();
+        peers.submitAndFlush("transferLeadership " + successor);
         peers.respond(List.of(successor), Response.ACCEPT);
         peers.respond(someServers(), Response.STAY_JOINT);
         peers.respond(servers, Response.REJECT);
@@ -188,8 +188,7 @@ final class LeaderScript {
     private void campaign() {
         expireLeases();
         peers.dropRequests();
-        peers.submit("campaign");
-        peers.flush();
+        peers.submitAndFlush("campaign");
         long term = peers.status(Status::term);
         peers.respond(someServers(), random.oneIn(4) ? Response.REJECT : Response.STAY_JOINT);
         if (peers.status(Status::term) == term) {

@@ -3,7 +3,6 @@ package dev.checkedraft.lockstep.scenario;
 import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -21,7 +20,7 @@ final class PacketHistory {
 
     private record Position(long term, long index) {}
 
-    /** The highest term in which an earlier incarnation may have sent requests. */
+    /** The highest term in which an earlier incarnation may have sent requests; Long.MAX_VALUE if unknown. */
     private final long maxEarlierTerm;
 
     private final String id;
@@ -40,17 +39,19 @@ final class PacketHistory {
     /** @param start the input that has started the server */
     PacketHistory(Line start) {
         id = start.argument(0);
-        Field state = start.head().equals("open") ? read(start.argument(2)) : null;
-        boolean hasKeptDisk = state != null && state.tokenOf("hasRejoined").equals("0");
-        maxEarlierTerm = state != null && hasKeptDisk ? state.number("currentTerm") : Long.MAX_VALUE;
+        Field state = start.head().equals("open") ? Formats.readHex(start.argument(2)) : null;
+        // A server that has rejoined may have reached any term before it lost its disk.
+        maxEarlierTerm = state != null && state.tokenOf("hasRejoined").equals("0")
+                ? state.number("currentTerm")
+                : Long.MAX_VALUE;
     }
 
-    /** Whether correct peers could have caused this input. Also records what a leader's packet reveals. */
-    boolean isPlausible(Line input) {
+    /** Records what an input reveals about leaders. Returns whether it is plausible: correct peers could cause it. */
+    boolean addInput(Line input) {
         return switch (input.head()) {
-            case "receive", "receiveSnapshot" -> mayArrive(read(input.argument(0)));
+            case "receive", "receiveSnapshot" -> addReceived(Formats.readHex(input.argument(0)));
             case "reportSnapshot" -> {
-                Field packet = read(input.argument(0));
+                Field packet = Formats.readHex(input.argument(0));
                 yield sentTo(packet.tokenOf("to")).contains(packet);
             }
             default -> true;
@@ -61,7 +62,7 @@ final class PacketHistory {
     boolean addSent(Line answer) {
         boolean isConsistent = true;
         for (String token : answer.items("packets")) {
-            Field packet = read(token);
+            Field packet = Formats.readHex(token);
             sentTo(packet.tokenOf("to")).addFirst(packet);
             isConsistent &= !LEADER_PACKETS.contains(packet.name()) || addLeaderPacket(packet);
         }
@@ -72,11 +73,7 @@ final class PacketHistory {
         return sent.computeIfAbsent(recipient, unused -> new ArrayDeque<>());
     }
 
-    private static Field read(String token) {
-        return Formats.read(Tokens.bytes(token));
-    }
-
-    private boolean mayArrive(Field packet) {
+    private boolean addReceived(Field packet) {
         if (packet.tokenOf("to").isEmpty()
                 || !packet.tokenOf(Formats.CORRUPTION).isEmpty()) {
             return false;
@@ -85,6 +82,7 @@ final class PacketHistory {
             return addLeaderPacket(packet);
         }
         if (packet.name().endsWith("Vote")) {
+            // A Vote, PreVote or NamedVote needs no request, but its sender cannot have entries of the election's term.
             return packet.number("lastLogTerm") < packet.number("term");
         }
         return mayAnswerEarlierIncarnation(packet)
@@ -99,7 +97,7 @@ final class PacketHistory {
                     case "Install", "UseSnapshot" ->
                         recordFact(
                                 leaderLogs,
-                                new Position(term, lastIndex(packet)),
+                                new Position(term, ForgedPackets.lastIndex(packet)),
                                 packet.part("snapshot").number("term"));
                     default -> true;
                 };
@@ -152,8 +150,9 @@ final class PacketHistory {
         }
         boolean isMatchingKind = response.name().equals(request.name() + "Response");
         return switch (response.name()) {
+            // The response to a snapshot has attempt 0.
             case "AppendResponse" ->
-                lastIndex(request) >= response.number("matchIndex")
+                ForgedPackets.lastIndex(request) >= response.number("matchIndex")
                         && (response.number("attempt") == 0
                                 || response.tokenOf("attempt").equals(request.tokenOf("attempt")));
             case "ConfirmResponse" ->
@@ -168,16 +167,6 @@ final class PacketHistory {
                                 == response.part("request").number("term");
             case "Rejoin", "HasSnapshot" -> LEADER_PACKETS.contains(request.name());
             default -> isMatchingKind;
-        };
-    }
-
-    /** The last log index that a packet covers; -1 if it is not about the log. */
-    private static long lastIndex(Field packet) {
-        return switch (packet.name()) {
-            case "Append" ->
-                packet.number("prevLogIndex") + packet.part("entries").parts().size();
-            case "Install", "UseSnapshot" -> packet.part("snapshot").number("index");
-            default -> -1;
         };
     }
 }

@@ -63,6 +63,11 @@ final class ScriptedPeers {
         return recorder.submit(input);
     }
 
+    void submitAndFlush(String input) {
+        submit(input);
+        flush();
+    }
+
     TestCase testCase() {
         return recorder.testCase;
     }
@@ -92,9 +97,9 @@ final class ScriptedPeers {
 
     private void takeOutput() {
         Line output = submit("takeOutput");
-        output.items("packets").forEach(token -> pendingRequests.add(Formats.read(Tokens.bytes(token))));
+        output.items("packets").forEach(token -> pendingRequests.add(Formats.readHex(token)));
         for (String token : output.items("save")) {
-            Field save = Formats.read(Tokens.bytes(token));
+            Field save = Formats.readHex(token);
             long index = save.number("lastIndex") - save.part("entries").parts().size();
             for (Field entry : save.part("entries").parts()) {
                 entryTerms.put(++index, entry.number("term"));
@@ -126,13 +131,11 @@ final class ScriptedPeers {
     }
 
     private @Nullable String response(Field request, Response kind) {
-        if (kind != Response.ACCEPT && request.name().equals("Append")) {
-            long last = request.number("prevLogIndex")
-                    + request.part("entries").parts().size();
-            if (last >= jointEntryIndex) {
-                return ForgedPackets.response(
-                        request, "AppendResponse", /* success= */ 0, jointEntryIndex - 1, request.number("attempt"));
-            }
+        if (kind != Response.ACCEPT
+                && request.name().equals("Append")
+                && ForgedPackets.lastIndex(request) >= jointEntryIndex) {
+            return ForgedPackets.response(
+                    request, "AppendResponse", /* success= */ 0, jointEntryIndex - 1, request.number("attempt"));
         }
         return ForgedPackets.responseTo(request, kind != Response.REJECT);
     }

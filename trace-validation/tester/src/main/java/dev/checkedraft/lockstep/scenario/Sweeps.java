@@ -128,13 +128,8 @@ final class Sweeps {
         }
     }
 
-    private void submitAndFlush(String input) {
-        peers.submit(input);
-        peers.flush();
-    }
-
     private void becomeLeader() {
-        submitAndFlush("campaign");
+        peers.submitAndFlush("campaign");
         acceptRounds(VOTERS, 3); // PreVote, Vote and the no-op
     }
 
@@ -179,8 +174,8 @@ final class Sweeps {
         peers.append("b", /* term= */ 1, /* prevLogIndex= */ 0, /* prevLogTerm= */ 1, /* count= */ 7);
         for (List<Integer> group : List.of(List.of(9, 8, 8, 10, 11, 12, 7), List.of(14, 15, 16, 17, 18, 13))) {
             group.forEach(prevLogIndex -> peers.append("b", 1, prevLogIndex, 1, /* count= */ 1));
-            submitAndFlush("status");
-            submitAndFlush("tick");
+            peers.submitAndFlush("status");
+            peers.submitAndFlush("tick");
             peers.append("b", 1, /* prevLogIndex= */ 7, 1, /* count= */ 6);
         }
     }
@@ -210,7 +205,7 @@ final class Sweeps {
         becomeLeader();
         for (int k = 0; k < BYTE_OVERFLOW_COUNT; k++) {
             peers.dropRequests();
-            submitAndFlush("readIndex");
+            peers.submitAndFlush("readIndex");
         }
         acceptRounds(ONLY_B, 1);
     }
@@ -236,13 +231,13 @@ final class Sweeps {
         for (int count : List.of(3, 2, 1, 1, 1)) {
             commit(count);
             snapshot("compact", "" + peers.testCase().size());
-            submitAndFlush("tick");
+            peers.submitAndFlush("tick");
         }
     }
 
     private void sendSnapshot() {
         commit(2);
-        submitAndFlush("compact " + peers.status(Status::appliedIndex));
+        peers.submitAndFlush("compact " + peers.status(Status::appliedIndex));
         snapshot("offerSnapshot", "9");
         tickWithLag(Lag.REJECTS, 2);
         snapshot("offerSnapshot", "10");
@@ -287,7 +282,7 @@ final class Sweeps {
         snapshot("compact", "first");
         for (int k = 0; k < 2 * TICKS_PAST_TIMEOUTS; k++) {
             peers.askToRejoin("c", /* barrier= */ 0);
-            submitAndFlush("tick");
+            peers.submitAndFlush("tick");
             acceptRounds(k < TICKS_PAST_TIMEOUTS ? ONLY_B : List.of(), 1);
         }
     }
@@ -302,7 +297,7 @@ final class Sweeps {
     }
 
     private void transfer() {
-        submitAndFlush("transferLeadership c");
+        peers.submitAndFlush("transferLeadership c");
         commit(1);
         tickWithLag(Lag.SILENT, 1);
         acceptRounds(VOTERS, 2);
@@ -313,7 +308,7 @@ final class Sweeps {
         peers.appendInNextTerm("b", /* after= */ 0, /* count= */ 1);
         IntStream.range(0, TICKS_PAST_TIMEOUTS).forEach(tick -> peers.submit("tick"));
         becomeLeader();
-        submitAndFlush("transferLeadership b");
+        peers.submitAndFlush("transferLeadership b");
         acceptRounds(VOTERS, 1);
         for (String candidate : candidates) {
             if (candidate.equals("b")) {
@@ -322,7 +317,7 @@ final class Sweeps {
                 peers.send("c", /* term= */ 3, "Vote", /* lastLogIndex= */ 2, /* lastLogTerm= */ 2, /* released= */ 0);
             }
             peers.send(candidate, /* term= */ 4, "PreVote", lastIndex, lastTerm);
-            submitAndFlush("status");
+            peers.submitAndFlush("status");
         }
     }
 
@@ -335,7 +330,7 @@ final class Sweeps {
     }
 
     private void changeVoters() {
-        submitAndFlush("changeVoters a,c");
+        peers.submitAndFlush("changeVoters a,c");
         tickWithLag(Lag.SILENT, 1);
         acceptRounds(VOTERS, 2);
     }
@@ -343,10 +338,10 @@ final class Sweeps {
     /** Adds and removes several followers at once, so that the leader must break a tie between successors. */
     private void replaceAllVoters() {
         becomeLeader();
-        submitAndFlush("setLearners " + Tokens.list(NUMERIC_NAMES));
-        submitAndFlush("setLearners x"); // x stays the oldest follower, although its name sorts last.
+        peers.submitAndFlush("setLearners " + Tokens.list(NUMERIC_NAMES));
+        peers.submitAndFlush("setLearners x"); // x stays the oldest follower, although its name sorts last.
         tickWithLag(Lag.SILENT, TICKS_PAST_TIMEOUTS);
-        submitAndFlush("changeVoters " + Tokens.list(NUMERIC_NAMES));
+        peers.submitAndFlush("changeVoters " + Tokens.list(NUMERIC_NAMES));
         for (int round = 0; round < 4; round++) {
             acceptRounds(NUMERIC_NAMES, 1);
             acceptRounds(VOTERS, 1);

@@ -6,7 +6,6 @@ import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
-import dev.checkedraft.lockstep.protocol.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +69,7 @@ public record TestCase(List<String> inputs, List<String> answers) {
 
     private static boolean isAppendOrResponse(String input) {
         return input.startsWith("receive ")
-                && Formats.read(Tokens.bytes(Line.of(input).argument(0))).name().startsWith("Append");
+                && Formats.readHex(Line.of(input).argument(0)).name().startsWith("Append");
     }
 
     static TestCase empty() {

@@ -76,6 +76,7 @@ final class ValueMapping {
         namePool = random.shuffled(LONG_NAMES);
     }
 
+    /** Assigns the pool's names in order of first use, with a numeric suffix once the pool is used up. */
     String name(String token) {
         if (namePool.isEmpty() || token.equals(Tokens.EMPTY)) {
             return token;

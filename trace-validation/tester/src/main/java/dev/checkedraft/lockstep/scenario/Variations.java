@@ -115,7 +115,7 @@ public final class Variations {
     private String mutated(String packet) {
         return switch (random.below(4)) {
             case 0 -> ForgedPackets.withSender(packet, random.pick(servers));
-            case 1 -> ForgedPackets.withTerm(packet, term + random.below(2));
+            case 1 -> ForgedPackets.withNumber(packet, "term", term + random.below(2));
             default -> Corruption.nudge(random, packet);
         };
     }
@@ -123,7 +123,7 @@ public final class Variations {
     /** Responds to most of the last {@code count} packets that the server has sent. */
     private void respond(int count) {
         for (String request : List.copyOf(sent.subList(Math.max(0, sent.size() - count), sent.size()))) {
-            Field fields = Formats.read(Tokens.bytes(request));
+            Field fields = Formats.readHex(request);
             String response = ForgedPackets.responseTo(fields, !random.oneIn(8));
             if (fields.name().equals("Install") && random.oneIn(2)) {
                 submit("reportSnapshot " + request);

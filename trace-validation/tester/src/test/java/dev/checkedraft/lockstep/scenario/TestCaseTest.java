@@ -59,7 +59,7 @@ class TestCaseTest {
         assertFalse(NeededFeatures.of(TestCase.fromInputs(inputs, ALL)).contains(Feature.SLIPS));
 
         String response = inputs.remove(inputs.size() - 1);
-        inputs.add("receive " + ForgedPackets.withAttempt(Line.of(response).argument(0), 2));
+        inputs.add("receive " + ForgedPackets.withNumber(Line.of(response).argument(0), "attempt", 2));
         assertTrue(NeededFeatures.of(TestCase.fromInputs(inputs, ALL)).contains(Feature.SLIPS));
         assertTrue(CaseRepair.repair(inputs).inputs().contains(response));
     }
