@@ -151,7 +151,7 @@ public record ConformOptions(
         }
     }
 
-    /** Checks that this is the name of a divergence, a property or a failure kind. */
+    /** Checks that a name has the form of a divergence, a failure kind or a property, which is any capitalized word. */
     private static void checkFindingName(String name) {
         boolean exists = name.matches("[A-Z]\\w+")
                 || Arrays.stream(Failure.Kind.values())

@@ -15,19 +15,20 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The result of a conformance test.
+ * The result of a conformance test. Several components describe the <i>reported run</i>: the one that failed, or the
+ * one that was replayed. They are empty or null if there is no such run.
  *
  * @param verdict whether the implementation conforms
  * @param run the number of the failed run; 0 if none failed
  * @param text the verdict as one line of text
  * @param details further lines: the reason for a failure, or the evidence for the verdict
- * @param schedule a description of each step of the failed run; empty if none failed
- * @param events the trace events of the failed run; the last one may not be a step of the spec
- * @param replayable the schedule of the failed run; null if none failed, or it failed before its first step
- * @param conversations the input and output of each process in the failed run; empty if none failed
- * @param asked the name of the node that received the last input of the failed run; empty if none failed
+ * @param schedule the reported run as text, with one description per step
+ * @param events the trace events of the reported run; the last one may not be a step of the spec
+ * @param replayable the reported run as a schedule that can be replayed; null if it failed before its first step
+ * @param conversations the input and output of each process in the reported run
+ * @param asked the name of the node that received the last input of the reported run
  * @param header the header for a trace of these events; null if the schedule's setup determines it
- * @param kind the kind of failure; null if none failed
+ * @param kind the kind of the reported run's failure; null if no run failed, as with a finding in the statistics
  * @param findings the findings that the user has not listed as known, worst first, whether or not they fail the test
  * @param listing the steps of {@code schedule} in structured form, for printing and saving
  * @param eventSteps for each of {@code events}, the number of its step, or 0 if it precedes the first; empty if unknown
@@ -248,11 +249,11 @@ public record ConformReport(
     }
 
     ConformReport withDetails(List<String> more) {
-        return with(more, findings);
+        return withDetailsAndFindings(more, findings);
     }
 
     /** Returns a copy with details appended, and the findings replaced. */
-    ConformReport with(List<String> moreDetails, List<Finding> newFindings) {
+    ConformReport withDetailsAndFindings(List<String> moreDetails, List<Finding> newFindings) {
         List<String> newDetails = new ArrayList<>(details);
         newDetails.addAll(moreDetails);
         return new ConformReport(
@@ -366,7 +367,7 @@ public record ConformReport(
     }
 
     public enum Verdict {
-        /** The spec allows everything that the implementation did. */
+        /** The spec allows everything that the implementation did, apart from findings that the options accept. */
         CONFORMS,
         /** The implementation did something wrong, such as a step that the spec does not allow. */
         DOES_NOT_CONFORM,

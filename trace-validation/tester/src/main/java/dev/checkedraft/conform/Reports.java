@@ -108,7 +108,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         }
         RunSummary summary =
                 totals.summary(!reported.isEmpty(), notes.on(Occasion.ALWAYS).isEmpty());
-        return verdict.apply(summary).with(notes.on(Occasion.ALWAYS), reported);
+        return verdict.apply(summary).withDetailsAndFindings(notes.on(Occasion.ALWAYS), reported);
     }
 
     /** The report of a test that could not run. */

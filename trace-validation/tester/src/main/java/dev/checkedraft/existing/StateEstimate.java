@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Estimates the role and term of a server that reports no state, from the pattern of its writes and sends. The estimate
- * only guides the generation of workloads and faults. No finding depends on it.
+ * guides the generation of workloads and faults. The checks use only the last applied index, which is observed.
  */
 final class StateEstimate {
     /** The kind of an input other than a message. */

@@ -14,7 +14,7 @@ final class InputShrinker {
         List<String> failingPrefix(List<String> inputs);
     }
 
-    /** All chunk sizes up to this are tried, since inputs such as takeOutput and saved must be removed together. */
+    /** From this size down, chunks shrink by one, since inputs such as takeOutput and saved must go together. */
     private static final int SMALL_CHUNK = 4;
 
     private InputShrinker() {}

@@ -35,9 +35,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * The Java core as a port: a known-good implementation for testing the tester and generating test vectors.
  *
- * <p>Like {@code RaftServer}, it uses {@link Guard} for ReadIndex. This class cannot wrap {@code RaftServer}, because
- * the port protocol gives the tester more control: each option can be disabled, membership changes and leadership
- * transfers start even if peers are unresponsive, and leaving joint consensus takes a separate input.
+ * <p>Like {@code server.RaftServer}, it uses {@link Guard} for ReadIndex. It cannot wrap that server, because the
+ * port protocol gives the tester more control: each option can be disabled, membership changes and leadership transfers
+ * start even if peers are unresponsive, and leaving joint consensus takes a separate input.
  */
 @SuppressWarnings("deprecation") // the protocol needs each option on its own
 public final class JavaPort implements FullPort {
@@ -47,7 +47,7 @@ public final class JavaPort implements FullPort {
     private static final class RunningNode implements NodeWithOptions.Host {
         final RaftNode node;
         final Set<Extra> enabled;
-        final NodeWithOptions options;
+        final NodeWithOptions extendedNode;
 
         // The IDs of the reads that wait for a ReadIndex round to start, and of those in each unconfirmed round.
         final List<Long> unassignedReads = new ArrayList<>();
@@ -58,10 +58,11 @@ public final class JavaPort implements FullPort {
             this.node = node;
             this.enabled = enabled;
             // A leader transfers to the given node even if it has not heard from it, as WRITE-A-PORT.md specifies.
-            options = new NodeWithOptions(
+            extendedNode = new NodeWithOptions(
                     node, new PreVoting(node), new CheckQuorum(node), new Transfer(node), new VoterChange(node));
         }
 
+        /** Begins the answer from the output of the core's step: its action, writes, messages and commits. */
         @Override
         public void did(Ready ready) {
             answer = Answer.did(ready.action()).sending(ready.messages());
@@ -91,12 +92,13 @@ public final class JavaPort implements FullPort {
             }
         }
 
+        /** Adds an optional feature's message, such as a PreVote, to the answer. The message names its recipient. */
         @Override
         public void sends(Object message, String to) {
             answer = answer.advising(List.of(Messages.fields(message)));
         }
 
-        /** Asks all peers to confirm that there is no newer term, which pending reads wait for. */
+        /** Sends the heartbeats of a ReadIndex round, which ask all peers to confirm that there is no newer term. */
         void requestConfirmation() {
             for (String peer : node.config().peers()) {
                 Guard.Confirm m = Guard.ask(node, peer, /* promise= */ 0, /* now= */ 0);
@@ -118,10 +120,11 @@ public final class JavaPort implements FullPort {
                 unassignedReads.clear();
                 requestConfirmation();
             }
-            List<Long> done = new ArrayList<>();
-            rounds.forEach((round, ids) -> done.addAll(Guard.isConfirmed(node, round) ? ids : List.of()));
+            List<Long> confirmedReads = new ArrayList<>();
+            rounds.forEach((round, ids) -> confirmedReads.addAll(Guard.isConfirmed(node, round) ? ids : List.of()));
             rounds.keySet().removeIf(round -> Guard.isConfirmed(node, round));
-            return answer.reading(done).state(StateFields.of(node, node.config().peers()));
+            return answer.reading(confirmedReads)
+                    .state(StateFields.of(node, node.config().peers()));
         }
     }
 
@@ -168,7 +171,7 @@ public final class JavaPort implements FullPort {
     @Override
     public Answer tick() {
         return handle(running -> {
-            boolean stepsDown = running.options.tick(running.enabled.contains(Extra.PRE_VOTE), running);
+            boolean stepsDown = running.extendedNode.tick(running.enabled.contains(Extra.PRE_VOTE), running);
             if (stepsDown && running.enabled.contains(Extra.CHECK_QUORUM)) {
                 // The spec models stepping down as a restart.
                 return startNode(RaftNode.restart(running.node.config(), running.node.durableState()), running.enabled);
@@ -193,7 +196,7 @@ public final class JavaPort implements FullPort {
 
     @Override
     public Answer receive(Message message) {
-        return update(running -> running.options.step(message, running));
+        return update(running -> running.extendedNode.step(message, running));
     }
 
     @Override
@@ -212,7 +215,7 @@ public final class JavaPort implements FullPort {
     public Answer transfer(String to) {
         return handle(running -> {
             try {
-                running.options.transfer().begin(to);
+                running.extendedNode.transfer().begin(to);
             } catch (IllegalStateException e) {
                 return Answer.refused(String.valueOf(e.getMessage()));
             }
@@ -222,12 +225,12 @@ public final class JavaPort implements FullPort {
 
     @Override
     public Answer receive(PreVoting.Message message) {
-        return update(running -> running.options.step(message, running));
+        return update(running -> running.extendedNode.step(message, running));
     }
 
     @Override
     public Answer receive(TimeoutNow message) {
-        return update(running -> running.options.step(message, running));
+        return update(running -> running.extendedNode.step(message, running));
     }
 
     @Override
@@ -241,6 +244,7 @@ public final class JavaPort implements FullPort {
         });
     }
 
+    /** Handles a ReadIndex heartbeat or its response. The port protocol has one message type for both. */
     @Override
     public Answer receive(Confirm m) {
         return update(running -> {
@@ -266,6 +270,6 @@ public final class JavaPort implements FullPort {
 
     @Override
     public Answer receive(InstallSnapshot message) {
-        return update(running -> running.options.step(message, running));
+        return update(running -> running.extendedNode.step(message, running));
     }
 }

@@ -41,6 +41,9 @@ public final class Explorer {
     private final Setup setup;
     private final int[] initial;
     private final int nodes;
+    private final int historySlot;
+    private final int restartSlot;
+    final int firstFactSlot;
     private final List<Renaming> renamings;
     final LocalSteps local;
     final ReceivableMessages network;
@@ -56,7 +59,6 @@ public final class Explorer {
     private int explored = 0;
 
     private long transitions = 0;
-
     private int[] parents = new int[1 << 16];
 
     /** The step to each state, with the node in the upper 32 bits and its input in the lower. */
@@ -71,6 +73,9 @@ public final class Explorer {
     Explorer(Bounds bounds, boolean symmetry, StepCheck check) {
         this.bounds = bounds;
         this.nodes = bounds.nodes();
+        this.historySlot = nodes;
+        this.restartSlot = nodes + 1;
+        this.firstFactSlot = nodes + 2;
         this.setup = bounds.setup();
         Voters voters = setup.firstVoters();
         List<Renaming> all = Renaming.all(bounds.servers()).stream()
@@ -80,11 +85,11 @@ public final class Explorer {
         this.local = new LocalSteps(bounds, renamings, check);
         this.network = new ReceivableMessages(local, renamings);
         this.histories = new Interner<>(renamings, Renaming::rename);
-        this.initial = new int[nodes + 2];
+        this.initial = new int[firstFactSlot];
         for (int node = 0; node < nodes; node++) {
             initial[node] = local.initial(node);
         }
-        initial[nodes] = histories.intern(GlobalHistory.EMPTY);
+        initial[historySlot] = histories.intern(GlobalHistory.EMPTY);
     }
 
     /** Sets the listener for all steps that a server can take. Some are reported more than once. */
@@ -133,7 +138,7 @@ public final class Explorer {
     /** Takes every step from a state; returns the first violation, or null. */
     private @Nullable Violation stepsFrom(int[] state) {
         for (int node = 0; node < nodes; node++) {
-            for (int position = nodes + 1; position < state.length; position++) {
+            for (int position = restartSlot; position < state.length; position++) {
                 for (int input : inputsAt(state, node, position)) {
                     LocalStep step = local.step(state[node], input);
                     String violated = step.failure();
@@ -154,7 +159,7 @@ public final class Explorer {
     private @Nullable String visit(int[] state, int node, int input, int nodeAfter) {
         try {
             int[] next = successor(state, node, input, nodeAfter);
-            if (next[nodes] < 0) {
+            if (next[historySlot] < 0) {
                 return "ElectionSafety";
             }
             if (!seen.add(fingerprint(next))) {
@@ -162,7 +167,9 @@ public final class Explorer {
             }
             recordVisit(seen.size() - 1, node, input);
             queue.add(next);
-            return checked.add(fingerprint(Arrays.copyOf(next, nodes + 2))) ? violatedOnPathTo(seen.size() - 1) : null;
+            return checked.add(fingerprint(Arrays.copyOf(next, firstFactSlot)))
+                    ? violatedOnPathTo(seen.size() - 1)
+                    : null;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             return LocalSteps.describeCheckError(e);
         }
@@ -188,7 +195,7 @@ public final class Explorer {
      * This also notifies the listener, and counts the messages that leave the state unchanged as transitions.
      */
     private int[] inputsAt(int[] state, int node, int position) {
-        if (position > nodes + 1) {
+        if (position > restartSlot) {
             ReceivableMessages.Reactions reactions = network.reactions(state[node], state[position]);
             transitions += reactions.selfLoops.length;
             if (!reactions.isReported) {
@@ -204,7 +211,7 @@ public final class Explorer {
             // A membership change is also a proposal, so no other proposals are needed.
             inputs = local.membershipInputs(state[node]);
         }
-        if (state[nodes + 1] < bounds.maxRestarts()) {
+        if (state[restartSlot] < bounds.maxRestarts()) {
             inputs = Arrays.copyOf(inputs, inputs.length + 1);
             inputs[inputs.length - 1] = LocalSteps.RESTART;
         }
@@ -216,13 +223,13 @@ public final class Explorer {
     int[] successor(int[] state, int node, int input, int nodeAfter) {
         int before = state[node];
         state[node] = nodeAfter;
-        int[] facts = network.factsAfter(state, nodes + 2, nodes, node);
-        int[] next = Arrays.copyOf(state, nodes + 2 + facts.length);
+        int[] facts = network.factsAfter(state, firstFactSlot, nodes, node);
+        int[] next = Arrays.copyOf(state, firstFactSlot + facts.length);
         state[node] = before;
-        System.arraycopy(facts, 0, next, nodes + 2, facts.length);
-        next[nodes] = historySteps.computeIfAbsent(state[nodes], nodeAfter, this::historyAfter);
+        System.arraycopy(facts, 0, next, firstFactSlot, facts.length);
+        next[historySlot] = historySteps.computeIfAbsent(state[historySlot], nodeAfter, this::historyAfter);
         if (input == LocalSteps.RESTART) {
-            next[nodes + 1]++;
+            next[restartSlot]++;
         }
         return next;
     }
@@ -239,12 +246,12 @@ public final class Explorer {
     private long fingerprint(int[] state) {
         long minimum = Long.MAX_VALUE;
         for (int k = 0; k < renamings.size(); k++) {
-            long sum =
-                    SplitMix64.mix(histories.fingerprint(state[nodes], k)) + SplitMix64.mix(~(long) state[nodes + 1]);
+            long sum = SplitMix64.mix(histories.fingerprint(state[historySlot], k))
+                    + SplitMix64.mix(~(long) state[restartSlot]);
             for (int node = 0; node < nodes; node++) {
                 sum += local.states.fingerprint(state[node], k);
             }
-            for (int m = nodes + 2; m < state.length; m++) {
+            for (int m = firstFactSlot; m < state.length; m++) {
                 sum += 3 * network.facts.fingerprint(state[m], k);
             }
             minimum = Math.min(minimum, SplitMix64.mix(sum));

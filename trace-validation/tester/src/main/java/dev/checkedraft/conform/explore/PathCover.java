@@ -43,8 +43,8 @@ public final class PathCover {
         }
     }
 
-    /** A server's transition, with a cluster state in which it is enabled. */
-    private record Edge(int clusterState, int node, int state, int input) {}
+    /** A transition: a server's state and input. It is enabled in the explored cluster state with this ID. */
+    private record Edge(int clusterStateId, int node, int nodeState, int input) {}
 
     private final Bounds bounds;
     private final Explorer explorer;
@@ -73,7 +73,7 @@ public final class PathCover {
         if (exploration.violation() != null) {
             throw new IllegalStateException(exploration.violation());
         }
-        return new Paths(bounds.nodes(), exploration.states(), cover.edges.size(), cover.paths());
+        return new Paths(bounds.nodes(), exploration.states(), cover.edges.size(), cover.buildPaths());
     }
 
     /**
@@ -81,8 +81,8 @@ public final class PathCover {
      *
      * @param nodes the number of servers
      * @param states the number of states of the cluster explored
-     * @param edges the number of distinct steps of a server
-     * @param paths lists of moves, each from the initial state; together they take all steps
+     * @param edges the number of distinct transitions of a server
+     * @param paths lists of moves, each from the initial state; together they take all transitions
      */
     public record Paths(int nodes, long states, int edges, List<List<Move>> paths) {
         public Paths {
@@ -90,23 +90,21 @@ public final class PathCover {
         }
     }
 
-    // Path construction -----------------------------------------------------------------------------------------------
-
-    private void addEdges(int clusterState, int node, int state, int[] inputs) {
+    private void addEdges(int clusterStateId, int node, int nodeState, int[] inputs) {
         for (int input : inputs) {
             // The next state is -1 if it is out of bounds.
-            if (local.step(state, input).next() >= 0) {
-                edges.putIfAbsent(key(state, input), new Edge(clusterState, node, state, input));
+            if (local.step(nodeState, input).next() >= 0) {
+                edges.putIfAbsent(key(nodeState, input), new Edge(clusterStateId, node, nodeState, input));
             }
         }
     }
 
     /**
-     * A hash that is equal for steps that differ only in the servers' names, or in the leader's nextIndex, which the
-     * spec does not have.
+     * A hash that is equal for transitions that differ only in the servers' names, or in the leader's nextIndex, which
+     * the spec does not have.
      */
-    private long key(int state, int input) {
-        int specState = specStates.intern(local.states.get(state).withoutNextIndex());
+    private long key(int nodeState, int input) {
+        int specState = specStates.intern(local.states.get(nodeState).withoutNextIndex());
         long minimum = Long.MAX_VALUE;
         for (int k = 0; k < renamings.size(); k++) {
             long message = input < LocalSteps.FIRST_MESSAGE
@@ -118,34 +116,35 @@ public final class PathCover {
         return minimum;
     }
 
-    /** Starts with the deepest steps, since the paths to them cover many others. */
-    private List<List<Move>> paths() {
+    /** Starts with the deepest transitions, since the paths to them cover many others. */
+    private List<List<Move>> buildPaths() {
         List<List<Move>> paths = new ArrayList<>();
         List<Edge> deepestFirst = new ArrayList<>(edges.values());
         Collections.reverse(deepestFirst);
         for (Edge edge : deepestFirst) {
-            if (!covered.contains(key(edge.state(), edge.input()))) {
-                paths.add(new Path(edge).moves());
+            if (!covered.contains(key(edge.nodeState(), edge.input()))) {
+                paths.add(new PathBuilder(edge).moves());
             }
         }
         return paths;
     }
 
     /**
-     * A state on a path and its outgoing step. Before that step, the leader's {@code sends} happen, and then the {@code
-     * requests} and {@code responses} arrive. None of these changes a server's state.
+     * A cluster state on a path, and its outgoing step. Before that step, the leader's {@code sends} happen, and then
+     * the {@code requests} and {@code responses} arrive. None of these changes a server's state.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Waypoint(int[] state, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
+    private record Waypoint(int[] cluster, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
 
-    private final class Path {
+    /** Turns the explorer's shortest path to a transition into moves, adding the sends of the messages it receives. */
+    private final class PathBuilder {
         private final List<Waypoint> waypoints = new ArrayList<>();
 
         /** The position on the path at which each message is first sent. */
         private final Map<Message, Integer> sent = new HashMap<>();
 
-        Path(Edge last) {
-            Deque<Step> steps = explorer.path(last.clusterState());
+        PathBuilder(Edge last) {
+            Deque<Step> steps = explorer.path(last.clusterStateId());
             steps.add(new Step(last.node(), last.input()));
             int[] current = explorer.initial();
             for (Step step : steps) {
@@ -160,8 +159,8 @@ public final class PathCover {
         }
 
         /** Records that a step's messages exist from this position on. AppendEntries get explicit sends instead. */
-        private void recordSent(int state, int input, int position) {
-            for (Message message : local.sent(state, input)) {
+        private void recordSent(int nodeState, int input, int position) {
+            for (Message message : local.sent(nodeState, input)) {
                 if (!(message instanceof AppendEntries)) {
                     sent.merge(message, position, Math::min);
                 }
@@ -195,11 +194,11 @@ public final class PathCover {
 
         /** Adds the deliveries at this position that change no state and are not covered yet. */
         private void addSelfLoops(int position) {
-            int[] state = waypoints.get(position).state;
+            int[] cluster = waypoints.get(position).cluster;
             for (int node = 0; node < bounds.nodes(); node++) {
-                for (int slot = bounds.nodes() + 2; slot < state.length; slot++) {
-                    for (int input : explorer.network.reactions(state[node], state[slot]).selfLoops) {
-                        if (covered.add(key(state[node], input))) {
+                for (int slot = explorer.firstFactSlot; slot < cluster.length; slot++) {
+                    for (int input : explorer.network.reactions(cluster[node], cluster[slot]).selfLoops) {
+                        if (covered.add(key(cluster[node], input))) {
                             deliver(message(input), position);
                         }
                     }
@@ -211,7 +210,7 @@ public final class PathCover {
             ensureSent(message, position);
             if (isRequest(message)) {
                 waypoints.get(position).requests.add(message);
-                recordSent(stateOf(message.to(), position), local.input(message), position);
+                recordSent(nodeStateOf(message.to(), position), local.input(message), position);
             } else {
                 waypoints.get(position).responses.add(message);
             }
@@ -242,7 +241,7 @@ public final class PathCover {
         }
 
         private boolean couldSend(AppendEntries m, int position) {
-            NodeState leader = local.states.get(stateOf(m.from(), position));
+            NodeState leader = local.states.get(nodeStateOf(m.from(), position));
             int prev = (int) m.prevLogIndex();
             List<Entry> log = leader.log();
             return leader.isLeader()
@@ -254,10 +253,10 @@ public final class PathCover {
 
         /** A request that elicits this response at this position without a state change; null if there is none. */
         private @Nullable Message requestFor(Message response, int position) {
-            int[] state = waypoints.get(position).state;
-            int responder = stateOf(response.from(), position);
-            for (int slot = bounds.nodes() + 2; slot < state.length; slot++) {
-                for (Message request : explorer.network.facts.get(state[slot]).messagesTo(response.from())) {
+            int[] cluster = waypoints.get(position).cluster;
+            int responder = nodeStateOf(response.from(), position);
+            for (int slot = explorer.firstFactSlot; slot < cluster.length; slot++) {
+                for (Message request : explorer.network.facts.get(cluster[slot]).messagesTo(response.from())) {
                     int input = local.input(request);
                     if (request.kind().handledBy().sends() == response.kind()
                             && request.from().equals(response.to())
@@ -270,8 +269,8 @@ public final class PathCover {
             return null;
         }
 
-        private int stateOf(String server, int position) {
-            return waypoints.get(position).state[NodeIds.number(server) - 1];
+        private int nodeStateOf(String server, int position) {
+            return waypoints.get(position).cluster[NodeIds.number(server) - 1];
         }
 
         private Message message(int input) {

@@ -62,7 +62,7 @@ final class ExistingSteps implements Scheduler {
         } else if (mayCrash && decision instanceof Deliver deliver && isSnapshot(deliver, run) && rng.chance(0.3)) {
             // Installing a snapshot takes several writes, and snapshots are too rare for other crashes to hit them.
             return randomCrashWithin(deliver);
-        } else if (run.hasOption(Extra.SNAPSHOTS) && endsOutage(decision)) {
+        } else if (run.hasOption(Extra.SNAPSHOTS) && mayStartCatchUp(decision)) {
             // Servers that were partitioned or down now need entries that the leaders no longer have.
             run.leaders().forEach(leader -> run.step(new Compact(leader)));
         } else if (decision instanceof Propose propose && rng.chance(0.1)) {
@@ -108,7 +108,8 @@ final class ExistingSteps implements Scheduler {
         }
     }
 
-    private boolean endsOutage(Decision decision) {
+    /** Whether a lagging server may catch up now. After lost messages, any heartbeat may start that. */
+    private boolean mayStartCatchUp(Decision decision) {
         return decision instanceof HealAll
                 || decision instanceof Restart
                 || (decision instanceof Heartbeat && rng.chance(0.3));

@@ -22,7 +22,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param step the step ID, which is also the ID of a read
  */
 record Exchange(Input input, PortMessage received, @Nullable Voters voters, int step, Answer answer) {
-
     boolean isTick() {
         return input instanceof Tick;
     }

@@ -39,7 +39,7 @@ final class Host {
     private final Map<String, ChecksumMachine> snapshots = new HashMap<>();
     private Disk disk;
     private ChecksumMachine machine = ChecksumMachine.EMPTY;
-    private boolean hasAsyncWrites;
+    private boolean hasAsyncWrites; // false if the server runs through "start", with records instead of Saves
     private int incarnation = 0;
     private int snapshotCount = 0;
 

@@ -9,8 +9,8 @@ import java.util.stream.LongStream;
 
 /**
  * Directed cases for comparisons of log positions. Each packet names the server's last entry, or a position that
- * differs only in its index or only in its term. Mutation testing generates no such case where the Java server compares
- * both numbers with one equals call.
+ * differs only in its index or only in its term. Mutation testing cannot supply these cases, because the Java server
+ * compares both numbers with a single equals call.
  */
 final class NearMatches {
     private record Position(long index, long term) {}
