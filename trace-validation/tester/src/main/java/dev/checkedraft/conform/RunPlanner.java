@@ -118,7 +118,7 @@ final class RunPlanner {
 
     Setup setup(RandomRun plan) throws InterruptedException {
         return capabilities != null
-                ? plan.setup(capabilities)
-                : plan.setup(plan.startsInHighTerm() ? cluster.protocol() : Answer.PROTOCOL);
+                ? plan.adapterSetup(capabilities)
+                : plan.portSetup(plan.startsInHighTerm() ? cluster.protocol() : Answer.PROTOCOL);
     }
 }

@@ -45,7 +45,7 @@ final class StepTracer {
     /** The last state that the server reported. */
     private StateFields lastState;
 
-    /** Whether a later step of the same answer may have this step's writes or its response. */
+    /** Whether later effects of the same input may still persist the current step, or respond to its message. */
     private boolean continuesLater = false;
 
     /** Whether the server is handling a message outside the spec, such as a PreVote. */
@@ -164,9 +164,9 @@ final class StepTracer {
         Step.Outcome outcome = classify(ownEffects, after, input);
         boolean hasVisibleEffect = effects.stream().anyMatch(StepTracer::isVisible);
         if (hasVisibleEffect) {
-            traceUpToUnsyncedVote();
+            traceUpToUnsyncedTermOrVote();
         }
-        if (ownEffects.size() == effects.size() && isIndependentOfPendingVote(ownEffects, after, input)) {
+        if (ownEffects.size() == effects.size() && precedesTermOrVoteWrite(ownEffects, after, input)) {
             events.traceWithoutChange(ownEffects, input);
             return;
         }
@@ -176,17 +176,17 @@ final class StepTracer {
             traceVisibleSteps();
         }
         boolean tracesAll = (disk.isSynced() && !continuesLater) || hasVisibleEffect;
-        while (!untraced.isEmpty() && (tracesAll || hasUntracedDurableWrite()) && !isPersistingVote()) {
+        while (!untraced.isEmpty() && (tracesAll || hasUntracedDurableWrite()) && !isPersistingTermOrVote()) {
             traceNextStep();
         }
     }
 
-    /** While a vote is being persisted, traces what a message may depend on: idle steps and a durable term. */
-    private void traceUpToUnsyncedVote() {
+    /** While a term or vote is unsynced, traces what a message may depend on: idle steps and a durable term. */
+    private void traceUpToUnsyncedTermOrVote() {
         while (!untraced.isEmpty() && untraced.element().outcome().isIdle()) {
             traceNextStep();
         }
-        if (!isStrict && !untraced.isEmpty() && isPersistingVote()) {
+        if (!isStrict && !untraced.isEmpty() && isPersistingTermOrVote()) {
             events.traceDurableTerm(untraced.element());
         }
     }
@@ -213,8 +213,8 @@ final class StepTracer {
         return isUnfinished ? Step.Outcome.UNFINISHED : Step.Outcome.CHANGED;
     }
 
-    /** Whether the oldest buffered step still awaits the fsync of its term or vote. */
-    private boolean isPersistingVote() {
+    /** Whether the oldest buffered step still awaits the fsync of its term or vote, and no later write is durable. */
+    private boolean isPersistingTermOrVote() {
         return untraced.element().writes().stream()
                         .anyMatch(written -> written.term != null && !disk.isDurable(written))
                 && untraced.stream()
@@ -227,7 +227,7 @@ final class StepTracer {
      * Whether a step only fsyncs, or sends messages that do not depend on a pending term or vote write, as another
      * thread may do. Such a step is traced before that write, which a crash may still lose.
      */
-    private boolean isIndependentOfPendingVote(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
+    private boolean precedesTermOrVoteWrite(List<Deed> effects, StateFields after, @Nullable ReportedMessage input) {
         if (isStrict || !waitsOnlyForTermOrVote()) {
             return false;
         }
@@ -243,7 +243,7 @@ final class StepTracer {
     /** Whether the buffered steps are persisting a new term or vote, without changing the log. */
     private boolean waitsOnlyForTermOrVote() {
         return !untraced.isEmpty()
-                && isPersistingVote()
+                && isPersistingTermOrVote()
                 && events.changesTermOrVote(untraced.element().after())
                 && untraced.stream().flatMap(step -> step.effects().stream()).noneMatch(Step::changesLog);
     }
@@ -298,7 +298,7 @@ final class StepTracer {
                 || (effect instanceof Sent sent && sent.description != null);
     }
 
-    /** Traces the steps up to the last externally visible one. A crash may still undo later ones. */
+    /** Traces the steps up to the last one with a visible effect other than an fsync. A crash may undo the rest. */
     private void traceVisibleSteps() {
         while (untraced.stream()
                 .flatMap(step -> step.effects().stream())

@@ -214,7 +214,7 @@ public final class PortingKit {
 
     /** Executes 200 random steps, with the number of the run as their seed. */
     static RunResult randomRun(TestCluster cluster, int run, boolean probes) throws InterruptedException {
-        Setup setup = new RandomRun(ConformOptions.DEFAULT.withSeed(0).forGenerators(), run).setup(Answer.PROTOCOL);
+        Setup setup = new RandomRun(ConformOptions.DEFAULT.withSeed(0).forGenerators(), run).portSetup(Answer.PROTOCOL);
         Scheduler steps = its -> {
             if (probes) {
                 its.checkInvalidInputs();

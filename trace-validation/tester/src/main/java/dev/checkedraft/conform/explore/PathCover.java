@@ -65,7 +65,7 @@ public final class PathCover {
         this.local = explorer.local;
     }
 
-    /** @throws IllegalStateException if the exploration finds a violation */
+    /** Explores the core and builds a cover. Throws IllegalStateException if the exploration finds a violation. */
     public static Paths of(Bounds bounds) {
         PathCover cover = new PathCover(bounds);
         cover.explorer.listen(cover::addEdges);

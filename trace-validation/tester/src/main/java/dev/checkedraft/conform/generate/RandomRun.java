@@ -18,16 +18,12 @@ import java.util.Set;
  * @param isForScenario whether this run only supplies the setup for a {@link Scenario}
  */
 public record RandomRun(GeneratorOptions options, int number, boolean isForScenario) {
-    public RandomRun(GeneratorOptions options, int number) {
-        this(options, number, false);
-    }
-
+    /** This run of a port tests its timers, and so does one in 20 of the later ones. */
     private static final int FIRST_TIMER_RUN = 2;
-
-    /** The first runs cycle through the cluster sizes and generators, so that even a small test has them all. */
+    /** The first runs cycle through the values of each choice, so that even a small test has all cluster sizes. */
     private static final int ROUND_ROBIN_RUNS = 20;
 
-    /** The independent random choices of a run. Seeds depend on the order and number of these constants. */
+    /** The sources of a run's random choices. Seeds depend on the order and number of these constants. */
     private enum Aspect {
         SIZE,
         MESSAGE_LIMIT,
@@ -53,6 +49,10 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
             List.of("1", "0", "10", "01", "-1", "2", "1.0", "1e1", "007"),
             List.of("N1", "db-1:2380", "x".repeat(64), "10.0.0.1:2380", "node.example.org", "_", ".", ":", "-"),
             List.of("__proto__", "null", "constructor", "true", "None", "undefined", "length", "NaN", "toString"));
+
+    public RandomRun(GeneratorOptions options, int number) {
+        this(options, number, false);
+    }
 
     public long seed() {
         return options.seed() * 1_000_003 + number;
@@ -114,7 +114,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
     }
 
     /** The cluster for a port, sometimes with unusual names or high terms, as far as its protocol allows. */
-    public Setup setup(int protocol) {
+    public Setup portSetup(int protocol) {
         Setup setup = setup();
         if (draw(Aspect.NAMES, 7) == 4) {
             setup = setup.named(
@@ -125,7 +125,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
     }
 
     /** An adapter's setup, with the requested features or a random subset. A third of the runs change membership. */
-    public Setup setup(PortCapabilities capabilities) {
+    public Setup adapterSetup(PortCapabilities capabilities) {
         Setup setup = setup();
         List<String> supported = new ArrayList<>(capabilities.with());
         boolean allowsSingleNode = !supported.remove(PortCapabilities.NOT_ALONE);
@@ -213,12 +213,16 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
         };
     }
 
+    /**
+     * Chooses the workload. A port gets timer tests in 5% of the runs, partitions in 25% if it has optional features,
+     * and overlapping membership changes in 12.5%, or 25% with other features. An existing implementation gets
+     * partitions in 10% of the runs with fixed voters, and overlapping changes in 12.5% of the others.
+     */
     Scheduler randomSteps(Setup setup, boolean isPort) {
         boolean changesMembership = setup.voters() > 0;
         boolean hasOtherFeatures = !Set.of(Extra.MEMBERS).containsAll(options.extras());
-        // Each special generator takes a share of these 40 values, by remainder or range. The rest get random steps.
         int kind = draw(Aspect.KIND, 40);
-        // A single node may report a commit before its fsync, so by default it gets no crashes.
+        // An existing implementation's only node may report a commit before its fsync, so it gets no crashes.
         boolean isSingleNode = setup.nodes() == 1 && options.nodes() == 0;
         boolean testsPartitions =
                 isPort ? hasOtherFeatures && kind % 4 == 3 : !changesMembership && (kind % 10 == 4 || isSingleNode);

@@ -16,10 +16,10 @@ public interface NodeView {
 
     long commitIndex();
 
-    /** The reported term; {@link ReportedMessage#UNKNOWN} if the node reports none. */
+    /** The term; {@link ReportedMessage#UNKNOWN} if an existing implementation reports none. */
     long reportedTerm();
 
-    /** Whether the node reports that it is leader. An estimated role does not count. */
+    /** Whether the node is known to be leader. The estimated role of an existing implementation does not count. */
     boolean reportsLeadership();
 
     /** The last index whose entry is known only from a snapshot. */

@@ -20,7 +20,7 @@ class RandomRunTest {
     private static List<Setup> setups(String... with) {
         PortCapabilities capabilities = new PortCapabilities(List.of(with), false, false, true, false);
         return IntStream.rangeClosed(1, 60)
-                .mapToObj(run -> new RandomRun(OPTIONS, run).setup(capabilities))
+                .mapToObj(run -> new RandomRun(OPTIONS, run).adapterSetup(capabilities))
                 .toList();
     }
 
