@@ -159,7 +159,8 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
             ReportedMessage message = effect instanceof Sent sent ? sent.description : null;
             if (message == null || message.isResponse() || message.term() != term) {
                 continue;
-            } else if (isNewTerm && message.isOfElection()) {
+            }
+            if (isNewTerm && message.isOfElection()) {
                 return "Candidate";
             } else if (!isNewTerm && before.leads() && message.leaderCommit() > before.commitIndex()) {
                 return "Leader";

@@ -85,7 +85,7 @@ final class ElectionScript {
     private void campaign(long term) {
         recorder.submit("campaign");
         for (int left = voters.size() / 2 + random.below(2); left > 0; left--) {
-            receive(term + 1, "PreVoteResponse", /* voteGranted= */ 1);
+            receive(term + 1, "PreVoteResponse", /* voteGranted */ 1);
         }
     }
 
@@ -118,7 +118,7 @@ final class ElectionScript {
             entryTerm = 0;
         }
         if (kind.equals("Vote")) {
-            receive(term, kind, index, entryTerm, /* released= */ 0);
+            receive(term, kind, index, entryTerm, /* released */ 0);
         } else {
             receive(term, kind, index, entryTerm);
         }

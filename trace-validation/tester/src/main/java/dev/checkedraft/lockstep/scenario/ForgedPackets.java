@@ -45,7 +45,7 @@ final class ForgedPackets {
             }
             case "Install", "UseSnapshot" ->
                 accepts
-                        ? response(request, "AppendResponse", flag, lastIndex(request), /* attempt= */ 0)
+                        ? response(request, "AppendResponse", flag, lastIndex(request), /* attempt */ 0)
                         : response(request, "HasSnapshot", lastIndex(request));
             case "Confirm" -> {
                 long promise = accepts ? request.number("promise") : 0;

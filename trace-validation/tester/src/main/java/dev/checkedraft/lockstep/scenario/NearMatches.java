@@ -50,7 +50,7 @@ final class NearMatches {
             case "Append" -> peers.append("c", LATER_TERM, probe.index, probe.term, /* count= */ 1);
             case "Install" -> install(probe);
             case "PreVote" -> peers.send("c", LATER_TERM, kind, probe.index, probe.term);
-            default -> peers.send("c", LATER_TERM, kind, probe.index, probe.term, /* released= */ 0);
+            default -> peers.send("c", LATER_TERM, kind, probe.index, probe.term, /* released */ 0);
         }
         return finish();
     }
@@ -64,9 +64,9 @@ final class NearMatches {
         peers.send("c", LATER_TERM, "Admit", admit.add(LAST.index).build().toArray());
         install(LAST);
         timeOut();
-        peers.send("b", LATER_TERM + 1, "PreVoteResponse", /* voteGranted= */ 1);
+        peers.send("b", LATER_TERM + 1, "PreVoteResponse", /* voteGranted */ 1);
         peers.flush();
-        peers.send("b", LATER_TERM + 1, "NamedVoteResponse", /* voteGranted= */ 1, probe.index, probe.term);
+        peers.send("b", LATER_TERM + 1, "NamedVoteResponse", /* voteGranted */ 1, probe.index, probe.term);
         return finish();
     }
 

@@ -135,7 +135,7 @@ final class ScriptedPeers {
                 && request.name().equals("Append")
                 && ForgedPackets.lastIndex(request) >= jointEntryIndex) {
             return ForgedPackets.response(
-                    request, "AppendResponse", /* success= */ 0, jointEntryIndex - 1, request.number("attempt"));
+                    request, "AppendResponse", /* success */ 0, jointEntryIndex - 1, request.number("attempt"));
         }
         return ForgedPackets.responseTo(request, kind != Response.REJECT);
     }
@@ -157,7 +157,7 @@ final class ScriptedPeers {
     }
 
     void reject(String peer, long index, long attempt) {
-        send(peer, status(Status::term), "AppendResponse", /* success= */ 0, index, attempt);
+        send(peer, status(Status::term), "AppendResponse", /* success */ 0, index, attempt);
     }
 
     void askToRejoin(String peer, long barrier) {

@@ -267,7 +267,7 @@ final class Sweeps {
     /** The follower has a copy of the snapshot, but rejects Appends until the leader sends its own. */
     private void reuseSnapshot() {
         compactPastFollower();
-        peers.send("c", /* term= */ 1, "HasSnapshot", /* index= */ 3);
+        peers.send("c", /* term= */ 1, "HasSnapshot", /* index */ 3);
         for (int attempt = 1; attempt < TICKS_PAST_TIMEOUTS; attempt++) {
             tickWithLag(Lag.SILENT, 1);
             peers.reject("c", /* index= */ 3, attempt);
@@ -312,9 +312,9 @@ final class Sweeps {
         acceptRounds(VOTERS, 1);
         for (String candidate : candidates) {
             if (candidate.equals("b")) {
-                peers.send("b", /* term= */ 3, "Vote", lastIndex, lastTerm, /* released= */ 1);
+                peers.send("b", /* term= */ 3, "Vote", lastIndex, lastTerm, /* released */ 1);
             } else {
-                peers.send("c", /* term= */ 3, "Vote", /* lastLogIndex= */ 2, /* lastLogTerm= */ 2, /* released= */ 0);
+                peers.send("c", /* term= */ 3, "Vote", /* lastLogIndex */ 2, /* lastLogTerm */ 2, /* released */ 0);
             }
             peers.send(candidate, /* term= */ 4, "PreVote", lastIndex, lastTerm);
             peers.submitAndFlush("status");
