@@ -49,6 +49,11 @@ public record CheckedRun(
         return of(plan.setup(), plan::run);
     }
 
+    /** Runs a plan with the safety checks alone. Its trace counts as empty. */
+    static CheckedRun withoutValidation(Plan plan) {
+        return of(plan.setup(), sink -> plan.run(event -> {}));
+    }
+
     /** Runs a schedule. */
     public static CheckedRun of(Schedule schedule) {
         return of(schedule.setup(), sink -> RunOutcome.of(schedule, sink));

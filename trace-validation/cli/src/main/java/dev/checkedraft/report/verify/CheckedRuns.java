@@ -1,7 +1,9 @@
 package dev.checkedraft.report.verify;
 
 import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.Workers;
+import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.sim.Milestones;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.search.RunPart;
@@ -12,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -21,6 +24,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param seed the seed of the first run
  * @param runs the number of runs
+ * @param unvalidated how many of them were {@linkplain #isTooLongToValidate too long to validate}
  * @param failed the failed runs by seed
  * @param evidence the evidence from all traces
  * @param reached the milestones reached; null if there were no runs
@@ -32,12 +36,16 @@ public record CheckedRuns(
         RunPart part,
         long seed,
         int runs,
+        int unvalidated,
         SortedMap<Long, CheckedRun> failed,
         Evidence evidence,
         @Nullable Milestones reached,
         List<String> missing,
         @Nullable Slow slowest,
         double seconds) {
+    /** Only the runs whose log outgrows a 16-bit index exceed this. */
+    private static final int MAX_UNCOMMITTED = 2_000;
+
     /** The run that took the longest. */
     public record Slow(long seed, Plan plan, long events, double seconds) {}
 
@@ -52,10 +60,13 @@ public record CheckedRuns(
         boolean hasSteps = part == RunPart.FAULTS && steps > 0;
         long start = System.nanoTime();
         Totals all = new Totals();
+        AtomicInteger unvalidated = new AtomicInteger();
         Workers.forEach(Runtime.getRuntime().availableProcessors(), runs, k -> {
             long began = System.nanoTime();
             Plan plan = hasSteps ? Plan.of(seed + k, steps) : part.plan(seed + k);
-            CheckedRun run = CheckedRun.of(plan);
+            boolean isTooLong = isTooLongToValidate(plan, TraceSpec.BUILT_IN);
+            unvalidated.addAndGet(isTooLong ? 1 : 0);
+            CheckedRun run = isTooLong ? CheckedRun.withoutValidation(plan) : CheckedRun.of(plan);
             all.add(seed + k, plan, run, (System.nanoTime() - began) / 1e9);
             progress.accept(k);
         });
@@ -63,7 +74,18 @@ public record CheckedRuns(
         Milestones reached = all.reached;
         List<String> missing =
                 reached == null || !all.failed.isEmpty() || hasSteps ? List.of() : part.missing(reached, runs);
-        return new CheckedRuns(part, seed, runs, all.failed, all.evidence, reached, missing, all.slowest, seconds);
+        return new CheckedRuns(
+                part, seed, runs, unvalidated.get(), all.failed, all.evidence, reached, missing, all.slowest, seconds);
+    }
+
+    /**
+     * Whether an edit makes a plan's trace too slow to validate. The validator then evaluates the spec's own commit rule,
+     * which examines all uncommitted entries in every step of a leader, so that the time is quadratic in their number.
+     */
+    static boolean isTooLongToValidate(Plan plan, TraceSpec spec) {
+        return plan.beginning().stream()
+                        .anyMatch(decision -> decision instanceof Append append && append.count() > MAX_UNCOMMITTED)
+                && !spec.substitutes().isValid("commit-rule");
     }
 
     /** The results of the runs so far. */

@@ -29,7 +29,8 @@ class OverviewTest {
     }
 
     private void simulate(RunPart part, Map<Long, CheckedRun> failed, List<String> missing) {
-        overview.simulated(new CheckedRuns(part, 1, 10, new TreeMap<>(failed), Evidence.NONE, null, missing, null, 0));
+        overview.simulated(
+                new CheckedRuns(part, 1, 10, 0, new TreeMap<>(failed), Evidence.NONE, null, missing, null, 0));
     }
 
     private String text() {
@@ -38,6 +39,13 @@ class OverviewTest {
 
     private void assertSays(String... parts) {
         List.of(parts).forEach(part -> assertTrue(text().contains(part), text()));
+    }
+
+    @Test
+    void countsRunsThatWereNotValidated() {
+        overview.simulated(
+                new CheckedRuns(RunPart.LIMITS, 1, 10, 2, new TreeMap<>(), Evidence.NONE, null, List.of(), null, 0));
+        assertTrue(text().matches("(?s).*Not checked in this run:.*Trace validation of 2 runs .*"), text());
     }
 
     @Test
