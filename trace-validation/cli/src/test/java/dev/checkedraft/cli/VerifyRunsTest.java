@@ -56,7 +56,7 @@ class VerifyRunsTest {
         CheckedRun.Failure failure = run.failure();
         assertNotNull(failure);
         assertEquals("Progress", failure.kind());
-        assertTrue(CheckedRun.failsLike(failure, Schedule.parse(schedule.text())));
+        assertTrue(run.recursIn(Schedule.parse(schedule.text())));
         FailingRun.of(run, failure, dir, "this test").picture().draw(dir.resolve("run.html"));
         String drawn = Files.readString(dir.resolve("run.html"));
         assertTrue(drawn.contains("<h2 class=\"other\">FAILED: " + failure.what()), drawn);

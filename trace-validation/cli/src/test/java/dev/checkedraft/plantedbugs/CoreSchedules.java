@@ -27,11 +27,7 @@ public final class CoreSchedules {
                 .filter(run -> run.failure() != null)
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no run fails"));
-        return Minimizer.minimize(
-                        failing.outcome().schedule(),
-                        schedule -> CheckedRun.failsLike(failing.failure(), schedule),
-                        TRIES,
-                        () -> false)
+        return Minimizer.minimize(failing.outcome().schedule(), failing::recursIn, TRIES, () -> false)
                 .schedule()
                 .text();
     }

@@ -4,7 +4,10 @@ import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.RunOutcome;
@@ -30,6 +33,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public record CheckedRun(
         RunOutcome outcome, Verdict verdict, @Nullable Failure failure) {
+    /** Only the runs whose log outgrows a 16-bit index exceed this. */
+    private static final int MAX_UNCOMMITTED = 2_000;
+
     /**
      * A failure of a run.
      *
@@ -47,6 +53,16 @@ public record CheckedRun(
     /** Runs a plan. */
     public static CheckedRun of(Plan plan) {
         return of(plan.setup(), plan::run);
+    }
+
+    /**
+     * Whether an edit makes the trace of these decisions too slow to validate. The validator then evaluates the spec's
+     * own commit rule, which examines all uncommitted entries in every step of a leader.
+     */
+    static boolean isTooLongToValidate(List<Decision> decisions, TraceSpec spec) {
+        return decisions.stream()
+                        .anyMatch(decision -> decision instanceof Append append && append.count() > MAX_UNCOMMITTED)
+                && !spec.substitutes().isValid("commit-rule");
     }
 
     /** Runs a plan with the safety checks alone. Its trace counts as empty. */
@@ -82,10 +98,17 @@ public record CheckedRun(
         return new CheckedRun(outcome, verdict, failureOf(outcome, verdict));
     }
 
-    /** Whether a schedule fails in the same way, for minimization. */
-    public static boolean failsLike(Failure failure, Schedule schedule) {
-        Failure other = of(schedule).failure();
-        return other != null && other.kind().equals(failure.kind());
+    /** Runs a schedule to reproduce this run's failure. A safety violation recurs even without validation. */
+    CheckedRun reproduce(Schedule schedule, TraceSpec spec) {
+        return outcome.failure() != null && isTooLongToValidate(schedule.decisions(), spec)
+                ? of(schedule.setup(), sink -> RunOutcome.of(schedule, event -> {}))
+                : of(schedule);
+    }
+
+    /** Whether a schedule fails in the same way as this run, for minimization. */
+    public boolean recursIn(Schedule schedule) {
+        Failure other = reproduce(schedule, TraceSpec.BUILT_IN).failure();
+        return failure != null && other != null && other.kind().equals(failure.kind());
     }
 
     private static @Nullable Failure failureOf(RunOutcome outcome, Verdict verdict) {

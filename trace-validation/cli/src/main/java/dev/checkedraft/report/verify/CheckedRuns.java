@@ -3,15 +3,16 @@ package dev.checkedraft.report.verify;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.Workers;
-import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.sim.Milestones;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.search.RunPart;
+import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,7 +25,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param seed the seed of the first run
  * @param runs the number of runs
- * @param unvalidated how many of them were {@linkplain #isTooLongToValidate too long to validate}
+ * @param unvalidated how many of them were {@linkplain CheckedRun#isTooLongToValidate too long to validate}
  * @param failed the failed runs by seed
  * @param evidence the evidence from all traces
  * @param reached the milestones reached; null if there were no runs
@@ -43,9 +44,6 @@ public record CheckedRuns(
         List<String> missing,
         @Nullable Slow slowest,
         double seconds) {
-    /** Only the runs whose log outgrows a 16-bit index exceed this. */
-    private static final int MAX_UNCOMMITTED = 2_000;
-
     /** The run that took the longest. */
     public record Slow(long seed, Plan plan, long events, double seconds) {}
 
@@ -64,7 +62,7 @@ public record CheckedRuns(
         Workers.forEach(Runtime.getRuntime().availableProcessors(), runs, k -> {
             long began = System.nanoTime();
             Plan plan = hasSteps ? Plan.of(seed + k, steps) : part.plan(seed + k);
-            boolean isTooLong = isTooLongToValidate(plan, TraceSpec.BUILT_IN);
+            boolean isTooLong = CheckedRun.isTooLongToValidate(plan.beginning(), TraceSpec.BUILT_IN);
             unvalidated.addAndGet(isTooLong ? 1 : 0);
             CheckedRun run = isTooLong ? CheckedRun.withoutValidation(plan) : CheckedRun.of(plan);
             all.add(seed + k, plan, run, (System.nanoTime() - began) / 1e9);
@@ -76,16 +74,6 @@ public record CheckedRuns(
                 reached == null || !all.failed.isEmpty() || hasSteps ? List.of() : part.missing(reached, runs);
         return new CheckedRuns(
                 part, seed, runs, unvalidated.get(), all.failed, all.evidence, reached, missing, all.slowest, seconds);
-    }
-
-    /**
-     * Whether an edit makes a plan's trace too slow to validate. The validator then evaluates the spec's own commit rule,
-     * which examines all uncommitted entries in every step of a leader, so that the time is quadratic in their number.
-     */
-    static boolean isTooLongToValidate(Plan plan, TraceSpec spec) {
-        return plan.beginning().stream()
-                        .anyMatch(decision -> decision instanceof Append append && append.count() > MAX_UNCOMMITTED)
-                && !spec.substitutes().isValid("commit-rule");
     }
 
     /** The results of the runs so far. */
@@ -116,6 +104,14 @@ public record CheckedRuns(
     /** Whether no run failed, and the runs reached all required milestones. */
     public boolean allHold() {
         return failed.isEmpty() && missing.isEmpty();
+    }
+
+    /** Describes the validation that was left out; empty if there is none. */
+    Optional<String> skippedValidation() {
+        return unvalidated == 0
+                ? Optional.empty()
+                : Optional.of("Trace validation of " + Plurals.of(unvalidated, "runs")
+                        + " with a very long log, which is too slow with an edited spec");
     }
 
     /** Repeats a run, and writes its trace. */

@@ -2,6 +2,7 @@ package dev.checkedraft.report.verify;
 
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.ShellCommand;
 import dev.checkedraft.report.picture.FoundRun;
 import dev.checkedraft.report.verify.CheckedRun.Failure;
@@ -46,16 +47,13 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
     public static FailingRun of(CheckedRun run, Failure failure, Path folder, String foundBy) throws IOException {
         Schedule found = run.outcome().schedule();
         long start = System.nanoTime();
-        boolean repeats = CheckedRun.failsLike(failure, found);
+        boolean repeats = run.recursIn(found);
         Minimal shortest = !repeats
                 ? new Minimal(found, true)
                 : Minimizer.minimize(
-                        found,
-                        schedule -> CheckedRun.failsLike(failure, schedule),
-                        MAX_TRIES,
-                        () -> System.nanoTime() - start > MAX_TIME.toNanos());
+                        found, run::recursIn, MAX_TRIES, () -> System.nanoTime() - start > MAX_TIME.toNanos());
         Schedule minimal = shortest.schedule();
-        CheckedRun again = repeats ? CheckedRun.of(minimal) : run;
+        CheckedRun again = repeats ? run.reproduce(minimal, TraceSpec.BUILT_IN) : run;
         Failure minimalFailure = again.failure() == null ? failure : again.failure();
         String what = minimalFailure.what()
                 + (repeats

@@ -63,10 +63,7 @@ public final class Overview {
                 workload.failed().size(),
                 workload.missing().isEmpty());
         runs.merge(layer(workload.part()), added, Runs::plus);
-        if (workload.unvalidated() > 0) {
-            skipped("Trace validation of " + Plurals.of(workload.unvalidated(), "runs")
-                    + " with a very long log, which is too slow with an edited spec");
-        }
+        workload.skippedValidation().ifPresent(this::skipped);
     }
 
     private static String layer(RunPart workload) {

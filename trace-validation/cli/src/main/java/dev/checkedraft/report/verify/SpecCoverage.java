@@ -3,6 +3,7 @@ package dev.checkedraft.report.verify;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.picture.Html;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -48,9 +49,15 @@ final class SpecCoverage {
                 + "<p>The numbers next to a line count the events that took each branch that begins there, and the"
                 + " events of each action. <span class=\"taken\">Taken</span>, <span class=\"never\">never"
                 + " taken</span>.</p>\n"
-                + listing("Raft")
-                + "<p>Instead of <code>LeaderCommit</code>, the checker evaluated this equivalent definition, whose cost"
-                + " does not grow with the log:</p>\n" + listing("RaftTrace");
+                + listing("Raft") + commitRule();
+    }
+
+    /** The substitute for the commit rule; empty if an edit has invalidated it. */
+    private String commitRule() {
+        return TraceSpec.BUILT_IN.substitutes().isValid("commit-rule")
+                ? "<p>Instead of <code>LeaderCommit</code>, the checker evaluated this equivalent definition, whose cost"
+                        + " does not grow with the log:</p>\n" + listing("RaftTrace")
+                : "";
     }
 
     private TextTable table() {

@@ -47,6 +47,7 @@ public final class Summary {
             "Result");
     private final TextTable parts = new TextTable(
             "Part", "Runs", "First seed", "Events replayed", "Diverged or unsafe", "Seconds", "Slowest run");
+    private final StringBuilder notValidated = new StringBuilder();
     private final TextTable milestones = new TextTable("Situation", "Times");
     private @Nullable Evidence evidence;
 
@@ -160,6 +161,7 @@ public final class Summary {
                         runs.failed().isEmpty(), Integer.toString(runs.failed().size())),
                 runs.seconds(),
                 link);
+        runs.skippedValidation().ifPresent(what -> notValidated.append("<p>Not checked: " + what + ".</p>\n"));
         if (!runs.missing().isEmpty()) {
             failure("Runs: " + part + " missed its coverage targets", String.join("\n", runs.missing()), "");
         }
@@ -215,7 +217,7 @@ public final class Summary {
         StringBuilder body = new StringBuilder("<header><h1>Checked Raft: " + verdict + "</h1>\n<p>Results of <code>"
                 + Html.escape(command) + "</code> on " + date + ", with Java " + java + " and "
                 + Runtime.getRuntime().availableProcessors() + " processors.</p></header>\n<main>\n");
-        if (models.html("").isEmpty()) {
+        if (models.html("").isEmpty() && proofs.isEmpty()) {
             body.append("<p>Only simulation was requested: the spec was neither model-checked nor proved, and"
                     + " the core was not explored.</p>\n");
         }
@@ -226,7 +228,11 @@ public final class Summary {
                 body,
                 "The core, under every schedule within bounds",
                 explorations.html("Every step is a step of Raft.tla"));
-        section(body, "The core under faults, every run replayed against the spec", parts.html("Runs by workload"));
+        String replayed = notValidated.isEmpty() ? "every run replayed" : "replayed";
+        section(
+                body,
+                "The core under faults, " + replayed + " against the spec",
+                parts.html("Runs by workload") + notValidated);
         section(body, "Coverage counters", milestones.html("All runs together"));
         if (evidence != null) {
             section(body, "Spec branch coverage", new SpecCoverage(evidence).html());

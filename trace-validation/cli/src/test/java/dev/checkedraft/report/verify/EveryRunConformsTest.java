@@ -128,8 +128,7 @@ class EveryRunConformsTest {
     }
 
     private static String report(Schedule schedule, Failure failure) throws IOException {
-        Schedule minimal = Minimizer.minimize(
-                        schedule, other -> CheckedRun.failsLike(failure, other), TRIES, () -> false)
+        Schedule minimal = Minimizer.minimize(schedule, CheckedRun.of(schedule)::recursIn, TRIES, () -> false)
                 .schedule();
         Path file = SCHEDULES.resolve(
                 String.format(Locale.ROOT, "found-%08x.schedule", minimal.text().hashCode()));
