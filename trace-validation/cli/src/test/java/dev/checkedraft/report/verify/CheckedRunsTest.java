@@ -1,6 +1,7 @@
 package dev.checkedraft.report.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -58,6 +59,15 @@ class CheckedRunsTest {
         CheckedRun again = run.reproduce(schedule, EDITED);
         assertEquals(run.failure(), again.failure());
         assertEquals(0, again.events());
+    }
+
+    @Test
+    void workloadIsUndecidedIfNoRunWasValidated() throws IOException {
+        Summary summary = new Summary();
+        summary.ran(new CheckedRuns(RunPart.LIMITS, 1, 2, 1, new TreeMap<>(), Evidence.NONE, null, List.of(), null, 0));
+        assertFalse(summary.isPartMissing());
+        summary.ran(new CheckedRuns(RunPart.LIMITS, 1, 1, 1, new TreeMap<>(), Evidence.NONE, null, List.of(), null, 0));
+        assertTrue(summary.isPartMissing());
     }
 
     @Test
