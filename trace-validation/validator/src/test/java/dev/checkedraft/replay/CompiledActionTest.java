@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -245,7 +246,7 @@ class CompiledActionTest {
             if (code != null) {
                 ReplayTool.Visits ours = new ReplayTool.Visits(marks);
                 TLCState actual = code.successor(before, ours, arguments);
-                String what = action + Arrays.toString(arguments) + " in " + before;
+                Supplier<String> what = () -> action + Arrays.toString(arguments) + " in " + before;
                 assertEquals(expected, actual == null ? List.of() : List.of(actual), what);
                 for (int mark = 0; mark < marks; mark++) {
                     assertEquals(theirs.visited(mark), ours.visited(mark), what);

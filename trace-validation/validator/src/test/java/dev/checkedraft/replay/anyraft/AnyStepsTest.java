@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -224,7 +225,7 @@ class AnyStepsTest {
             List<TLCState> expected = spec.tool()
                     .successors(spec.definition("AnyRaft!" + action), before, CostModel.DO_NOT_RECORD, arguments);
             TLCState actual = spec.anyRaftStep(action, state, message, arguments);
-            String what = action + List.of(arguments) + " in " + state;
+            Supplier<String> what = () -> action + List.of(arguments) + " in " + state;
             assertEquals(expected.isEmpty(), actual == null, what);
             if (actual == null) {
                 refused++;
