@@ -32,11 +32,15 @@ public final class Javac {
                 null, manager, errors, Lists.join(options, moreOptions), null, manager.getJavaFileObjects(files));
     }
 
-    /** Compiles the Java files of a folder into another. */
+    /** Compiles the Java files of a folder into another. Throws a {@link Refusal} if that fails. */
     public static void compile(Path folder, Path classes) throws IOException {
         Javac javac = new Javac(folder, List.of("-d", classes.toString()));
-        javac.task.call();
+        boolean isCompiled = javac.task.call();
         javac.checkErrors();
+        if (!isCompiled) { // After a crash, javac prints a stack trace but reports no error.
+            throw new Refusal("the core does not compile: javac crashed on " + folder
+                    + "; simplify the edited code, or try another JDK");
+        }
     }
 
     /** Refuses the sources if they have errors, with one line for each. */
