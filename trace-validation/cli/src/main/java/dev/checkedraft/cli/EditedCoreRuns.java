@@ -56,6 +56,10 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
     private int inOtherJvm(String... arguments) throws IOException, InterruptedException {
         Path classes = Cleanup.temporaryDirectory("core");
         Javac.compile(core, classes);
+        if (!Files.isDirectory(classes.resolve("dev/checkedraft/core"))) { // The built-in core would run instead.
+            throw new IllegalArgumentException(core + ": expected classes in the package dev.checkedraft.core;"
+                    + " give --core a copy of that package, without renaming it");
+        }
         Path edited = spec;
         if (edited != null) {
             Path modules = Files.createDirectories(classes.resolve("dev/checkedraft/spec/tla"));
