@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which tests {@code .ci/run} starts, and with which seed. It runs in a small repository, where Maven only prints these. */
 class LaneScriptTest {
     private static final String PROOF = "dev/checkedraft/spec/proof/";
-    private static final String PROVER = "spec/tools/src/main/java/" + PROOF;
+    private static final String PROVER = "spec/src/main/java/" + PROOF;
     private static final String COMMIT =
             "git add -A && git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m a";
 
@@ -78,10 +78,10 @@ class LaneScriptTest {
             value = {
                 PROVER + "Prover.java | prover",
                 PROVER + "translation/Translator.java | prover",
-                "spec/tools/src/main/resources/" + PROOF + "smt/axioms.smt2 | prover",
-                "spec/tools/src/test/java/" + PROOF + "ProofTest.java | prover",
+                "spec/src/main/resources/" + PROOF + "smt/axioms.smt2 | prover",
+                "spec/src/test/java/" + PROOF + "ProofTest.java | prover",
                 PROVER + "code/SymbolicMachine.java | code",
-                "spec/tools/src/test/resources/" + PROOF + "code/edited-cores.json | code",
+                "spec/src/test/resources/" + PROOF + "code/edited-cores.json | code",
                 "spec/proof/RaftCode.json | code",
                 "spec/Forwarding.tla | models,reductions,mutants",
                 "spec/Guard.tla | models,reductions,mutants lean Cluster lean RaftServer",

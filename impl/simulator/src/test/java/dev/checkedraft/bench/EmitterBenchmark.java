@@ -18,7 +18,7 @@ import java.util.Set;
  * Measures the processor time of an {@link Emitter} for a leader that accepts values, sends them to two followers and
  * handles the responses. Run it after {@code mvn -DskipTests package}:
  *
- * <pre>java -cp impl/target/test-classes:cluster/target/checked-raft-cluster.jar dev.checkedraft.bench.EmitterBenchmark</pre>
+ * <pre>java -cp impl/simulator/target/test-classes:cluster/target/checked-raft-cluster.jar dev.checkedraft.bench.EmitterBenchmark</pre>
  */
 public final class EmitterBenchmark {
     private static final int VALUES = 50_000;

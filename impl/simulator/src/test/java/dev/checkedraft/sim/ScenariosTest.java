@@ -43,7 +43,7 @@ class ScenariosTest {
         private TestFiles() {}
 
         static Path folder(String name) {
-            return Path.of("simulator", "src", "test", "resources", name);
+            return Path.of("src", "test", "resources", name);
         }
 
         static List<Path> in(String name) throws IOException {

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Compares the time of {@code ./raft validate}, including its start, with that of Python's {@code json} reading the
  * same file, and with that of another version of Checked Raft:
  *
- * <pre>java -cp trace-validation/target/test-classes:trace-validation/validator/target/test-classes:trace-validation/tester/target/test-classes:cluster/target/checked-raft-cluster.jar \
+ * <pre>java -cp trace-validation/cli/target/test-classes:trace-validation/validator/target/test-classes:trace-validation/tester/target/test-classes:cluster/target/checked-raft-cluster.jar \
  *     dev.checkedraft.cli.RatioBenchmark 10 OTHER</pre>
  *
  * <p>The first argument is the number of rounds; the default is 5. OTHER is the {@code raft} of another checkout or archive,

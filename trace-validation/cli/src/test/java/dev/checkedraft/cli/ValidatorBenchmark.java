@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * Measures how fast traces are validated on this machine. Each measurement includes the start of a JVM with 512 MB of
  * heap:
  *
- * <pre>java -cp trace-validation/target/test-classes:cluster/target/checked-raft-cluster.jar \
+ * <pre>java -cp trace-validation/cli/target/test-classes:cluster/target/checked-raft-cluster.jar \
  *     dev.checkedraft.cli.ValidatorBenchmark</pre>
  *
  * <p>Prints wall-clock times and, in parentheses, the processor time of all threads, which is more reliable on a shared

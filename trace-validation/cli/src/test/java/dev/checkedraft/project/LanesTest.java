@@ -101,14 +101,20 @@ class LanesTest {
         return testClasses().stream().filter(which).map(TestClass::name).toList();
     }
 
+    private static List<Path> modules(Path folder) throws IOException {
+        List<Path> modules = new ArrayList<>();
+        for (String name : groups(Files.readString(folder.resolve("pom.xml")), "<module>(.*)</module>")) {
+            modules.addAll(modules(folder.resolve(name)));
+        }
+        return modules.isEmpty() ? List.of(folder) : modules;
+    }
+
     private static List<TestClass> testClasses() throws IOException {
         List<TestClass> classes = new ArrayList<>();
-        for (String module : groups(Files.readString(HOME.resolve("pom.xml")), "<module>(.*)</module>")) {
-            String pom = Files.readString(HOME.resolve(module).resolve("pom.xml"));
+        for (Path module : modules(HOME)) {
+            String pom = Files.readString(module.resolve("pom.xml"));
             List<String> own = groups(pom, "<testSourceDirectory>(.*)</");
-            String root =
-                    groups(pom, "<raft.sources>(.*)</").stream().findFirst().orElse("src");
-            Path sources = HOME.resolve(module).resolve(own.isEmpty() ? root + "/test/java" : own.get(0));
+            Path sources = module.resolve(own.isEmpty() ? "src/test/java" : own.get(0));
             try (Stream<Path> files = Files.walk(sources)) {
                 for (Path file :
                         files.filter(path -> path.toString().endsWith(".java")).toList()) {

@@ -62,7 +62,7 @@ class LayersTest {
     private static List<Source> sources() throws IOException {
         List<Source> sources = new ArrayList<>();
         for (String module : List.of(
-                "spec/tools",
+                "spec",
                 "impl/core",
                 "impl/simulator",
                 "trace-validation/validator",

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** An executor with one wrong rule proves that a generated method does not end as it does on the JVM. */
 class ExecutorFaultsTest {
     private static final String PACKAGE = Executor.class.getPackageName();
-    private static final Path SOURCES = Path.of("tools/src/main/java", PACKAGE.replace('.', '/'));
+    private static final Path SOURCES = Path.of("src/main/java", PACKAGE.replace('.', '/'));
 
     /** The programs are those of the seeds from 1, so many of each. */
     private static final int SEEDS = 10;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that every substitute is valid for the spec in this checkout. */
 class SubstitutesTest {
 
-    private static final Path FOLDER = Path.of("tools/src/main/resources/dev/checkedraft/spec/substitute");
+    private static final Path FOLDER = Path.of("src/main/resources/dev/checkedraft/spec/substitute");
     private static final String PROOF = "-proof";
     private static final boolean REWRITES = Boolean.getBoolean("raft.rewrite");
 

@@ -10,7 +10,7 @@ import java.util.List;
 /** A line of cluster-weakenings.txt: an edit after which the proof of a claim fails, for an action or in one state. */
 record Weakening(String name, String module, String right, String wrong, String claim, String action) {
     static List<Weakening> all() throws IOException {
-        return Files.readAllLines(Path.of("tools/src/test/resources/dev/checkedraft/spec/proof/cluster-weakenings.txt"))
+        return Files.readAllLines(Path.of("src/test/resources/dev/checkedraft/spec/proof/cluster-weakenings.txt"))
                 .stream()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split("\\s*;\\s*", -1))

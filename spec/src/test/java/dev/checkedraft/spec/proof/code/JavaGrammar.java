@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Makes random methods by the rules of java-grammar.txt, which says how they are written. */
 final class JavaGrammar {
-    static final Path RESOURCES = Path.of("tools/src/test/resources/dev/checkedraft/spec/proof/code");
+    static final Path RESOURCES = Path.of("src/test/resources/dev/checkedraft/spec/proof/code");
 
     private static final Pattern HOLE = Pattern.compile("`([^`]*)`");
     private static final Set<String> STATEMENTS = Set.of("Program", "Body", "Do", "Read", "Change", "Branch", "Loop");

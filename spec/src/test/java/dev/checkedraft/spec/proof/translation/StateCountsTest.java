@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * can explain the difference.
  */
 class StateCountsTest {
-    private static final Path COUNTS =
-            Path.of("tools/src/test/resources/dev/checkedraft/spec/proof/translation/counts.txt");
+    private static final Path COUNTS = Path.of("src/test/resources/dev/checkedraft/spec/proof/translation/counts.txt");
 
     private static final List<String> SMALL = List.of("RaftMembership", "Raft", "RaftProperties");
 
