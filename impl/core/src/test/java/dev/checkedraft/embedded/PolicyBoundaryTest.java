@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks in the bytecode that the server's policy is one of those that the Lean theorem covers. Every class in the
- * package {@code server} counts as policy, unless {@code docs/SERVER-PROOF.md} lists it as trusted.
+ * package {@code server} counts as policy, unless {@code docs/PROOF.md} lists it as trusted.
  */
 class PolicyBoundaryTest {
     private static final List<ClassUses> CLASSES = new ArrayList<>();
@@ -34,7 +34,7 @@ class PolicyBoundaryTest {
 
     @BeforeAll
     static void read() throws IOException {
-        String table = Files.readString(Path.of("../../docs/SERVER-PROOF.md"))
+        String table = Files.readString(Path.of("../../docs/PROOF.md"))
                 .split("\\| Trusted classes in `server`", -1)[1]
                 .split("\\R\\R", -1)[0];
         Pattern.compile("`(\\w+)`").matcher(table).results().forEach(name -> TRUSTED.add(name.group(1)));

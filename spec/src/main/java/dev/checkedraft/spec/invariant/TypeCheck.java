@@ -222,7 +222,7 @@ final class TypeCheck {
         } else if (node instanceof OpApplNode application) {
             return application(application, scope);
         }
-        return refuse(tree.text(node) + " is not supported: see the formula language in docs/PROVER.md");
+        return refuse(tree.text(node) + " is not supported: see the formula language in docs/FORMULAS.md");
     }
 
     private Type string(StringNode node) {
@@ -444,7 +444,7 @@ final class TypeCheck {
             }
             default ->
                 refuse(Nodes.notation(Nodes.operator(node))
-                        + " is not supported: see the formula language in docs/PROVER.md");
+                        + " is not supported: see the formula language in docs/FORMULAS.md");
         };
     }
 

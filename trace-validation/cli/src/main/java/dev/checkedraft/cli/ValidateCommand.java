@@ -156,7 +156,7 @@ final class ValidateCommand implements Callable<Integer> {
             names = "--invariant",
             paramLabel = "FORMULA",
             description = "also check this TLA+ formula, or file of formulas, on the reported state after each event"
-                    + " (docs/INVARIANTS.md)")
+                    + " (docs/FORMULAS.md)")
     private @Nullable String invariant;
 
     @Option(names = "--junit-xml", paramLabel = "FILE", description = "also write the verdicts as a JUnit report")

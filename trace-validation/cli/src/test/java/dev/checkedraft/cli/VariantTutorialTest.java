@@ -14,13 +14,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Does what "Checking a variant" in docs/CHANGING.md says. */
+/** Does what docs/VARIANTS.md says. */
 @Tag("long") // walks and proves the variant
 class VariantTutorialTest {
     private static String quoted(String pattern) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "CHANGING.md"));
-        Matcher found =
-                Pattern.compile("(?s)## Checking a variant.*?" + pattern).matcher(page);
+        String page = Files.readString(Path.of("..", "docs", "VARIANTS.md"));
+        Matcher found = Pattern.compile("(?s)" + pattern).matcher(page);
         assertTrue(found.find(), pattern);
         return String.valueOf(found.group(1));
     }

@@ -11,11 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that PACKAGES.md lists every package, and that each imports only those that are listed before it. */
+/** Checks that package-order.txt lists every package, and that each imports only those that are listed before it. */
 class LayersTest {
-    /** An item of the list begins with a package, or with several. */
-    private static final Pattern ITEM = Pattern.compile("(?m)^- (`[a-z.]+`(?:, `[a-z.]+`)*): ");
-
     /** A package, or one of its types, in an import. */
     private static final Pattern IMPORT =
             Pattern.compile("(?m)^import (?:static )?dev\\.checkedraft\\.([a-z.]+)\\.[A-Z]");
@@ -33,19 +30,19 @@ class LayersTest {
                     .distinct()
                     .forEach(imported -> wrong.add(source.path() + " imports " + imported));
         }
-        assertEquals(List.of(), wrong, "PACKAGES.md lists these packages after the one that imports them");
+        assertEquals(List.of(), wrong, "package-order.txt lists these packages after the one that imports them");
     }
 
     @Test
-    void packageMapListsEachPackageOnce() throws IOException {
+    void orderListsEachPackageOnce() throws IOException {
         assertEquals(
                 sources().stream().map(Source::inPackage).distinct().sorted().toList(),
                 listedPackages().stream().sorted().toList());
     }
 
     private static List<String> listedPackages() throws IOException {
-        return groups(ITEM, Files.readString(Path.of("..", "docs", "PACKAGES.md")))
-                .flatMap(item -> Stream.of(item.replace("`", "").split(", ")))
+        return Files.readAllLines(Path.of("cli/src/test/resources/package-order.txt")).stream()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
     }
 

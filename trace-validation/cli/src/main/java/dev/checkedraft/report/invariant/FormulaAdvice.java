@@ -24,7 +24,7 @@ final class FormulaAdvice {
             return "Add a bounding set, as in \\A i \\in Server.";
         }
         return "The prover supports the operators that Raft.tla uses, and compares only values of the same type."
-                + " See docs/PROVER.md for the list.";
+                + " See docs/FORMULAS.md for the list.";
     }
 
     /** For an expression that TLC cannot evaluate. */

@@ -130,7 +130,7 @@ public final class UnprovedClaims {
                                     + " the step violates it.");
             lines.add(
                     obligation.claim().equals("RefinesAnyRaft")
-                            ? "TLC confirms that AnyRaft.tla has no such step. See docs/CHANGING.md."
+                            ? "TLC confirms that AnyRaft.tla has no such step. See docs/VARIANTS.md."
                             : "TLC confirms this. If that state is reachable, the claim is false; otherwise,"
                                     + " an invariant is missing.");
             lines.add("");
