@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares two clusters of three processes, with and without traces, and plain writes to the disk, in turns. Not named
- * {@code *Test}, so that it runs only on request; {@code cluster/README.md} has the command.
+ * {@code *Test}, so that it runs only on request; {@code docs/BENCHMARKS.md} has the command.
  */
 final class ClusterBenchmark {
     private static final int ROUNDS = Integer.getInteger("rounds", 5);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares a cluster without traces with etcd, three processes each, in turns on one disk. The same clients write to
  * the leader or read from it; for reads, there is also a cluster with leases. Needs {@code etcd} on the path. Runs only
- * on request; {@code cluster/README.md} has the command.
+ * on request; {@code docs/BENCHMARKS.md} has the command.
  */
 final class EtcdBenchmark {
     private static final int ROUNDS = Integer.getInteger("rounds", 10);

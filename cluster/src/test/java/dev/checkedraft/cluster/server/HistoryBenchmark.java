@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Measures a cluster of three processes after many writes to few keys: how soon it answers after {@code kill -9}, and
- * its memory and disk space. Runs only on request; {@code cluster/README.md} has the command.
+ * its memory and disk space. Runs only on request; {@code docs/BENCHMARKS.md} has the command.
  */
 final class HistoryBenchmark {
     private static final int FEW = 100_000;
