@@ -30,7 +30,7 @@ public sealed interface CheckOutcome {
      * TLC failed.
      *
      * @param message one line, with the location if there is one
-     * @param isOfReading whether it could not read the modules or the configuration
+     * @param isOfReading whether it could not read the modules, the configuration or its JVM's options
      */
     record Failure(String message, boolean isOfReading) implements CheckOutcome {
         public Failure(String message) {
@@ -39,7 +39,9 @@ public sealed interface CheckOutcome {
     }
 
     /** TLC was stopped before it had a result, or may have missed a violation. The reason is one line. */
-    record Undecided(String reason) implements CheckOutcome {}
+    record Undecided(String reason) implements CheckOutcome {
+        public static final Undecided OUT_OF_MEMORY = new Undecided("TLC ran out of memory");
+    }
 
     /** The kinds of property. */
     enum Kind {
@@ -47,9 +49,7 @@ public sealed interface CheckOutcome {
         ACTION_PROPERTY,
         TEMPORAL_PROPERTY,
         DEADLOCK,
-        ASSERTION,
-        /** Any of the above: TLC's distributed mode does not say which. */
-        PROPERTY;
+        ASSERTION;
 
         /** The kind in words, such as "action property". */
         @Override

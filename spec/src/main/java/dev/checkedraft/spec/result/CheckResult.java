@@ -13,7 +13,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param queue the number of states not yet expanded; 0 after an exhaustive search
  * @param depth the number of states in the longest of all shortest behaviors; -1 in a simulation
  * @param seconds the time from the start of the JVM to its end
- * @param counterexample the behavior that violates the property; null if TLC printed none
+ * @param counterexample the behavior that violates the property, or that leads to a distributed worker's error; null if
+ *     TLC printed none, or only a part
  * @param checkpoint the directory from which a later run can continue; null if TLC finished or wrote no checkpoint
  * @param warnings TLC's warnings, one line each
  */
@@ -32,8 +33,8 @@ public record CheckResult(
         return new CheckResult(outcome, generated, distinct, queue, depth, seconds, counterexample, null, warnings);
     }
 
-    public CheckResult with(@Nullable Counterexample newCounterexample) {
+    public CheckResult with(CheckOutcome newOutcome, @Nullable Counterexample newCounterexample) {
         return new CheckResult(
-                outcome, generated, distinct, queue, depth, seconds, newCounterexample, checkpoint, warnings);
+                newOutcome, generated, distinct, queue, depth, seconds, newCounterexample, checkpoint, warnings);
     }
 }

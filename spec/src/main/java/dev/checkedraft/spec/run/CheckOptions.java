@@ -15,8 +15,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param timeout the time after which TLC is stopped without a verdict; null for none
  * @param metadir the directory for TLC's states and checkpoints, which remain there if a run does not finish; null for
  *     a temporary directory
- * @param recover the checkpoint to continue from, as returned by {@link CheckResult#checkpoint()}; null to start from
- *     scratch
+ * @param recover the checkpoint to continue from, as returned by {@link CheckResult#checkpoint()}, or its
+ *     {@code metadir}; null to start from scratch
  * @param brief whether the run is expected to take at most about ten seconds. The JVM then optimizes less, which halves
  *     the time of such runs but makes longer ones slower by a third
  * @param tla2tools the jar to use; null for the one in the system property {@code raft.tla2tools} or, by default, the
@@ -70,6 +70,11 @@ public record CheckOptions(
 
     public CheckOptions withTla2tools(@Nullable Path newTla2tools) {
         return new CheckOptions(workers, heap, timeout, metadir, recover, brief, newTla2tools);
+    }
+
+    /** Whether TLC's checkpoints outlast the run. */
+    boolean keepsCheckpoints() {
+        return metadir != null || recover != null;
     }
 
     /** The same options without checkpoints, neither to continue from nor to write. */

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.run;
 
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -23,8 +24,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * server.
  *
  * <p>TLC has some limits in this mode. It supports neither simulation nor liveness, so such models are refused; see
- * also {@link DistributedWorker}. It does not say which property is violated, so all are reported as candidates, and it
- * omits the initial state from the counterexample; a local run provides both. It ignores {@code CHECK_DEADLOCK FALSE},
+ * also {@link DistributedWorker}. After an error, it prints only the behavior that leads there, so a local TLC
+ * checks that behavior again to name the error. It ignores {@code CHECK_DEADLOCK FALSE},
  * which is therefore passed as an option.
  */
 public final class DistributedCheck {
@@ -121,9 +122,31 @@ public final class DistributedCheck {
         Attempt first = attempt(model, cluster.localWorkers(), options.workers(), progress);
         // TLC's server can crash without a verdict if a worker thread registers just after the search has ended. That
         // happens when the search is shorter than the start of the workers. With one thread, none can be late.
-        return first.failedInShutdown() && cluster.localWorkers() > 0
+        CheckResult result = first.failedInShutdown() && cluster.localWorkers() > 0
                 ? attempt(model, 1, 1, progress).result()
                 : first.result();
+        return explain(model, result, progress);
+    }
+
+    /** Replaces the server's report of an error by that of a local run. The server checks the initial states itself. */
+    private CheckResult explain(Model model, CheckResult result, Consumer<TlcProgress> progress)
+            throws IOException, InterruptedException {
+        boolean isOfWorker = result.outcome().equals(ResultReader.WORKER_ERROR);
+        if (!isOfWorker && !(result.outcome() instanceof CheckOutcome.Failure failure && !failure.isOfReading())) {
+            return result;
+        }
+        ModelChecker local = new ModelChecker(files, options.fromTheStart());
+        ModelConfig config = ModelConfig.of(model, files);
+        CheckResult again = local.recheck(model, config.canNarrate() ? config.with("Narrate = TRUE") : config, result);
+        if (RunConstraint.showsError(again)) {
+            return again;
+        }
+        if (!isOfWorker) {
+            return result;
+        }
+        System.err.println(
+                model.name() + ": a worker has found an error that cannot be replayed: searching for it on this host");
+        return local.narrate(model, local.check(model, progress), progress);
     }
 
     private record Attempt(CheckResult result, boolean failedInShutdown) {}
@@ -133,11 +156,22 @@ public final class DistributedCheck {
         ModelConfig config = ModelConfig.of(model, files);
         List<String> arguments =
                 config.checksDeadlock() ? List.of(model.module()) : List.of("-deadlock", model.module());
-        try (TlcRun run = new TlcRun(files, config, options);
+        // The server sends workers the spec's file of this name, which must have the model's changes.
+        SpecFiles served = files.copy();
+        Files.writeString(served.root().resolve(config.name()), config.text());
+        Path recover = options.recover();
+        if (recover != null) {
+            Checkpoint checkpoint = Checkpoint.find(recover, model.module(), Checkpoint.describe(served, config), true);
+            checkpoint.discardLaterStates();
+            recover = checkpoint.directory();
+        }
+        try (TlcRun run = new TlcRun(served, config, options.withRecover(recover));
                 LocalWorkers workers = new LocalWorkers(model.name(), run.temporary, localWorkers, threads)) {
             CheckResult result =
                     run.result(server.start(run.command(SERVER, cluster.jvmArguments(), arguments)), workers, progress);
             return new Attempt(result, result.outcome() instanceof CheckOutcome.Failure && run.failedInShutdown());
+        } finally {
+            Cleanup.delete(served.root());
         }
     }
 
@@ -195,7 +229,12 @@ public final class DistributedCheck {
                 anyAlive |= !worker.hasEnded();
             }
             boolean lost = !running.isEmpty() && !anyAlive && !cluster.remoteWorkers();
-            return lost && !completed ? "all workers have exited: " + lastLine : null;
+            if (!lost || completed) {
+                return null;
+            }
+            return lastLine.contains(ResultReader.OUT_OF_MEMORY)
+                    ? CheckOutcome.Undecided.OUT_OF_MEMORY.reason()
+                    : "all workers have exited: " + lastLine;
         }
 
         @Override

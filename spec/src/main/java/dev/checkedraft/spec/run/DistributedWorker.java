@@ -8,11 +8,16 @@ import java.rmi.NotBoundException;
 import java.rmi.RemoteException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import tla2sany.semantic.ExprNode;
 import tlc2.tool.Action;
 import tlc2.tool.ITool;
+import tlc2.tool.StateVec;
 import tlc2.tool.TLCState;
+import tlc2.tool.TLCStateVec;
 import tlc2.tool.WorkerException;
 import tlc2.tool.distributed.InternRMI;
 import tlc2.tool.distributed.NextStateResult;
@@ -21,7 +26,10 @@ import tlc2.tool.distributed.TLCApp;
 import tlc2.tool.distributed.TLCServer;
 import tlc2.tool.distributed.TLCServerRMI;
 import tlc2.tool.distributed.TLCWorker;
+import tlc2.tool.distributed.fp.IFPSetManager;
+import tlc2.util.BitVector;
 import tlc2.util.FP64;
+import tlc2.util.LongVec;
 import util.UniqueString;
 
 /**
@@ -68,7 +76,7 @@ public final class DistributedWorker {
         // RMI refers to an exported object only weakly.
         List<TLCWorker> workers = new ArrayList<>();
         for (int thread = 0; thread < threads; thread++) {
-            workers.add(new StepChecker(thread, model, server));
+            workers.add(new StepChecker(thread, model, server.getFPSetManager()));
         }
         try {
             for (TLCWorker worker : workers) {
@@ -117,39 +125,106 @@ public final class DistributedWorker {
         return Optional.empty();
     }
 
-    /** One thread of TLC's worker, which also checks the action properties on every step. */
+    /**
+     * One thread of a worker. Unlike TLC's, it generates successors in the order of a local run and records their depth. The
+     * server needs both to rebuild a behavior: of several states with one fingerprint, it takes the first.
+     */
     @SuppressWarnings("serial") // only its stub is sent
     private static final class StepChecker extends TLCWorker {
         private final TLCApp model;
+        private final IFPSetManager known;
 
-        StepChecker(int thread, TLCApp model, TLCServerRMI server) throws RemoteException {
-            super(thread, model, server.getFPSetManager(), "worker");
+        StepChecker(int thread, TLCApp model, IFPSetManager known) throws RemoteException {
+            super(thread, model, known, "worker");
             this.model = model;
+            this.known = known;
         }
 
+        private record Step(TLCState from, TLCState to) {}
+
+        /** Reports any error with the state before it. Only the behavior that leads there reaches the user. */
         @Override
+        @SuppressWarnings("nullness:argument") // TLC takes null for "no second state"
         public synchronized NextStateResult getNextStates(TLCState[] states) throws WorkerException, RemoteException {
-            // First, so that TLC reports the errors in computing a successor.
-            NextStateResult result = super.getNextStates(states);
-            if (model.impliedActions.length > 0) {
+            long start = System.nanoTime();
+            TLCState current = states[0];
+            try {
+                // In the order of their fingerprints, in which the server looks them up fastest.
+                SortedMap<Long, Step> steps = new TreeMap<>();
+                long generated = 0;
                 for (TLCState state : states) {
-                    for (TLCState next : model.getNextStates(state)) {
-                        checkStep(state, next);
+                    current = state;
+                    generated += expand(state, steps);
+                }
+                LongVec all = new LongVec();
+                steps.keySet().forEach(all::addElement);
+                // If the lookup fails, TLC answers that nothing is new. A fingerprint that is never stored reveals
+                // that.
+                all.addElement(Long.MAX_VALUE);
+                BitVector isNew = known.containsBlock(new LongVec[] {all})[0];
+                if (!isNew.get(steps.size())) {
+                    throw new RemoteException("cannot look up fingerprints");
+                }
+                TLCStateVec successors = new TLCStateVec();
+                LongVec fingerprints = new LongVec();
+                int index = 0;
+                for (Step step : steps.values()) {
+                    if (isNew.get(index)) {
+                        current = step.from();
+                        checkInvariants(step.to());
+                        successors.addElement(step.to());
+                        fingerprints.addElement(all.elementAt(index));
+                    }
+                    index++;
+                }
+                // The server adds the fingerprints that were looked up, and subtracts one per block.
+                long uncounted = generated - all.size() + 1;
+                return new NextStateResult(
+                        new TLCStateVec[] {successors},
+                        new LongVec[] {fingerprints},
+                        (System.nanoTime() - start) / 1_000_000,
+                        uncounted);
+            } catch (OutOfMemoryError e) {
+                throw new RemoteException("out of memory", e); // the server then sends smaller blocks
+            } catch (RuntimeException | StackOverflowError e) {
+                throw new WorkerException(e.toString(), current, null, false);
+            }
+        }
+
+        /** Checks the steps from a state, collects those within the model's constraints, and returns the number of all. */
+        private int expand(TLCState state, Map<Long, Step> steps) {
+            int count = 0;
+            for (Action action : model.actions) {
+                StateVec successors = model.tool.getNextStates(action, state);
+                count += successors.size();
+                for (int k = 0; k < successors.size(); k++) {
+                    TLCState next = successors.elementAt(k);
+                    require(model.tool.isGoodState(next), "a variable has no value");
+                    next.setPredecessor(state);
+                    next.uid = state.uid;
+                    if (model.isInModel(next) && model.isInActions(state, next)) {
+                        steps.putIfAbsent(next.fingerPrint(), new Step(state, next));
+                    } else {
+                        checkInvariants(next);
+                    }
+                    for (Action property : model.impliedActions) {
+                        require(model.tool.isValid(property, state, next), "an action property is violated");
                     }
                 }
             }
-            return result;
+            require(count > 0 || !model.getCheckDeadlock(), "deadlock");
+            return count;
         }
 
-        private void checkStep(TLCState state, TLCState next) throws WorkerException {
-            try {
-                for (Action property : model.impliedActions) {
-                    if (!model.tool.isValid(property, state, next)) {
-                        throw new WorkerException("Error: an action property is violated.", state, next, false);
-                    }
-                }
-            } catch (RuntimeException e) {
-                throw new WorkerException(String.valueOf(e.getMessage()), e, state, next, true);
+        private void checkInvariants(TLCState state) {
+            for (Action invariant : model.invariants) {
+                require(model.tool.isValid(invariant, state), "an invariant is violated");
+            }
+        }
+
+        private static void require(boolean holds, String problem) {
+            if (!holds) {
+                throw new IllegalStateException(problem);
             }
         }
 

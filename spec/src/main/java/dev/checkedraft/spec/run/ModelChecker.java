@@ -1,12 +1,15 @@
 package dev.checkedraft.spec.run;
 
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
+import dev.checkedraft.spec.result.Counterexample;
 import dev.checkedraft.spec.result.TlcProgress;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -52,7 +55,10 @@ public final class ModelChecker {
         if (result.outcome() instanceof CheckOutcome.Violation violation
                 && violation.candidates().size() > 1) {
             for (String candidate : violation.candidates()) {
-                CheckResult alone = run(model, config.with("PROPERTY " + candidate), options.fromTheStart(), progress);
+                ModelConfig one = config.with("PROPERTY " + candidate);
+                CheckResult alone = options.recover() == null
+                        ? run(model, one, options.fromTheStart(), progress)
+                        : recheck(model, one, result);
                 if (alone.outcome() instanceof CheckOutcome.Violation) {
                     return alone;
                 }
@@ -63,7 +69,8 @@ public final class ModelChecker {
 
     /**
      * Repeats the search for a violation with every step recorded, if the model can record steps but its configuration
-     * disables that. Uses one worker, so that the counterexample is the shortest.
+     * disables that. Uses one worker, so that the counterexample is the shortest. After a resumed run, repeats only the
+     * counterexample.
      *
      * @param result the result of {@link #check} for the model
      * @return the same result, with a better counterexample if one was found
@@ -78,8 +85,32 @@ public final class ModelChecker {
         if (violation.kind() == CheckOutcome.Kind.TEMPORAL_PROPERTY) {
             narrated = narrated.with("PROPERTY " + violation.property());
         }
-        CheckResult again = run(model, narrated, options.fromTheStart().withWorkers(1), progress);
-        return again.outcome().equals(violation) ? result.with(again.counterexample()) : result;
+        CheckResult again = options.recover() == null
+                ? run(model, narrated, options.fromTheStart().withWorkers(1), progress)
+                : recheck(model, narrated, result);
+        return again.outcome().equals(violation) ? result.with(violation, again.counterexample()) : result;
+    }
+
+    /**
+     * Checks the behavior of an earlier result again, without a search; only the initial states if it has none.
+     *
+     * @return the new outcome and counterexample, with the earlier counts
+     */
+    CheckResult recheck(Model model, ModelConfig config, CheckResult earlier) throws IOException, InterruptedException {
+        Counterexample behavior = earlier.counterexample();
+        SpecFiles copy = files.copy();
+        try {
+            ModelConfig constrained = RunConstraint.write(
+                    copy.root(), model.module(), config, behavior == null ? List.of() : behavior.steps());
+            try (TlcRun run =
+                    new TlcRun(copy, constrained, options.fromTheStart().forBriefRun())) {
+                CheckResult again =
+                        run.result(start(run, List.of(RunConstraint.MODULE)), TlcRun.Workers.NONE, progress -> {});
+                return earlier.with(again.outcome(), again.counterexample());
+            }
+        } finally {
+            Cleanup.delete(copy.root());
+        }
     }
 
     /**
@@ -90,6 +121,14 @@ public final class ModelChecker {
             throws IOException, InterruptedException {
         List<String> arguments = arguments(model, how);
         int count = arguments.lastIndexOf("-workers") + 1;
+        Path recover = how.recover();
+        if (recover != null) {
+            Checkpoint checkpoint = Checkpoint.find(recover, model.module(), Checkpoint.describe(files, config), false);
+            arguments.set(count, Integer.toString(checkpoint.workers()));
+            try (TlcRun run = new TlcRun(files, config, how.withRecover(checkpoint.directory()))) {
+                return run.result(start(run, arguments), TlcRun.Workers.NONE, progress);
+            }
+        }
         boolean mayRace =
                 Tla2Tools.isBundled(how.tla2tools()) && !arguments.get(count).equals("1");
         if (!mayRace || model.mode() != Model.Mode.LIVENESS) {
@@ -99,9 +138,6 @@ public final class ModelChecker {
                 if (!mayRace || !run.checksLiveness()) {
                     return result;
                 }
-            }
-            if (how.metadir() != null) {
-                Thread.sleep(1000); // TLC names its directory after the current second, and fails if that exists
             }
         }
         arguments.set(count, "1");

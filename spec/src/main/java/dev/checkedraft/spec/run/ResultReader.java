@@ -26,6 +26,17 @@ final class ResultReader {
     /** TLC's exit codes for a module, and for a configuration, that it cannot read. */
     private static final Set<Integer> UNREADABLE = Set.of(150, 151);
 
+    /** A process that a signal has ended exits with this code plus the signal's number, which is below 16 here. */
+    private static final int SIGNALED = 128;
+
+    /** What a JVM prints when it runs out of memory. */
+    static final String OUT_OF_MEMORY = "Terminating due to java.lang.OutOfMemoryError";
+
+    /** The outcome if a distributed server prints a behavior: it does not say what a worker has found at its end. */
+    static final CheckOutcome WORKER_ERROR = new CheckOutcome.Undecided("a worker has found an error");
+
+    private static final Pattern HEAP_REJECTED = Pattern.compile(
+            "Too small .*heap|Invalid maximum heap size|Could not reserve enough space|GC triggered before VM init|Initial heap size set");
     private static final Pattern STATISTICS = Pattern.compile(
             "([\\d,]+) states generated.*?([\\d,]+) distinct states found.*?([\\d,]+) states left on queue");
     private static final Pattern PROGRESS =
@@ -33,7 +44,8 @@ final class ResultReader {
     private static final Pattern DEPTH = Pattern.compile("search is ([\\d,]+)");
     private static final Pattern INVARIANT = Pattern.compile("Invariant (.+?) is violated");
     private static final Pattern PROPERTY = Pattern.compile("(?:Action property|Property) (.+?) is violated");
-    private static final Pattern CHECKPOINT = Pattern.compile("Checkpointing of run (.+)");
+    private static final Pattern CHECKPOINT =
+            Pattern.compile("Checkpointing of run (?:-- Checkpointing of run )?(.+?)(?: compl)?$");
     private static final Pattern CONFIGURATION =
             Pattern.compile("(?s).*error in the configuration file at line (\\d+)\\s*(.*)");
     private static final Pattern POSITION = Pattern.compile("\\d+\\. ([Ll]ine .*)");
@@ -56,6 +68,9 @@ final class ResultReader {
     private String failedAt = "";
     private String ending = "";
     private String previous = "";
+    private @Nullable String rejectedHeap;
+    private boolean outOfMemory;
+    private boolean isRunLost;
     private boolean liveness;
     private boolean finished;
     private boolean simulation;
@@ -80,10 +95,10 @@ final class ResultReader {
                 generated, simulation ? -1 : distinct, simulation ? -1 : queue, simulation ? -1 : depth, seconds);
     }
 
-    /** The directory of the last complete checkpoint; null before the first. */
+    /** The directory of the checkpoints; null until TLC begins the first. */
     @Nullable
-    Path checkpoint() {
-        return checkpoint;
+    Path checkpointDirectory() {
+        return checkpointing == null ? null : Path.of(checkpointing);
     }
 
     /** Whether TLC has found a property that single states and steps do not decide. It says so before it searches. */
@@ -114,8 +129,11 @@ final class ResultReader {
 
     void message(ToolReader.Message message) {
         String text = message.text();
+        jvmOutput(text);
         switch (message.code()) {
             case ToolReader.PLAIN -> syntax.line(text);
+            case EC.SYSTEM_OUT_OF_MEMORY, EC.SYSTEM_OUT_OF_MEMORY_LIVENESS, EC.SYSTEM_OUT_OF_MEMORY_TOO_MANY_INIT ->
+                outOfMemory = true;
             case EC.TLC_MODE_SIMU -> simulation = true;
             case EC.TLC_LIVE_IMPLIED -> liveness = true;
             case EC.TLC_ENVIRONMENT_JVM_GC -> {} // about a JVM option that the user did not choose
@@ -145,10 +163,14 @@ final class ResultReader {
             case EC.TLC_BACK_TO_STATE ->
                 Match.find(BACK, text)
                         .ifPresent(back -> ending = "and then " + back.text(2) + " leads back to step " + back.text(1));
+            case EC.TLC_FAILED_TO_RECOVER_INIT, EC.TLC_FAILED_TO_RECOVER_NEXT -> {
+                isRunLost = true;
+                failed(text);
+            }
             case EC.TLC_NESTED_EXPRESSION -> failedAt = text;
             case EC.TLC_CHECKPOINT_START ->
                 checkpointing = find(CHECKPOINT, text).orElse(null);
-            case EC.TLC_CHECKPOINT_END -> checkpoint = checkpointing == null ? null : Path.of(checkpointing);
+            case EC.TLC_CHECKPOINT_END -> checkpoint = checkpointDirectory();
             case EC.TLC_BEHAVIOR_UP_TO_THIS_POINT, EC.TLC_COUNTER_EXAMPLE -> {} // the headings of a counterexample
             case EC.TLC_PARSING_FAILED -> failed(syntax.error().orElse(text));
             default -> {
@@ -165,6 +187,14 @@ final class ResultReader {
         previous = text;
     }
 
+    /** Looks for the JVM's own complaints, which it prints to either stream. */
+    private void jvmOutput(String text) {
+        outOfMemory |= text.contains(OUT_OF_MEMORY);
+        if (HEAP_REJECTED.matcher(text).lookingAt()) {
+            rejectedHeap = text;
+        }
+    }
+
     /**
      * The result after TLC has ended.
      *
@@ -173,12 +203,19 @@ final class ResultReader {
      * @param stopped why TLC was stopped; null if it was not
      */
     CheckResult result(int exit, List<String> errors, @Nullable String stopped, double seconds) {
+        errors.forEach(this::jvmOutput);
+        boolean isKilled = exit > SIGNALED && exit < SIGNALED + 16;
+        boolean hasWholeRun = !states.isEmpty() && !isKilled && !outOfMemory && !isRunLost;
         CheckOutcome outcome;
         if (violation != null) {
             outcome = violation;
-        } else if (failure == null && !states.isEmpty()) {
-            // The distributed mode prints a counterexample without its initial state, and does not name the property.
-            outcome = new CheckOutcome.Violation(Kind.PROPERTY, config.allProperties());
+        } else if (rejectedHeap != null) {
+            outcome = new CheckOutcome.Failure(
+                    "Java rejects TLC's heap size (" + rejectedHeap + "): use a size such as --heap 4g", true);
+        } else if (outOfMemory) {
+            outcome = CheckOutcome.Undecided.OUT_OF_MEMORY;
+        } else if (serverReady && (isRunLost || (failure == null && hasWholeRun))) {
+            outcome = WORKER_ERROR;
         } else if (failure != null) {
             String message = oneLine(failure) + place();
             // For an error in the syntax of a configuration, TLC has no exit code of its own.
@@ -186,14 +223,18 @@ final class ResultReader {
             outcome = new CheckOutcome.Failure(message, isOfReading);
         } else if (stopped != null) {
             outcome = new CheckOutcome.Undecided(stopped);
+        } else if (isKilled) {
+            outcome = new CheckOutcome.Undecided("TLC was killed by signal " + (exit - SIGNALED));
         } else if (exit == 0 && (finished || simulation)) {
             outcome = liveness && !config.reductions().isEmpty()
                     ? new CheckOutcome.Undecided("no violation found, but liveness is undecided: "
                             + String.join(" and ", config.reductions()) + " can hide a violation; check again without")
                     : new CheckOutcome.Ok();
         } else {
-            String said =
-                    errors.stream().filter(line -> !line.isBlank()).findFirst().orElse("it gave no reason");
+            String said = errors.stream()
+                    .filter(line -> !line.isBlank() && !line.contains("Picked up "))
+                    .findFirst()
+                    .orElse("it gave no reason");
             outcome = new CheckOutcome.Failure("TLC exited with code " + exit + ": " + said);
         }
         TlcProgress last = progress(seconds);
@@ -204,7 +245,7 @@ final class ResultReader {
                 Math.max(0, last.queue()),
                 last.depth(),
                 seconds,
-                outcome instanceof CheckOutcome.Violation && !states.isEmpty()
+                hasWholeRun && (outcome instanceof CheckOutcome.Violation || outcome.equals(WORKER_ERROR))
                         ? Counterexample.of(states, ending, sources)
                         : null,
                 outcome instanceof CheckOutcome.Ok ? null : checkpoint,
@@ -231,7 +272,7 @@ final class ResultReader {
 
     private void failed(String text) {
         if (failure == null) {
-            failure = text;
+            failure = oneLine(text).isEmpty() ? "TLC failed without giving a reason" : text;
             failedInShutdown = serverShuttingDown;
         }
     }

@@ -60,6 +60,10 @@ final class TlcProcess implements TlcOutput {
             List<String> line = new ArrayList<>();
             line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             line.add("-XX:+UseParallelGC");
+            // Otherwise, TLC may hang, or blame the expression that it was evaluating.
+            line.add("-XX:+ExitOnOutOfMemoryError");
+            // TLC names its directory after the time, and fails if that exists.
+            line.add("-Dutil.FileUtil.milliseconds=true");
             line.add("-Dfile.encoding=UTF-8");
             line.add("-Djava.awt.headless=true");
             line.add("-Djava.io.tmpdir=" + temporary);

@@ -61,8 +61,11 @@ final class TlcRun implements AutoCloseable {
         List<String> all = new ArrayList<>(List.of("-tool", "-config", file.toString(), "-metadir", states.toString()));
         Path recover = options.recover();
         if (recover != null) {
-            CheckpointOwner.check(recover, CheckpointOwner.describe(files, config));
+
             all.addAll(List.of("-recover", recover.toAbsolutePath().toString()));
+        }
+        if (options.keepsCheckpoints()) {
+            all.addAll(Checkpoint.ARGUMENTS);
         }
         all.addAll(arguments);
         return new TlcProcess.Command(
@@ -82,7 +85,8 @@ final class TlcRun implements AutoCloseable {
         long start = System.nanoTime();
         @Nullable String stopped = null;
         try (TlcOutput tlc = started) {
-            String owner = options.metadir() == null ? null : CheckpointOwner.describe(files, config);
+            String owner =
+                    options.metadir() == null || options.recover() != null ? null : Checkpoint.describe(files, config);
             while (!tlc.hasEnded()) {
                 TlcProcess.Line line = tlc.next(TICK_MILLIS);
                 double seconds = secondsSince(start);
@@ -90,9 +94,9 @@ final class TlcRun implements AutoCloseable {
                     // No new line.
                 } else if (line.kind() == TlcProcess.Kind.OUTPUT) {
                     messages.line(line.text());
-                    Path checkpoint = reader.checkpoint();
+                    Path checkpoint = reader.checkpointDirectory();
                     if (owner != null && checkpoint != null) {
-                        CheckpointOwner.write(checkpoint, owner);
+                        Checkpoint.label(checkpoint, owner);
                         owner = null;
                     }
                 } else if (line.text().startsWith(TlcMain.PROGRESS)) {
@@ -112,7 +116,7 @@ final class TlcRun implements AutoCloseable {
             }
             messages.end();
             CheckResult result = reader.result(tlc.exitCode(), errors, stopped, secondsSince(start));
-            return options.metadir() == null ? result.withoutCheckpoint() : result;
+            return options.keepsCheckpoints() ? result : result.withoutCheckpoint();
         }
     }
 

@@ -5,94 +5,145 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tlc2.output.EC;
 
-/**
- * A run that was ended half-way goes on from its checkpoint. TLC looks whether one is due 3 seconds after its start and
- * then once a minute, so the run must last longer than that.
- */
+/** Kills real models after a checkpoint, and resumes them. */
 class CheckpointTest {
-    private static final int STATES = 20_000;
+    private static final SpecFiles SPEC = ProjectSpec.files();
 
     @TempDir
-    private Path directory;
+    private Path states;
 
-    /** Counts. To check Slow takes a millisecond or so a state; Late fails in the first states, and only there. */
-    @BeforeEach
-    void writeTheSpec() throws IOException {
-        Files.writeString(directory.resolve("Count.tla"), """
-                ---- MODULE Count ----
-                EXTENDS Naturals, FiniteSets
-                VARIABLE x
-                Spec == x = 1 /\\ [][x < %d /\\ x' = x + 1]_x
-                Slow == x > 100 => Cardinality({<<a, b>> : a, b \\in 1..40}) = 1600
-                Late == x > 50
-                ====
-                """.formatted(STATES));
-        String config = "SPECIFICATION Spec\nCHECK_DEADLOCK FALSE\nINVARIANT ";
-        Files.writeString(directory.resolve("Slow.cfg"), config + "Slow\n");
-        Files.writeString(directory.resolve("Late.cfg"), config + "Late\n");
+    private static Model model(String name) throws IOException {
+        return SPEC.models().find(name).orElseThrow();
     }
 
-    @Test
-    @Tag("long") // TLC runs twice, once until its checkpoint
-    void goesOnFromItsCheckpoint() throws Exception {
-        CheckOptions options = ProjectSpec.options().withMetadir(directory.resolve("states"));
-        TlcOutput.Launcher killed = WatchedTlc.launcher(CheckpointTest::withEarlyCheckpoint, (line, tlc) -> {
+    private static CheckOptions options() {
+        return ProjectSpec.options().forBriefRun();
+    }
+
+    /** Kills TLC after its first checkpoint, 3 seconds into the search. Without a compiler, no model ends before. */
+    private static TlcOutput.Launcher killedAfterCheckpoint() {
+        return WatchedTlc.launcher(command -> start(command, "-Xint", "-Dtlc2.TLCGlobals.chkpt=1"), (line, tlc) -> {
             if (line.contains("ENDMSG " + EC.TLC_CHECKPOINT_END)) {
                 tlc.end();
             }
         });
-        CheckResult ended =
-                new ModelChecker(SpecFiles.in(directory), options, killed).check(Tiny.modelOf("Count", "Slow.cfg"));
-        assertInstanceOf(CheckOutcome.Failure.class, ended.outcome());
-        Path checkpoint = assertInstanceOf(Path.class, ended.checkpoint());
-        assertTrue(checkpoint.startsWith(directory.resolve("states")), checkpoint.toString());
-        assertTrue(ended.distinct() < STATES, ended.toString());
-
-        IOException other = assertThrows(IOException.class, () -> check("Late.cfg", options.withRecover(checkpoint)));
-        assertTrue(other.getMessage().contains("the checkpoint belongs to another model"), other.getMessage());
-        SpecFiles files = SpecFiles.in(directory);
-        ModelConfig slow = ModelConfig.of(Tiny.modelOf("Count", "Slow.cfg"), files);
-        CheckpointOwner.check(checkpoint, CheckpointOwner.describe(files, slow));
-        Files.writeString(directory.resolve("Count.tla"), "\n", StandardOpenOption.APPEND);
-        assertThrows(IOException.class, () -> check("Slow.cfg", options.withRecover(checkpoint)));
-
-        // As an earlier version wrote it. Late would fail if TLC began anew.
-        Files.delete(checkpoint.resolve("model.txt"));
-        CheckResult recovered = check("Late.cfg", options.withRecover(checkpoint));
-        assertEquals(new CheckOutcome.Ok(), recovered.outcome(), "it began anew");
-        assertEquals(STATES, recovered.distinct());
     }
 
-    @Test
-    void saysThatThereIsNoCheckpoint() throws Exception {
-        CheckResult result = check("Late.cfg", ProjectSpec.options().withRecover(directory.resolve("nowhere")));
-        CheckOutcome.Failure failure = assertInstanceOf(CheckOutcome.Failure.class, result.outcome());
-        assertEquals(1, failure.message().lines().count());
-    }
-
-    private static TlcOutput withEarlyCheckpoint(TlcProcess.Command command) throws IOException {
+    private static TlcOutput start(TlcProcess.Command command, String... jvmArguments) throws IOException {
         List<String> line = command.line();
-        line.add(1, "-Dtlc2.TLCGlobals.chkpt=1");
+        line.addAll(line.indexOf("-cp"), List.of(jvmArguments));
         return TlcProcess.of(
                 new ProcessBuilder(line).directory(command.directory().toFile()).start());
     }
 
-    private CheckResult check(String config, CheckOptions options) throws IOException, InterruptedException {
-        return new ModelChecker(SpecFiles.in(directory), options).check(Tiny.modelOf("Count", config));
+    @ParameterizedTest
+    @CsvSource({"smoke, 2, 1", "plain, 1, 2", "liveness-members, 2, 2", "witness-split-vote, 1, 1"})
+    @Tag("real-time") // TLC takes checkpoints by the clock
+    void resumesWithTheRecordedResult(String name, int workersBefore, int workersAfter) throws Exception {
+        Model model = model(name);
+        CheckResult killed = new ModelChecker(
+                        SPEC, options().withMetadir(states).withWorkers(workersBefore), killedAfterCheckpoint())
+                .check(model);
+        assertEquals(new CheckOutcome.Undecided("TLC was killed by signal 9"), killed.outcome());
+        assertEquals(states, assertInstanceOf(Path.class, killed.checkpoint()).getParent());
+
+        List<String> output = new ArrayList<>();
+        CheckResult resumed = new ModelChecker(
+                        SPEC,
+                        options().withRecover(states).withWorkers(workersAfter),
+                        WatchedTlc.launcher(TlcProcess::start, (line, tlc) -> output.add(line)))
+                .check(model);
+        assertEquals(Optional.empty(), model.expect().withoutDepth().differenceFrom(resumed));
+        assertEquals(model.expect().violation(), resumed.counterexample() != null);
+        assertTrue(output.stream().anyMatch(line -> line.startsWith("Recovery completed")), output::toString);
+    }
+
+    /** The server goes on after the checkpoint, whose files are then put back as if no later one had been taken. */
+    @Test
+    @Tag("real-time") // TLC takes checkpoints by the clock
+    void resumesADistributedRunThatWentOnAfterItsCheckpoint(@TempDir Path saved) throws Exception {
+        Model model = model("smoke");
+        AtomicInteger checkpoints = new AtomicInteger();
+        AtomicBoolean hasWorker = new AtomicBoolean();
+        TlcOutput.Launcher server = WatchedTlc.launcher(
+                command -> start(command, "-Dtlc2.TLCGlobals.chkpt=1", "-Dtlc2.tool.distributed.TLCServer.report=500"),
+                (line, tlc) -> {
+                    hasWorker.compareAndSet(false, line.contains("ENDMSG " + EC.TLC_DISTRIBUTED_WORKER_REGISTERED));
+                    if (hasWorker.get() && line.contains("ENDMSG " + EC.TLC_CHECKPOINT_END)) {
+                        if (checkpoints.incrementAndGet() == 1) {
+                            copyCheckpoint(states, saved);
+                        } else {
+                            tlc.end();
+                        }
+                    }
+                });
+        new DistributedCheck(SPEC, options().withMetadir(states), DistributedCheck.Cluster.local(1), server)
+                .check(model, progress -> {});
+        copyCheckpoint(saved, states);
+        assertRefused("smoke", "was written with --distributed");
+
+        CheckResult resumed = new DistributedCheck(
+                        SPEC, options().withRecover(states), DistributedCheck.Cluster.local(2))
+                .check(model, progress -> {});
+        assertEquals(Optional.empty(), model.expect().withoutDepth().differenceFrom(resumed));
+    }
+
+    private static void copyCheckpoint(Path from, Path to) {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".chkpt")).toList()) {
+                Path copy = to.resolve(from.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void refusesADirectoryWithoutACheckpointOfTheModel() throws Exception {
+        assertRefused("smoke", "no checkpoint found");
+        Files.createFile(states.resolve("vars.chkpt"));
+        assertRefused("smoke", "belongs to another model");
+        ModelConfig config = ModelConfig.of(model("smoke"), SPEC);
+        Checkpoint.label(states, Checkpoint.describe(SPEC, config));
+        assertRefused("small", "belongs to another model");
+        SpecFiles edited = SPEC.copy();
+        Files.writeString(edited.find("Raft.tla"), "\n", StandardOpenOption.APPEND);
+        Checkpoint.label(states, Checkpoint.describe(edited, config));
+        assertRefused("smoke", "has changed since");
+    }
+
+    private void assertRefused(String name, String reason) {
+        String message = assertThrows(
+                        IOException.class,
+                        () -> new ModelChecker(SPEC, options().withRecover(states)).check(model(name)))
+                .getMessage();
+        assertTrue(message.contains(reason), message);
     }
 }

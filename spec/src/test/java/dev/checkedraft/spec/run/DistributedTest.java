@@ -23,6 +23,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("real-time") // JVMs that talk over sockets
 class DistributedTest {
@@ -41,15 +42,16 @@ class DistributedTest {
     private Path directory;
 
     /** The local run's numbers are in the manifest, where {@link ModelsTest} holds them. */
-    @Test
-    void aServerAndTwoWorkersFindTheStatesOfALocalRun() throws Exception {
-        Model small = ProjectSpec.files().models().find("small").orElseThrow();
-        assertTrue(small.expect().distinct() > 0);
+    @ParameterizedTest
+    @ValueSource(strings = {"small", "membership-joint"}) // the manifest changes the second one's configuration
+    void aServerAndTwoWorkersFindTheStatesOfALocalRun(String name) throws Exception {
+        Model model = ProjectSpec.files().models().find(name).orElseThrow();
+        assertTrue(model.expect().distinct() > 0);
         CheckResult result = new DistributedCheck(
                         ProjectSpec.files(), ProjectSpec.options(), DistributedCheck.Cluster.local(2))
-                .check(small, progress -> {});
+                .check(model, progress -> {});
         assertEquals(new CheckOutcome.Ok(), result.outcome());
-        assertEquals(small.expect().distinct(), result.distinct());
+        assertEquals(model.expect().distinct(), result.distinct());
     }
 
     @Test
@@ -144,16 +146,25 @@ class DistributedTest {
             throws IOException {
         Files.writeString(directory.resolve("Cycle.tla"), """
                 ---- MODULE Cycle ----
-                EXTENDS Naturals
+                EXTENDS Naturals, TLC
                 VARIABLE x
                 ASSUME %s
                 Spec == x = 0 /\\ [][x' = (x + 1) %% 3]_x
                 Grows == [][x' > x]_x
                 Moves == [][x' # x]_x
                 Arrives == <>(x = 3)
+                Positive == x > 0
+                Small == x < 2
+                Undefined == <<0, 1>>[x + 1] = x
+                Asserted == Assert(x < 2, "too large")
+                Stops == x = 0 /\\ [][x < 2 /\\ x' = x + 1]_x
+                Jumps == x = 0 /\\ [][x' \\in 0..3]_x
+                ByOne == x' = x + 1
                 ====
                 """.formatted(assumption));
-        Files.writeString(directory.resolve("Cycle.cfg"), "SPECIFICATION Spec " + checks);
+        Files.writeString(
+                directory.resolve("Cycle.cfg"),
+                checks.startsWith("SPECIFICATION") ? checks : "SPECIFICATION Spec " + checks);
         CheckOptions options =
                 CheckOptions.defaults().withWorkers(1).withHeap("256m").forBriefRun();
         return new DistributedCheck(SpecFiles.in(directory), options, cluster);
@@ -163,7 +174,7 @@ class DistributedTest {
     @Test
     void checksActionPropertiesOnStepsToKnownStates() throws Exception {
         CheckResult result = checkCycle("TRUE", "PROPERTY Grows", DistributedCheck.Cluster.local(1));
-        assertEquals(new CheckOutcome.Violation(CheckOutcome.Kind.PROPERTY, List.of("Grows")), result.outcome());
+        assertEquals(new CheckOutcome.Violation(CheckOutcome.Kind.ACTION_PROPERTY, List.of("Grows")), result.outcome());
     }
 
     @ParameterizedTest
@@ -174,6 +185,28 @@ class DistributedTest {
                         () -> checkCycle(assumption, checks, DistributedCheck.Cluster.local(1)))
                 .getMessage();
         assertTrue(message.contains(reason), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "INVARIANT Positive",
+                "INVARIANT Small PROPERTY Moves",
+                "INVARIANT Small CONSTRAINT Small",
+                "INVARIANT Undefined",
+                "INVARIANT Asserted",
+                "SPECIFICATION Stops",
+                "SPECIFICATION Jumps ACTION_CONSTRAINT ByOne"
+            })
+    void givesTheResultOfALocalRun(String checks) throws Exception {
+        CheckResult distributed = checkCycle("TRUE", checks, DistributedCheck.Cluster.local(1));
+        CheckResult local = ProjectSpec.check(SpecFiles.in(directory), Tiny.modelOf("Cycle", "Cycle.cfg"));
+        assertEquals(local.outcome(), distributed.outcome());
+        assertEquals(local.counterexample(), distributed.counterexample());
+        if (local.outcome() instanceof CheckOutcome.Ok) {
+            assertEquals(local.distinct(), distributed.distinct());
+            assertEquals(local.generated(), distributed.generated());
+        }
     }
 
     /** The server has no other worker. */

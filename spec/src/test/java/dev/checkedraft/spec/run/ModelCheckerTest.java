@@ -138,16 +138,6 @@ class ModelCheckerTest {
         assertEquals(local.distinct(), distributed.distinct());
     }
 
-    /** TLC leaves out the first state there. */
-    @Test
-    @Tag("real-time") // two JVMs
-    void findsTheRunThatViolatesAnInvariantDistributed() throws Exception {
-        CheckResult result = new DistributedCheck(Tiny.files(), OPTIONS, DistributedCheck.Cluster.local(1))
-                .check(Tiny.model("invariant"), progress -> {});
-        assertEquals(new CheckOutcome.Violation(CheckOutcome.Kind.PROPERTY, List.of("Small")), result.outcome());
-        assertTrue(assertNotNullRun(result).steps().size() >= 2, result.toString());
-    }
-
     private static Counterexample assertNotNullRun(CheckResult result) {
         return assertInstanceOf(Counterexample.class, result.counterexample());
     }

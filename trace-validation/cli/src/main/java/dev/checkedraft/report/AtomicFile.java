@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.ThreadLocalRandom;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Writes files atomically: a file has either its complete new contents or its old ones. */
@@ -40,7 +41,7 @@ public final class AtomicFile {
     }
 
     /**
-     * Replaces a file. The contents are first written to NAME.new in the same directory, which is then renamed.
+     * Replaces a file. The contents are first written to a new file in the same directory, which is then renamed.
      * Anything but a regular file, such as a pipe, is written directly.
      */
     public static void write(Path file, Content content) throws IOException {
@@ -49,12 +50,16 @@ public final class AtomicFile {
             return;
         }
         Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-        Path next = target.resolveSibling(target.getFileName() + ".new");
+        Path next = target.resolveSibling(
+                ".raft-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".new");
+        next.toFile().deleteOnExit(); // after Ctrl-C
         try {
             writeTo(next, file, content);
-            Files.move(next, target, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
         } catch (NoSuchFileException e) {
             throw new NoSuchFileException(file.toString(), null, "its directory does not exist");
+        } catch (AccessDeniedException e) {
+            throw new AccessDeniedException(file.toString());
         } finally {
             Files.deleteIfExists(next);
         }
@@ -88,6 +93,17 @@ public final class AtomicFile {
         }
         if (!Files.isWritable(Files.exists(file) || folder == null ? file : folder)) {
             throw new IllegalArgumentException(file + " cannot be written: permission denied");
+        }
+    }
+
+    /** Like {@link #prepare}, for a directory that will receive files. */
+    public static void prepareDirectory(Path directory) throws IOException {
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            throw new IllegalArgumentException(directory + ": expected a directory, found a file");
+        }
+        Files.createDirectories(directory);
+        if (!Files.isWritable(directory)) {
+            throw new AccessDeniedException(directory.toString());
         }
     }
 

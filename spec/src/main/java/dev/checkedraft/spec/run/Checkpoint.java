@@ -1,0 +1,110 @@
+package dev.checkedraft.spec.run;
+
+import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * A directory from which TLC can resume a model.
+ *
+ * <p>TLC resumes any model from any checkpoint, and does not check the states in it again, so it would report that
+ * properties hold in states where it has never evaluated them. A file in the checkpoint therefore identifies its model.
+ *
+ * @param module the model's module, after which TLC names its files
+ */
+record Checkpoint(Path directory, String module) {
+    /** Fixes the fingerprint function. TLC picks another one at each start, which would match no saved fingerprint. */
+    static final List<String> ARGUMENTS = List.of("-fp", "0");
+
+    private static final String MODEL_FILE = "model.txt";
+
+    /** The last file that TLC writes for every kind of checkpoint. */
+    private static final String LAST_FILE = "vars.chkpt";
+
+    /** Identifies a model by its configuration, a checksum of all modules, and the fingerprint function. */
+    static String describe(SpecFiles files, ModelConfig config) throws IOException {
+        CRC32 checksum = new CRC32();
+        checksum.update(config.text().getBytes(StandardCharsets.UTF_8));
+        for (Path folder : files.folders().stream().filter(Files::isDirectory).toList()) {
+            try (Stream<Path> all = Files.list(folder)) {
+                for (Path module : all.filter(Checkpoint::isModule).sorted().toList()) {
+                    checksum.update(Files.readAllBytes(module));
+                }
+            }
+        }
+        return config.name() + " " + Long.toHexString(checksum.getValue()) + " " + String.join(" ", ARGUMENTS);
+    }
+
+    private static boolean isModule(Path file) {
+        return file.toString().endsWith(".tla") && !file.toString().contains("_TTrace_");
+    }
+
+    /** Records the {@linkplain #describe description} of the model whose checkpoints TLC writes to a directory. */
+    static void label(Path directory, String model) throws IOException {
+        Files.writeString(directory.resolve(MODEL_FILE), model);
+    }
+
+    /**
+     * Finds the newest checkpoint of a model in a directory, or in the dated subdirectories that TLC creates there.
+     *
+     * @throws IOException if there is none that this mode of TLC can read
+     */
+    static Checkpoint find(Path given, String module, String model, boolean isDistributed) throws IOException {
+        List<Path> all;
+        try (Stream<Path> inside = Files.isDirectory(given) ? Files.list(given) : Stream.empty()) {
+            all = Stream.concat(Stream.of(given), inside.sorted(Comparator.reverseOrder()))
+                    .filter(directory -> Files.exists(directory.resolve(LAST_FILE)))
+                    .toList();
+        }
+        String problem = all.isEmpty()
+                ? "no checkpoint found: a check with --metadir writes one every 30 minutes, and deletes it when it passes"
+                : "the checkpoint belongs to another model, or the spec or raft has changed since: name the model"
+                        + " that was stopped, or check without --recover";
+        for (Path directory : all) {
+            Path label = directory.resolve(MODEL_FILE);
+            if (Files.exists(label) && Files.readString(label).equals(model)) {
+                Checkpoint found = new Checkpoint(directory, module);
+                if (isDistributed == (found.workers() == 0)) {
+                    return found;
+                }
+                problem = "the checkpoint was written " + (isDistributed ? "without" : "with")
+                        + " --distributed: resume it in the same way";
+            }
+        }
+        throw new IOException(given + ": " + problem);
+    }
+
+    /**
+     * The number of worker threads that wrote a local checkpoint; 0 for a distributed one. Each thread reads back only its
+     * own states, so TLC has to resume with the same number.
+     */
+    int workers() {
+        int count = 0;
+        while (Files.exists(directory.resolve(module + "-" + count + ".chkpt"))) {
+            count++;
+        }
+        return count;
+    }
+
+    /**
+     * Removes the fingerprints that a distributed run recorded after the checkpoint. TLC's server would take their states
+     * for explored, although they are not in the saved queue, and pass a model without visiting their successors.
+     */
+    void discardLaterStates() throws IOException {
+        try (DataInputStream saved =
+                        new DataInputStream(Files.newInputStream(directory.resolve(module + ".st.chkpt")));
+                FileChannel states = FileChannel.open(directory.resolve(module + ".st"), StandardOpenOption.WRITE)) {
+            states.truncate(saved.readLong());
+        }
+    }
+}

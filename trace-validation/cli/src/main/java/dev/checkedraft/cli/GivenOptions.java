@@ -1,0 +1,42 @@
+package dev.checkedraft.cli;
+
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Spec;
+
+/** The options that the user gave to a command. Each either takes effect, or gets a note on standard error. */
+@Command
+public final class GivenOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command = CommandSpec.create();
+
+    /** Whether an option is on the command line, even with its default value. */
+    public boolean has(String option) {
+        return command.commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    /**
+     * Prints a note for each of these options that was given.
+     *
+     * @param when completes "has no effect", as in "with --list"
+     */
+    public void noteIgnored(String when, String... options) {
+        for (String option : options) {
+            if (has(option)) {
+                System.err.println("raft: " + option + " has no effect " + when);
+            }
+        }
+    }
+
+    /** If the option {@code mode} was given, prints a note for each other one except those that it uses. */
+    public void noteUnusedBy(String mode, String... used) {
+        for (OptionSpec option : command.options()) {
+            String name = option.longestName();
+            if (has(mode) && !name.equals(mode) && !List.of(used).contains(name)) {
+                noteIgnored("with " + mode, name);
+            }
+        }
+    }
+}
