@@ -32,7 +32,7 @@ public final class TraceReader implements Closeable {
         events = new EventParser(lines, in.name, in.limits, header);
     }
 
-    /** Opens a trace file and reads its header. */
+    /** Opens a trace file and reads its header. A node's rotated trace goes on in its later parts. */
     public static TraceReader open(Path file) throws IOException {
         TraceInput in = TraceInput.open(file);
         try {
@@ -82,7 +82,7 @@ public final class TraceReader implements Closeable {
      */
     public @Nullable TraceEvent next() throws IOException {
         ServerFilter without = filter;
-        while (lines.next()) {
+        while (nextLine()) {
             TraceEvent event = without == null ? events.event() : without.event(events.event());
             if (event != null) {
 
@@ -90,6 +90,16 @@ public final class TraceReader implements Closeable {
             }
         }
         return null;
+    }
+
+    private boolean nextLine() throws IOException {
+        while (!lines.next()) {
+            if (!in.nextPart()) {
+                return false;
+            }
+            events.name = in.name;
+        }
+        return true;
     }
 
     /** The line number of the last event returned, starting at 1; that of the header before the first event. */
@@ -102,7 +112,7 @@ public final class TraceReader implements Closeable {
         return lines.length();
     }
 
-    /** The trace's name in error messages. */
+    /** The trace's name in error messages. For a rotated trace, that of the part with the last event returned. */
     public String name() {
         return in.name;
     }

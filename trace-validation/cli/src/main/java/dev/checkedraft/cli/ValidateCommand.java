@@ -21,7 +21,6 @@ import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,11 +28,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -72,17 +70,11 @@ final class ValidateCommand implements Callable<Integer> {
     /** The maximum number of servers in a trace. */
     private static final int MAX_SERVERS = 64;
 
-    /**
-     * The names of trace files in a directory, including rotated and compressed ones, but not the ._ files of macOS.
-     */
-    private static final Pattern TRACE_NAME =
-            Pattern.compile("(?!\\._).*\\.(ndjson|jsonl)([.-]\\d[\\dT_.-]*)?(\\.gz)?", Pattern.CASE_INSENSITIVE);
-
     @Parameters(
             arity = "1..*",
             paramLabel = "FILE",
             description = "trace files or directories (*.ndjson or *.jsonl, optionally compressed as .gz or rotated"
-                    + " as .1); - streams from stdin")
+                    + " as .1); - streams from stdin. The parts of a node's trace are read as one trace")
     private List<String> files = new ArrayList<>();
 
     @Option(names = "--merge", description = "treat the files as per-server traces of a single run")
@@ -90,7 +82,8 @@ final class ValidateCommand implements Callable<Integer> {
 
     @Option(
             names = "--follow",
-            description = "follow growing files until the first divergence; Ctrl-C prints the verdict so far")
+            description = "follow growing files until the first divergence; Ctrl-C checks what is already written, and"
+                    + " exits with 3 if events remain unchecked")
     private boolean follow;
 
     @Option(
@@ -172,6 +165,9 @@ final class ValidateCommand implements Callable<Integer> {
     @Option(names = "--html", paramLabel = "FILE", description = "also render the trace as an HTML page")
     private @Nullable Path html;
 
+    @Mixin
+    private GivenOptions given = new GivenOptions();
+
     /** The verdict on a single run; null if it cannot be read. */
     private @Nullable Verdict singleVerdict;
 
@@ -180,10 +176,7 @@ final class ValidateCommand implements Callable<Integer> {
         if (frontier < 1) {
             throw new IllegalArgumentException("--frontier must be 1 or more, not " + frontier);
         }
-        List<String> traces = new ArrayList<>();
-        for (String file : files) {
-            traces.addAll(expand(file));
-        }
+        List<String> traces = TraceArguments.traces(files);
         boolean isLive = follow || traces.contains("-");
         if (traces.indexOf("-") != traces.lastIndexOf("-")) {
             throw new IllegalArgumentException("standard input can be read only once");
@@ -221,7 +214,7 @@ final class ValidateCommand implements Callable<Integer> {
                             + " with -, --follow, --by-the-book, --without or --html");
         }
         AtomicFile.check(junitXml);
-        AtomicFile.check(coverage);
+        CoverageFile.check(coverage);
         AtomicFile.check(html);
         if (byTheBook) {
             if (merge || isLive || format == Format.JSON || junitXml != null || coverage != null) {
@@ -229,7 +222,11 @@ final class ValidateCommand implements Callable<Integer> {
                         "--by-the-book prints one line per trace file, and cannot be combined"
                                 + " with -, --merge, --follow, --format json, --junit-xml or --coverage");
             }
+            given.noteIgnored("with --by-the-book", "--verbose", "--frontier");
             return TlcOnlyReport.run(traces);
+        }
+        if (summary || format == Format.JSON) {
+            given.noteIgnored(summary ? "with --summary" : "with --format json", "--verbose");
         }
         long most = Math.max(1, options().bytes() / MAX_REPORT_BYTES);
         if (traces.size() > most) {
@@ -239,9 +236,10 @@ final class ValidateCommand implements Callable<Integer> {
         if (isLive) {
             return validateLive(traces);
         }
+        TraceFormulas formulas = invariant == null ? null : formulas(FormulaArgument.of(invariant), traces);
         CompleteTraces complete = new CompleteTraces(new Judge(options(), acceptance(), goOn), without);
         if (!merge && traces.size() > 1) {
-            return finish(withInvariant(complete.each(traces), traces), false);
+            return finish(withInvariant(formulas, complete.each(traces), traces), false);
         }
         TraceReport report = complete.run(traces);
         singleVerdict = complete.decided();
@@ -249,16 +247,21 @@ final class ValidateCommand implements Callable<Integer> {
         if (html != null && isMessageLog) {
             throw new IllegalArgumentException("--html renders a trace, not a message log");
         }
-        return finish(withInvariant(List.of(report), traces), false);
+        return finish(withInvariant(formulas, List.of(report), traces), false);
     }
 
-    private List<TraceReport> withInvariant(List<TraceReport> reports, List<String> traces) throws IOException {
-        if (invariant == null) {
-            return reports;
-        }
-        FormulaArgument argument = FormulaArgument.of(invariant);
+    private TraceFormulas formulas(FormulaArgument argument, List<String> traces) throws IOException {
         TraceFormulas formulas =
                 new TraceFormulas(isOfMembers -> argument.parse(SpecLoader.builtIn(), isOfMembers), options());
+        formulas.prepare(traces);
+        return formulas;
+    }
+
+    private List<TraceReport> withInvariant(
+            @Nullable TraceFormulas formulas, List<TraceReport> reports, List<String> traces) throws IOException {
+        if (formulas == null) {
+            return reports;
+        }
         List<TraceReport> checked = new ArrayList<>();
         for (TraceReport report : reports) {
             checked.add(formulas.addTo(report, merge ? traces : List.of(report.name())));
@@ -293,25 +296,6 @@ final class ValidateCommand implements Callable<Integer> {
         return grade != Grade.DEVIATES;
     }
 
-    /** The traces that a command-line argument refers to. */
-    private static List<String> expand(String file) throws IOException {
-        if (file.equals("-") || !Files.isDirectory(Path.of(file))) {
-            return List.of(file);
-        }
-        try (Stream<Path> inside = Files.list(Path.of(file))) {
-            List<String> traces = inside.filter(trace -> TRACE_NAME
-                            .matcher(String.valueOf(trace.getFileName()))
-                            .matches())
-                    .map(Path::toString)
-                    .sorted()
-                    .toList();
-            if (traces.isEmpty()) {
-                throw new IOException(file + ": no traces (*.ndjson or *.jsonl) in this directory");
-            }
-            return traces;
-        }
-    }
-
     // ---------------------------------------------------------------------------------------------------- validation
 
     private ValidatorOptions options() {
@@ -321,13 +305,13 @@ final class ValidateCommand implements Callable<Integer> {
 
     /**
      * Validates traces while they are being written. Ends with a final verdict or with the JVM, in which case a
-     * shutdown hook prints the verdict so far.
+     * shutdown hook validates what is already written.
      */
     private int validateLive(List<String> traces) throws IOException, InterruptedException {
         List<TraceReport> reports = new ArrayList<>();
         LiveValidation validation = LiveValidation.of(traces, merge, follow, options(), report -> {
             reports.add(report);
-            if (traces.size() > 1) {
+            if (!merge && traces.size() > 1) {
                 printOneOfMany(report);
             }
         });

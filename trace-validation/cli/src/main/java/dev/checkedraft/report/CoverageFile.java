@@ -4,14 +4,19 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A file that accumulates the evidence of several runs, as {@link Evidence#json()} on one line. */
 public final class CoverageFile {
@@ -29,32 +34,67 @@ public final class CoverageFile {
     private CoverageFile() {}
 
     /**
-     * Adds evidence to that in the file, if it exists and is not empty.
+     * Adds evidence to that in the file, if it exists and is not empty. Parallel calls take turns, also in other processes.
      *
      * @return the total
      * @throws IllegalArgumentException if the file does not contain evidence, or is for another version of the spec
      */
-    public static Evidence add(Path file, Evidence evidence) throws IOException {
-        Evidence all = evidence;
-        if (Files.exists(file) && Files.size(file) > 0) {
-            byte[] bytes;
-            try (InputStream in = Files.newInputStream(file)) {
-                bytes = in.readNBytes(MAX_BYTES + 1);
-            }
-            if (bytes.length > MAX_BYTES) {
-                throw new IllegalArgumentException(file + NOT_COVERAGE);
-            }
-            Evidence before;
-            try {
-                before = Evidence.parse(new String(bytes, StandardCharsets.UTF_8));
-            } catch (IOException e) {
-                throw new IllegalArgumentException(file + NOT_COVERAGE, e);
-            }
-            if (before.events() > 0 && evidence.events() > 0) {
-                before = relocated(before, evidence, file);
-            }
-            all = before.plus(evidence);
+    public static synchronized Evidence add(Path file, Evidence evidence) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            return write(file, Evidence.NONE, evidence);
         }
+        while (true) {
+            // Both stay open to the end, because closing any channel of a file releases its lock.
+            try (FileChannel locked = open(file)) {
+                locked.lock();
+                try (FileChannel current = open(file)) {
+                    if (isLockedHere(current)) {
+                        return write(file, read(file, Channels.newInputStream(locked)), evidence);
+                    }
+                }
+            }
+        }
+    }
+
+    /** Checks that evidence can be added to a file, before the validation. Null stands for no file. */
+    public static synchronized void check(@Nullable Path file) throws IOException {
+        AtomicFile.check(file);
+        if (file != null && Files.isRegularFile(file)) {
+            try (InputStream in = Files.newInputStream(file)) {
+                read(file, in);
+            }
+        }
+    }
+
+    private static FileChannel open(Path file) throws IOException {
+        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
+    /** False if the process that held the lock before has replaced the file, so that this JVM has locked the old one. */
+    private static boolean isLockedHere(FileChannel file) throws IOException {
+        try {
+            file.tryLock();
+            return false;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        }
+    }
+
+    private static Evidence read(Path file, InputStream in) throws IOException {
+        byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
+            throw new IllegalArgumentException(file + NOT_COVERAGE);
+        }
+        try {
+            return bytes.length == 0 ? Evidence.NONE : Evidence.parse(new String(bytes, StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new IllegalArgumentException(file + NOT_COVERAGE, e);
+        }
+    }
+
+    private static Evidence write(Path file, Evidence before, Evidence added) throws IOException {
+        Evidence all =
+                (before.events() > 0 && added.events() > 0 ? relocated(before, added, file) : before).plus(added);
         AtomicFile.writeString(file, all.json() + "\n");
         return all;
     }

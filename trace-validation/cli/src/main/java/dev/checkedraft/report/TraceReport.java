@@ -6,6 +6,8 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.text.JsonWriter;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceRotation;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -95,6 +97,13 @@ public record TraceReport(
     private static TraceReport withoutVerdict(
             String name, Kind kind, String line, Map<String, Object> fields, double seconds, int exit) {
         return new TraceReport(name, kind, Evidence.NONE, line, line, line, fields, seconds, List.of(), null, exit);
+    }
+
+    /** The keys for a location in JSON. A line in a later part of a rotated trace needs the name of that part. */
+    public static Map<String, Object> fields(TraceLocation where) {
+        return TraceRotation.number(where.file()) > 1
+                ? Map.of("file", where.file(), "line", where.line())
+                : Map.of("line", where.line());
     }
 
     /** The grade of a run that is not accepted; empty if it has none. */

@@ -228,4 +228,66 @@ class FollowTest {
             raft.destroyForcibly();
         }
     }
+
+    @Test
+    void stopChecksTheBacklogAndAnUnendedLine() throws Exception {
+        List<TraceEvent> events = new ArrayList<>(TestRuns.events(9, 3, 5000));
+        events.add(IMPOSSIBLE);
+        String text = String.join("", lines(events));
+        Path file = Files.writeString(dir.resolve("t.ndjson"), text.strip());
+        follow(false, List.of(file)).stop();
+        assertReport(ExitCode.FAILED, file + ":5002: n2 Restart");
+        Files.writeString(file, text.substring(0, text.length() - 9));
+        follow(false, List.of(file)).stop();
+        assertReport(ExitCode.UNDECIDED, file + ":5002: undecided");
+    }
+
+    @Test
+    void stopNamesAnEventThatWaitsForAnotherServer() throws Exception {
+        String header = lines(List.of()).get(0);
+        Path silent = Files.writeString(dir.resolve("n2.ndjson"), header);
+        Path waiting = dir.resolve("n1.ndjson");
+        ValidateCommandTest.write(
+                waiting,
+                TestRuns.events(8, 3, 300).stream()
+                        .filter(event -> event.node().equals("n1"))
+                        .toList());
+        follow(true, List.of(silent, waiting, Files.createFile(dir.resolve("n3.ndjson"))))
+                .stop();
+        assertReport(ExitCode.UNDECIDED, waiting + ":");
+    }
+
+    @Test
+    void stopAcceptsMergedEventsThatOnlyWaitForAnOrder() throws Exception {
+        List<Path> files = new ArrayList<>();
+        for (String text : MergedRuns.files()) {
+            files.add(Files.writeString(dir.resolve(files.size() + ".ndjson"), text));
+        }
+        follow(true, files).stop();
+        TraceReport report = next();
+        assertEquals(ExitCode.OK, report.exit(), report.line());
+        assertEquals(144, report.evidence().events());
+    }
+
+    @Test
+    void followsANodesTraceIntoNewParts() throws Exception {
+        List<String> lines = lines(TestRuns.events(9, 3, 100));
+        Path first = Files.writeString(dir.resolve("trace-000001.ndjson"), String.join("", lines.subList(0, 61)));
+        LiveValidation following = follow(false, List.of(first));
+        while (following.events() < 60) {
+            assertNull(reports.poll(10, TimeUnit.MILLISECONDS));
+        }
+        append(first, lines.get(61));
+        Files.writeString(dir.resolve("trace-000002.ndjson"), String.join("", lines.subList(62, 101)));
+        Path last = Files.writeString(
+                dir.resolve("trace-000003.ndjson"), lines(List.of(IMPOSSIBLE)).get(1));
+        following.stop();
+        assertReport(ExitCode.FAILED, last + ":1: n2 Restart");
+    }
+
+    private void assertReport(int exit, String start) throws InterruptedException {
+        TraceReport report = next();
+        assertEquals(exit, report.exit(), report.line());
+        assertTrue(report.line().startsWith(start), report.line());
+    }
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -243,6 +244,13 @@ final class MergeSearch {
             }
         }
         return -1;
+    }
+
+    Optional<TraceLocation> firstWaiting() {
+        return waiting.stream()
+                .flatMap(ArrayDeque::stream)
+                .map(LocatedEvent::where)
+                .findFirst();
     }
 
     int waiting(int trace) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -65,6 +66,11 @@ public final class Merger {
     /** The number of events of trace {@code source} that have not been replayed yet. */
     public int waiting(int source) {
         return search.waiting(source);
+    }
+
+    /** The first event that has not been replayed yet, in the first trace that has one. */
+    public Optional<TraceLocation> firstWaiting() {
+        return search.firstWaiting();
     }
 
     /** Whether {@link #drain} could make progress if trace {@code source} had another event. */

@@ -1,6 +1,7 @@
 package dev.checkedraft.validate;
 
 import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -35,10 +36,9 @@ final class ReadAhead<T> implements Closeable {
     private static final int ALIVE_SECONDS = 1;
 
     /** A part of the trace. After the last one, {@code failure} is the exception that the reader threw, if any. */
-    @SuppressWarnings("ArrayRecordComponent") // batches are never compared
     private record Batch<T>(
             List<T> events,
-            long[] lines,
+            List<TraceLocation> lines,
             int bytes,
             boolean isLast,
             @Nullable Throwable failure) {}
@@ -52,9 +52,8 @@ final class ReadAhead<T> implements Closeable {
 
     private @Nullable Thread thread;
 
-    private Batch<T> batch = new Batch<>(List.of(), new long[0], 0, false, null);
+    private Batch<T> batch = new Batch<>(List.of(), List.of(), 0, false, null);
     private int next = 0;
-    private long line = 1;
 
     private ReadAhead(TraceReader reader, Function<TraceEvent, T> convert) {
         this.reader = reader;
@@ -87,7 +86,7 @@ final class ReadAhead<T> implements Closeable {
 
     private Batch<T> readBatch() {
         List<T> events = new ArrayList<>(BATCH);
-        long[] lines = new long[BATCH];
+        List<TraceLocation> lines = new ArrayList<>(BATCH);
         int bytes = 0;
         try {
             while (events.size() < BATCH && bytes < BATCH_BYTES) {
@@ -95,7 +94,7 @@ final class ReadAhead<T> implements Closeable {
                 if (event == null) {
                     return new Batch<>(events, lines, 0, true, null);
                 }
-                lines[events.size()] = reader.line();
+                lines.add(new TraceLocation(reader.name(), reader.line()));
                 events.add(convert.apply(event));
                 bytes += reader.lineBytes();
             }
@@ -133,7 +132,6 @@ final class ReadAhead<T> implements Closeable {
             }
             next = 0;
         }
-        line = batch.lines[next];
         return batch.events.get(next++);
     }
 
@@ -152,9 +150,9 @@ final class ReadAhead<T> implements Closeable {
         }
     }
 
-    /** The line number of the last event returned; that of the header before the first event. */
-    long line() {
-        return line;
+    /** The location of the event that {@link #next} has just returned. */
+    TraceLocation where() {
+        return batch.lines.get(next - 1);
     }
 
     /** Stops the thread, and returns once it no longer uses the reader. */

@@ -262,7 +262,7 @@ public final class TraceValidator {
             // The trace is read while the evaluator is being created.
             TraceValidator validator = open(reader, options);
             EventValues values = ahead.next();
-            while (values != null && validator.feed(values, new TraceLocation(reader.name(), ahead.line()))) {
+            while (values != null && validator.feed(values, ahead.where())) {
                 if (validator.replay.events() % PROGRESS == 0) {
                     progress.accept(validator.replay.events());
                 }

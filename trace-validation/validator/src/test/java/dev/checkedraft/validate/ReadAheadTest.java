@@ -39,7 +39,7 @@ class ReadAheadTest {
                     ReadAhead<TraceEvent> ahead = ReadAhead.of(behind, event -> event)) {
                 for (int k = 0; k < events; k++) {
                     assertEquals(plain.next(), ahead.next());
-                    assertEquals(plain.line(), ahead.line());
+                    assertEquals(plain.line(), ahead.where().line());
                 }
                 assertNull(ahead.next());
                 assertNull(ahead.next());

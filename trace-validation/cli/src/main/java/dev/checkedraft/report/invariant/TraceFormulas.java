@@ -14,6 +14,7 @@ import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +64,24 @@ public final class TraceFormulas {
     public TraceFormulas(Parser parser, ValidatorOptions options) {
         this.options = options;
         this.parser = parser;
+    }
+
+    /**
+     * Parses the formulas for the specs that these traces need, so that a mistake is reported before they are validated.
+     *
+     * @throws IllegalArgumentException if the formulas are wrong
+     */
+    public void prepare(List<String> files) throws IOException {
+        for (Path file :
+                files.stream().map(Path::of).filter(Files::isRegularFile).toList()) {
+            boolean isOfMembers;
+            try (TraceReader reader = TraceReader.open(file)) {
+                isOfMembers = reader.header().membership() != null;
+            } catch (IOException e) {
+                continue; // reported with its verdict
+            }
+            load(isOfMembers);
+        }
     }
 
     /**
@@ -123,7 +142,7 @@ public final class TraceFormulas {
         Map<String, Object> fields = new LinkedHashMap<>();
         TraceLocation where = result.where;
         if (kind == Kind.UNSAFE && where != null) {
-            fields.put("line", where.line());
+            fields.putAll(TraceReport.fields(where));
             fields.put("property", result.name);
             fields.put("what", result.lines.get(1).strip());
         } else {

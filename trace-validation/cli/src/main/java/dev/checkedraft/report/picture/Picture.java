@@ -9,6 +9,7 @@ import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceRotation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ public final class Picture {
         this.trace = trace;
         this.verdict = verdict;
         TraceLocation where = where(verdict);
-        Map<Long, List<Mark>> marks = marks(verdict, where, steps.ofEvents().isEmpty() ? "diverges" : "deviates");
+        Map<Line, List<Mark>> marks = marks(verdict, where, steps.ofEvents().isEmpty() ? "diverges" : "deviates");
         int decides = Arrow.NONE;
         String left = "";
         try (TraceReader reader = TraceReader.open(trace)) {
@@ -81,11 +82,12 @@ public final class Picture {
                         left = "Only the first " + MAX_EVENTS + " events are shown.";
                         break;
                     }
-                    if (where != null && where.line() == reader.line()) {
+                    Line line = new Line(new TraceLocation(reader.name(), reader.line()));
+                    if (where != null && line.equals(new Line(where))) {
                         decides = number;
                     }
                     messages.add(number, event);
-                    drawn.add(reader.line(), event, marks.getOrDefault(reader.line(), List.of()));
+                    drawn.add(reader.line(), event, marks.getOrDefault(line, List.of()));
                 }
             } catch (TraceFormatException e) {
                 if (decides == Arrow.NONE) {
@@ -154,21 +156,28 @@ public final class Picture {
         return verdict instanceof Verdict.Undecided open ? open.where() : null;
     }
 
+    /** A line of the trace, whatever name the validator had for its file. */
+    private record Line(int part, long number) {
+        Line(TraceLocation where) {
+            this(TraceRotation.number(where.file()), where.line());
+        }
+    }
+
     /** Returns the marks of single events that follow from the verdict, by line. */
-    private static Map<Long, List<Mark>> marks(Verdict verdict, @Nullable TraceLocation where, String divergence) {
-        Map<Long, List<Mark>> marks = new LinkedHashMap<>();
+    private static Map<Line, List<Mark>> marks(Verdict verdict, @Nullable TraceLocation where, String divergence) {
+        Map<Line, List<Mark>> marks = new LinkedHashMap<>();
         for (Map.Entry<String, Choice> choice : verdict.evidence().choices().entrySet()) {
             long count = choice.getValue().count();
             String words = "choice: " + choice.getKey().replaceFirst("^\\w+: ", "")
                     + (count == 1 ? "" : ", the first of " + count);
-            marks.computeIfAbsent(choice.getValue().first().line(), line -> new ArrayList<>())
+            marks.computeIfAbsent(new Line(choice.getValue().first()), line -> new ArrayList<>())
                     .add(new Mark(Mark.Kind.CHOICE, words));
         }
         if (where != null) {
             String word = verdict instanceof Verdict.Diverged
                     ? divergence
                     : verdict instanceof Verdict.Unsafe ? "unsafe" : "undecided from here";
-            marks.computeIfAbsent(where.line(), line -> new ArrayList<>()).add(new Mark(Mark.Kind.DECISIVE, word));
+            marks.computeIfAbsent(new Line(where), line -> new ArrayList<>()).add(new Mark(Mark.Kind.DECISIVE, word));
         }
         return marks;
     }

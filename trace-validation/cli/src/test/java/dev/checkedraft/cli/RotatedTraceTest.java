@@ -1,0 +1,68 @@
+package dev.checkedraft.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.replay.TestRuns;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code raft validate} on a trace in three parts of 40 lines, named as a node names them. */
+class RotatedTraceTest {
+    @TempDir
+    private Path node;
+
+    private Path part(int number) {
+        return node.resolve("trace-00000" + number + ".ndjson");
+    }
+
+    @BeforeEach
+    void writeParts() throws IOException {
+        ValidateCommandTest.write(part(1), TestRuns.events(9, 3, 119));
+        List<String> lines = Files.readAllLines(part(1));
+        for (int k = 0; k < 3; k++) {
+            Files.write(part(k + 1), lines.subList(40 * k, 40 * k + 40));
+        }
+    }
+
+    private static void assertSays(int exit, String text, Object... arguments) {
+        CommandRun run = CommandRun.raft(
+                Stream.concat(Stream.of("validate"), Stream.of(arguments).map(Object::toString))
+                        .toArray(String[]::new));
+        assertEquals(exit, run.exit(), run::toString);
+        assertTrue((run.out() + run.err()).contains(text), run::toString);
+    }
+
+    @Test
+    void readsAllPartsHoweverTheyAreNamed() {
+        assertSays(0, "accepted, 119 events", node);
+        assertSays(0, "accepted, 119 events", part(1));
+        assertSays(0, "accepted, 119 events", "--merge", part(3), part(1), part(2));
+    }
+
+    @Test
+    void namesThePartAndItsLine() throws IOException {
+        Files.writeString(part(3), "{\"event\":\"Restart\",\"node\":\"n2\",\"state\":{\"currentTerm\":99}}\n");
+        assertSays(1, part(3) + ":1: n2 Restart", node);
+        Files.writeString(part(3), "\n{]\n");
+        assertSays(2, part(3) + ":2:", node);
+    }
+
+    @Test
+    void rejectsAMissingPart() throws IOException {
+        Files.delete(part(2));
+        assertSays(2, part(2) + ": this part of the trace is missing", part(1));
+    }
+
+    @Test
+    void fileWithAHeaderIsAnotherTrace() throws IOException {
+        Files.copy(part(1), part(4));
+        assertSays(0, "2 traces: 2 accepted", node);
+    }
+}

@@ -1,0 +1,43 @@
+package dev.checkedraft.report;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GrowingFileTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void readsEveryFileThatWasRotatedDuringABacklog() throws IOException {
+        Path path = Files.writeString(folder.resolve("t"), "a");
+        try (GrowingFile file = new GrowingFile(path, () -> true)) {
+            for (String text : List.of("b", "c")) {
+                Files.move(path, folder.resolve("before-" + text));
+                Files.writeString(path, text);
+                file.poll();
+            }
+            file.end(Long.MAX_VALUE);
+            Files.writeString(path, "after the end", StandardOpenOption.APPEND);
+            assertEquals("abc", new String(file.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    @Test
+    void reportsABacklogThatWasEmptied() throws IOException {
+        Path path = Files.writeString(folder.resolve("t"), "abc");
+        try (GrowingFile file = new GrowingFile(path, () -> true)) {
+            assertEquals('a', file.read());
+            Files.writeString(path, "");
+            assertThrows(LiveFiles.Unread.class, file::read);
+        }
+    }
+}
