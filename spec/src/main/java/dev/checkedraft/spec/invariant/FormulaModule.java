@@ -126,10 +126,22 @@ final class FormulaModule {
         String head = "---- MODULE " + Formulas.MODULE + " ---- EXTENDS "
                 + String.join(", ", Lists.join(List.of(spec), List.copyOf(extended))) + " " + String.join(" ", added)
                 + (text.hasNames() ? "" : " " + UNNAMED + " ==");
-        Files.writeString(
-                folder.resolve(Formulas.MODULE + ".tla"),
-                head + "\n" + text.body().stripTrailing() + "\n====\n");
+        Files.writeString(folder.resolve(Formulas.MODULE + ".tla"), head + "\n" + body().stripTrailing() + "\n====\n");
         return SpecTree.read(folder, Formulas.MODULE);
+    }
+
+    /** The user's text. An edited spec may have its own Min of a set. */
+    private String body() throws IOException {
+        String renamed = SetExtrema.renamed(text.body());
+        if (renamed.equals(text.body())) {
+            return renamed;
+        }
+        SpecTree raft = modules.tree(RAFT);
+        return Stream.of("Min", "Max")
+                        .anyMatch(name ->
+                                raft.defines(name) && raft.definition(name).getArity() == 1)
+                ? text.body()
+                : renamed;
     }
 
     /** Defines those of the names that a module on offer has. */
@@ -148,6 +160,9 @@ final class FormulaModule {
         names.stream()
                 .filter(RELATIONS::containsKey)
                 .forEach(name -> added.add("a_ " + name + " b_ == " + RELATIONS.get(name)));
+        names.stream()
+                .flatMap(name -> Stream.ofNullable(SetExtrema.DEFINITIONS.get(name)))
+                .forEach(added::add);
         if (spec.equals(CLUSTER)) {
             defineForCluster(names);
         } else {

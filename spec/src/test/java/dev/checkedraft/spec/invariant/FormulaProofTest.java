@@ -245,4 +245,20 @@ class FormulaProofTest {
         String formula = "Cardinality(Server) = " + servers + " => \\A i \\in Server : role[i] # Candidate";
         assertNotNull(prove(formula).counterexample("Formula").counterexample());
     }
+
+    @Test
+    void provesFormulasWithMinAndMaxOfASet() throws IOException, InterruptedException {
+        FormulaProof proof = prove("""
+                Min(s) == CHOOSE x \\in s : \\A y \\in s : x <= y
+                Agree == \\A i, j \\in Server : \\A k \\in 1..Min({commitIndex[i], commitIndex[j]}) : log[i][k] = log[j][k]
+                Both == \\A i \\in Server : Max({commitIndex[i], 2, currentTerm[i]}) = Max(Max(commitIndex[i], 2), currentTerm[i])
+                Negative == \\A i \\in Server : Min({currentTerm[i], 0 - 1}) = 0 - 1
+                Wrong == \\A i \\in Server : Min({currentTerm[i], 1}) = 1
+                """);
+        assertEquals(
+                List.of("Agree", "Both", "Negative"),
+                Stream.of("Agree", "Both", "Negative", "Wrong")
+                        .filter(proof::isProved)
+                        .toList());
+    }
 }

@@ -8,9 +8,11 @@ import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.smt.Term.Variable;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.translation.Translation.Scalar;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.OpApplNode;
 
 /**
@@ -19,6 +21,9 @@ import tla2sany.semantic.OpApplNode;
  * axioms.smt2, and are instantiated here.
  */
 final class ChooseExpression {
+    /** The term for the least of listed integers doubles in size with each. */
+    private static final int MAX_LISTED = 6;
+
     private final Translator translator;
     private final OpApplNode node;
     private final Environment env;
@@ -43,6 +48,10 @@ final class ChooseExpression {
      * least natural number of a set, {@code \A y \in S : x <= y}.
      */
     Translation translate() {
+        Term listed = listedExtremum();
+        if (listed != null) {
+            return new Scalar(listed, kind);
+        }
         Variable x = translator.symbols.variable("x", kind);
         Term inSet = set.has(new Scalar(x, kind));
         Term holds = condition(x);
@@ -59,8 +68,36 @@ final class ChooseExpression {
 
     /** The condition that some element satisfies P. */
     Term hasCandidate() {
+        if (listedExtremum() != null) {
+            return Term.TRUE;
+        }
         Variable x = translator.symbols.variable("x", kind);
         return valued(exists(x, set.has(new Scalar(x, kind)), condition(x)));
+    }
+
+    /** The least or greatest of listed integers, as in {@code Min({a, b})}, without quantifiers; null for any other choice. */
+    private @Nullable Term listedExtremum() {
+        if (!kind.equals(Kinds.INT)) {
+            return null;
+        }
+        Variable x = translator.symbols.variable("x", kind);
+        List<Term> elements = new ArrayList<>();
+        for (Term option : Term.operands(set.has(new Scalar(x, kind)), "or")) {
+            List<Term> sides = Term.operands(option, "=");
+            if (sides.size() != 2
+                    || !sides.get(0).equals(x)
+                    || sides.get(1).free().contains(x)) {
+                return null;
+            }
+            elements.add(sides.get(1));
+        }
+        boolean isLeast = isLeast();
+        if (elements.size() > MAX_LISTED || (!isLeast && !(isGreatest() && comparesElements()))) {
+            return null;
+        }
+        return elements.stream()
+                .reduce((a, b) -> Term.ite(isLeast ? Term.atMost(a, b) : Term.atMost(b, a), a, b))
+                .orElse(null);
     }
 
     private Term exists(Variable x, Term inSet, Term holds) {
@@ -81,10 +118,14 @@ final class ChooseExpression {
     }
 
     /** Whether P has the form {@code \A y \in S : x <= y}. */
-    @SuppressWarnings("ReferenceEquality") // a symbol is one object in SANY's tree
     private boolean isLeast() {
-        return isExtremum(List.of("<=", "\\leq", "=<"))
-                && Nodes.arguments(Nodes.arguments(node.getArgs()[0])[0])[0] instanceof OpApplNode first
+        return isExtremum(List.of("<=", "\\leq", "=<")) && comparesElements();
+    }
+
+    /** Whether f is the identity, if P {@linkplain #isExtremum compares} {@code f(x)} with {@code f(y)}. */
+    @SuppressWarnings("ReferenceEquality") // a symbol is one object in SANY's tree
+    private boolean comparesElements() {
+        return Nodes.arguments(Nodes.arguments(node.getArgs()[0])[0])[0] instanceof OpApplNode first
                 && first.getOperator() == node.getBdedQuantSymbolLists()[0][0];
     }
 
