@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code raft cluster backup}: copies a node's data into one file. */
@@ -28,8 +29,12 @@ final class BackupCommand implements Callable<Integer> {
             description = "the backup file; an older backup is replaced only when the new one is complete")
     private Path file = Path.of("");
 
+    @Mixin
+    private ParentOptions parent = new ParentOptions();
+
     @Override
     public Integer call() {
+        parent.noteUnused();
         try {
             RaftHost.backup(directory, file);
         } catch (IOException e) {

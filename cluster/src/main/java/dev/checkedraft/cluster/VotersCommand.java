@@ -4,6 +4,7 @@ import dev.checkedraft.cluster.KvClient.KvResponse;
 import dev.checkedraft.report.ExitCode;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -17,8 +18,12 @@ abstract class VotersCommand extends ClientCommand {
 
     abstract KvResponse send(KvClient client) throws KvClient.NoAnswerException, InterruptedException;
 
+    @Mixin
+    private ParentOptions parent = new ParentOptions();
+
     @Override
     public Integer call() throws InterruptedException {
+        apply(parent);
         return execute(this::send, answer -> {
             if (answer.status() != 200) {
                 throw refusal(answer);

@@ -99,6 +99,10 @@ public final class ProofCache {
         if (Files.isRegularFile(file) && Files.size(file) == SECRET_BYTES) {
             return Files.readAllBytes(file);
         }
+        if (!Files.isWritable(file.resolveSibling("."))) {
+            throw new IOException(
+                    "cannot create its key in " + file.toAbsolutePath().getParent());
+        }
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);
         // Only its owner can read a temporary file.

@@ -177,8 +177,8 @@ public final class DistributedWorker {
                     }
                     index++;
                 }
-                // The server adds the fingerprints that were looked up, and subtracts one per block.
-                long uncounted = generated - all.size() + 1;
+                // The server adds the new states, and subtracts one per block.
+                long uncounted = generated - successors.size() + 1;
                 return new NextStateResult(
                         new TLCStateVec[] {successors},
                         new LongVec[] {fingerprints},

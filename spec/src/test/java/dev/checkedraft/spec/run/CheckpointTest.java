@@ -61,7 +61,7 @@ class CheckpointTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"smoke, 2, 1", "plain, 1, 2", "liveness-members, 2, 2", "witness-split-vote, 1, 1"})
+    @CsvSource({"smoke, 2, 1", "plain, 1, 2", "liveness-members, 2, 2", "witness-truncation, 1, 1"})
     @Tag("real-time") // TLC takes checkpoints by the clock
     void resumesWithTheRecordedResult(String name, int workersBefore, int workersAfter) throws Exception {
         Model model = model(name);

@@ -20,7 +20,6 @@ import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -167,8 +167,8 @@ record ConformOutput(
             processes.put(conversation.node(), process);
             String name = conversation.node() + (process == 1 ? "" : "-" + process);
             Path in = folder.resolve(name + ".in");
-            Files.write(in, conversation.inputs());
-            Files.write(folder.resolve(name + ".out"), conversation.answers());
+            writeLines(in, conversation.inputs());
+            writeLines(folder.resolve(name + ".out"), conversation.answers());
             last = conversation.node().equals(report.asked()) ? in : last;
         }
         if (json || report.verdict() == ConformReport.Verdict.NOT_STARTED) {
@@ -183,6 +183,10 @@ record ConformOutput(
                 + ". To run " + report.asked() + " alone, for example in a debugger, give it the same input again:");
         System.out.println(
                 PrintableText.of("  " + ShellCommand.quoted(command) + " < " + ShellCommand.quoted(last.toString())));
+    }
+
+    private static void writeLines(Path file, List<String> lines) throws IOException {
+        AtomicFile.writeString(file, lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
     }
 
     private void junit(ConformReport report, @Nullable Schedule failing) throws IOException {
@@ -289,7 +293,10 @@ record ConformOutput(
         List<String> extras = Extra.names(options.extras());
         String with = extras.isEmpty() ? "" : " --with " + String.join(",", extras);
         String strict = options.strict() ? " --strict" : "";
-        return ShellCommand.raft() + " conform" + level + with + strict + " --replay "
+        String deadline = options.patience().equals(ConformOptions.DEFAULT.patience())
+                ? ""
+                : " --deadline " + options.patience().toMillis() / 1e3;
+        return ShellCommand.raft() + " conform" + level + with + strict + deadline + " --replay "
                 + ShellCommand.quoted(file.toAbsolutePath().normalize().toString()) + " -- "
                 + ShellCommand.quoted(command);
     }

@@ -12,7 +12,9 @@ import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.RunPart;
 import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.code.Javac;
+import dev.checkedraft.text.PrintableText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,9 +58,13 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
     private int inOtherJvm(String... arguments) throws IOException, InterruptedException {
         Path classes = Cleanup.temporaryDirectory("core");
         Javac.compile(core, classes);
-        if (!Files.isDirectory(classes.resolve("dev/checkedraft/core"))) { // The built-in core would run instead.
-            throw new IllegalArgumentException(core + ": expected classes in the package dev.checkedraft.core;"
-                    + " give --core a copy of that package, without renaming it");
+        List<String> missing = missingClasses(classes);
+        if (!missing.isEmpty()) {
+            String problem = core + ": expected all public classes of dev.checkedraft.core, found no "
+                    + String.join(", ", missing)
+                    + ": give --core a whole copy of that package, without renaming it or its classes";
+            System.err.println("raft: " + PrintableText.of(problem));
+            return ExitCode.USAGE;
         }
         Path edited = spec;
         if (edited != null) {
@@ -83,6 +89,23 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         runs.getInputStream().transferTo(System.out);
         System.out.flush();
         return runs.waitFor();
+    }
+
+    /** The classes that the simulator can call, and for which the built-in ones would run. */
+    private static List<String> missingClasses(Path classes) throws IOException {
+        List<String> missing = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(SpecFiles.extractCore())) {
+            for (Path source : files.filter(file -> file.toString().endsWith(".java"))
+                    .sorted()
+                    .toList()) {
+                String name = String.valueOf(source.getFileName()).replace(".java", "");
+                if (Files.readString(source).contains("\npublic ")
+                        && !Files.exists(classes.resolve("dev/checkedraft/core/" + name + ".class"))) {
+                    missing.add(name);
+                }
+            }
+        }
+        return missing;
     }
 
     /** Runs in the other JVM. */

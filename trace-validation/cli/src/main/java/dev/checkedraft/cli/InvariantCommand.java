@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -68,6 +69,9 @@ final class InvariantCommand implements Callable<Integer> {
 
     private boolean followsLongAnswer = false;
 
+    @Mixin
+    private GivenOptions given = new GivenOptions();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Integer count = runs;
@@ -76,6 +80,11 @@ final class InvariantCommand implements Callable<Integer> {
         }
         AtomicFile.check(save);
         Formulas formulas = FormulaArgument.of(argument).parse(SpecFolder.of(folder), members);
+        if (formulas.isOfCluster()) {
+            given.noteIgnored("on formulas of Cluster.tla, which always has membership changes", "--members");
+        } else if (folder != null) {
+            given.noteIgnored("with --spec, which does not run the core", "--runs");
+        }
         formulas.helpers().forEach(name -> System.out.println(name + ": not checked, since it is a helper"));
         int code = ExitCode.OK;
         Schedule first = null;

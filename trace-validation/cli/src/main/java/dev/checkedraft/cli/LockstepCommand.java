@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -53,7 +54,10 @@ final class LockstepCommand implements Callable<Integer> {
                     "boundary and random inputs for a port with all features; default: " + Lockstep.DEFAULT_INPUTS)
     private @Nullable Long inputs;
 
-    @Option(names = "--seed", paramLabel = "S", description = "random seed; default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            description = "random seed, which --mixed increments for each cluster; default: ${DEFAULT-VALUE}")
     private long seed = 1;
 
     @Option(names = "--replay", paramLabel = "FILE", description = "send only the inputs in FILE")
@@ -83,23 +87,38 @@ final class LockstepCommand implements Callable<Integer> {
     @Parameters(paramLabel = "CMD ARG", arity = "1..*", description = "the command that starts the port")
     private List<String> command = new ArrayList<>();
 
+    @Mixin
+    private GivenOptions given = new GivenOptions();
+
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         checkUsage();
-        TestCase given = replay == null ? null : TestCaseFile.read(replay);
-        if (given == null) {
+        given.noteUnusedBy("--replay", "--deadline");
+        TestCase replayed = replay == null ? null : TestCaseFile.read(replay);
+        if (replayed == null) {
             AtomicFile.check(save);
         }
         Duration patience = Duration.ofMillis((long) (deadline * 1_000));
+        ExitHook atExit = new ExitHook(LockstepCommand::stop);
         try (ServerPort port = new ServerPort(() -> PortProcess.start(command), patience)) {
             Set<Feature> features = port.features();
-            return given != null
-                    ? replay(port, given, features)
+            return replayed != null
+                    ? replay(port, replayed, features)
                     : mixed ? runMixed(port, features) : compare(port, features);
         } catch (ServerPort.Failed e) {
             print(e.lines());
             return exitCode(e);
+        } finally {
+            atExit.remove();
         }
+    }
+
+    /** Kills the port, which does not notice the end of its input if it hangs. Its death is no finding. */
+    private static int stop() {
+        System.out.println("undecided: stopped before the end");
+        System.out.close();
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        return ExitCode.UNDECIDED;
     }
 
     private void checkUsage() {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -158,6 +159,11 @@ public final class Main {
                 System.err.println("raft: undecided: " + oneLine(edit.reason()));
                 return ExitCode.UNDECIDED;
             }
+            if (cause instanceof StackOverflowError && isInFormula(cause)) {
+                System.err.println(
+                        "raft: no verdict, out of stack space: simplify a deeply nested formula, or increase the stack, as in RAFT_JAVA_OPTS=-Xss64m");
+                return ExitCode.UNDECIDED;
+            }
             if (cause instanceof OutOfMemoryError) {
                 System.err.println("raft: no verdict, out of memory (" + cause.getMessage()
                         + "): increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g");
@@ -167,6 +173,12 @@ public final class Main {
         System.err.println("raft: internal error, please report it:");
         e.printStackTrace();
         return ExitCode.FAULT;
+    }
+
+    /** Whether an error was thrown in code that recurses over TLA+ expressions. */
+    private static boolean isInFormula(Throwable error) {
+        return Stream.of(error.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().matches("(tla2sany|tlc2|dev\\.checkedraft\\.spec)\\..*"));
     }
 
     private static String oneLine(String text) {

@@ -34,7 +34,8 @@ final class ProofReuse {
                 cache = ProofCache.open(Path.of(directory), Path.of(secret));
             } catch (IOException | InvalidPathException e) {
                 System.err.println("raft: continuing without the proof cache, which cannot be opened: "
-                        + PrintableText.of(ErrorText.message(e)));
+                        + PrintableText.of(ErrorText.message(e))
+                        + "; make that writable, or set RAFT_PROOF_CACHE to an empty value to turn the cache off");
             }
         }
         return cache;

@@ -21,4 +21,12 @@ class EditedCoreRunsTest {
         assertEquals(ExitCode.USAGE, run.exit(), run::toString);
         assertTrue(run.err().contains("dev.checkedraft.core"), run::toString);
     }
+
+    @Test
+    void rejectsACoreThatReplacesOnlySomeClasses(@TempDir Path core) throws IOException {
+        Files.writeString(core.resolve("MyNode.java"), "package dev.checkedraft.core; public class MyNode {}");
+        CommandRun run = CommandRun.raft("prove", "--core=" + core, "--schedule=" + SCHEDULE);
+        assertEquals(ExitCode.USAGE, run.exit(), run::toString);
+        assertTrue(run.err().contains("RaftNode"), run::toString);
+    }
 }

@@ -58,7 +58,7 @@ class GuardedCheckTest {
     @Test
     @Tag("long") // loads TLC
     void walksNameAnOptionThatTheyIgnore() throws IOException {
-        assertCheck(SpecFiles.extract().root(), "hunt --steps=1 --heap=1g", 3, "ignore --heap");
+        assertCheck(SpecFiles.extract().root(), "hunt --steps=1 --heap=1g", 3, "--heap has no effect");
     }
 
     @ParameterizedTest

@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,5 +44,17 @@ class LargeCheckTest {
         CommandRun check = CommandRun.raft(("check " + arguments).split(" ", -1));
         assertEquals(exit, check.exit(), check::toString);
         assertTrue((check.out() + check.err()).contains(advice), check::toString);
+    }
+
+    @Test
+    @Tag("long") // parses a huge module
+    void deeplyNestedFormulaIsNoInternalError() throws IOException {
+        Path spec = SpecFiles.extract().root();
+        Path raft = spec.resolve("Raft.tla");
+        Files.writeString(
+                raft, Files.readString(raft).replace("IF a > b THEN a", "IF a > b THEN a" + " + 0".repeat(20_000)));
+        CommandRun check = CommandRun.raft("check", "hunt", "--steps=1", "--spec=" + spec);
+        assertEquals(ExitCode.UNDECIDED, check.exit(), check::toString);
+        assertTrue(check.err().contains("-Xss"), check::toString);
     }
 }
