@@ -69,6 +69,8 @@ final class StoppablePipe extends InputStream {
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof IOException cause) {
                     throw cause;
+                } else if (e.getCause() instanceof Error cause) {
+                    throw cause;
                 }
                 throw new IllegalStateException(e.getCause());
             } catch (InterruptedException e) {
