@@ -252,6 +252,15 @@ final class Investigation {
         Failure shown = shortest.failure();
         List<String> notes = new ArrayList<>(shrinker.notes);
         notes.addAll(failed.notes());
-        return new FailedRun(failed.run(), shown == null ? failure : shown, shortest, notes);
+        return new FailedRun(failed.run(), shown == null ? failure : withStack(shown, failure), shortest, notes);
+    }
+
+    /** Shrinking can repeat an exception so often that the JVM omits its stack trace. Then keeps the first one. */
+    private static Failure withStack(Failure shrunk, Failure original) {
+        Throwable last = shrunk.thrown();
+        boolean lostStack = last != null
+                && last.getStackTrace().length == 0
+                && last.getClass().isInstance(original.thrown());
+        return lostStack ? shrunk.causedBy(original.thrown()) : shrunk;
     }
 }

@@ -3,7 +3,6 @@ package dev.checkedraft.conform;
 import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.RunResult;
-import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.existing.RaftServer;
 import dev.checkedraft.port.Port;
 import dev.checkedraft.port.PortLines;
@@ -38,7 +37,7 @@ public final class ScheduleGenerator {
 
     public static ScheduleGenerator forExisting(Supplier<? extends RaftServer> servers, ConformOptions options) {
         return new ScheduleGenerator(
-                () -> TestCluster.of(ExistingAdapter.of(servers), null, options),
+                () -> TestCluster.ofExisting(servers, options),
                 schedule -> Conformance.redrive(servers, options, schedule),
                 options);
     }
@@ -79,7 +78,8 @@ public final class ScheduleGenerator {
             throw new AssertionError(
                     "a run failed, but its replay passes: " + failed.failure().text()
                             + "\nLook for randomness that does not come from the seed, and for state shared between servers."
-                            + " The schedule:\n" + schedule.text());
+                            + " The schedule:\n" + schedule.text(),
+                    failed.failure().thrown());
         }
     }
 

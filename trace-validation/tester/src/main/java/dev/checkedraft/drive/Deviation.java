@@ -44,7 +44,15 @@ record Deviation(
                 + (reason == null ? explanation.why() : reason);
         List<String> states = reason == null ? explanation.states() : List.of();
         return new Failure(
-                Failure.Kind.DIVERGED, Grade.DEVIATES, step, event.action(), explanation.name(), text, details, states);
+                Failure.Kind.DIVERGED,
+                Grade.DEVIATES,
+                step,
+                event.action(),
+                explanation.name(),
+                text,
+                details,
+                states,
+                /* thrown= */ null);
     }
 
     /** The network message that the event handles; null if it is unknown. */

@@ -91,7 +91,7 @@ public final class DrivenProcess implements AutoCloseable {
             boolean failedToRestart = e.kind() == Failure.Kind.NOT_STARTED
                     && conversations.stream()
                             .anyMatch(earlier -> !earlier.answers().isEmpty());
-            throw new RunAborted(failedToRestart ? Failure.Kind.DIED : e.kind(), e.getMessage());
+            throw new RunAborted(failedToRestart ? Failure.Kind.DIED : e.kind(), e.getMessage(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RunAborted(Failure.Kind.DIED, "was interrupted");

@@ -13,7 +13,12 @@ public final class RunAborted extends RuntimeException {
 
     /** @param text completes a sentence that begins with the node's name */
     public RunAborted(Failure.Kind kind, @Nullable String text) {
-        super(text);
+        this(kind, text, null);
+    }
+
+    /** @param thrown what an implementation in this JVM threw; null if it threw nothing */
+    public RunAborted(Failure.Kind kind, @Nullable String text, @Nullable Throwable thrown) {
+        super(text, thrown);
         this.kind = kind;
     }
 

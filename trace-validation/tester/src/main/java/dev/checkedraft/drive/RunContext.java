@@ -50,7 +50,8 @@ public final class RunContext {
 
     /** Creates the exception for a failure of the active node, whose name is put before the text. */
     public NonConformance failed(RunAborted aborted, String... details) {
-        return failed(aborted.kind(), activeNode + " " + aborted.getMessage(), List.of(details));
+        Failure failure = new Failure(aborted.kind(), step, activeNode + " " + aborted.getMessage(), List.of(details));
+        return new NonConformance(failure.causedBy(aborted.getCause()));
     }
 
     /** Creates the exception for a failure at the current step, with more lines of explanation. */

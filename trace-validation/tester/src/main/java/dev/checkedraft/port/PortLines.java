@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Serves the JSON line protocol for a Java port: parses each input, calls the port and formats its answer. */
@@ -150,12 +149,9 @@ public final class PortLines {
         return () -> new InProcess(new PortLines(factory));
     }
 
-    /** A pipe that calls the port directly. An exception counts as a crash, with its stack trace as the stderr. */
+    /** A pipe that calls the port directly. Whatever the port throws counts as its crash. */
     private static final class InProcess implements Pipe {
-        private static final int MAX_STACK_FRAMES = 6;
-
         private final PortLines portLines;
-        private List<String> stackTrace = List.of();
 
         InProcess(PortLines portLines) {
             this.portLines = portLines;
@@ -164,16 +160,16 @@ public final class PortLines {
         @Override
         public String ask(String input, Duration patience) throws PortException {
             try {
-                return portLines.answer(input);
-            } catch (RuntimeException | AssertionError | StackOverflowError e) {
-                stackTrace = Stream.of(e.getStackTrace())
-                        .limit(MAX_STACK_FRAMES)
-                        .map(frame -> "at " + frame)
-                        .toList();
-                throw new PortException(
+                return Watchdog.call(() -> portLines.answer(input));
+            } catch (OutOfMemoryError e) {
+                throw e; // anything in this JVM may have used the memory
+            } catch (Throwable e) {
+                PortException crash = new PortException(
                         Failure.Kind.DIED,
                         "threw " + JsonFields.shorten(e.toString(), 200) + " instead of responding to "
                                 + JsonFields.shorten(input));
+                crash.initCause(e);
+                throw crash;
             }
         }
 
@@ -187,7 +183,7 @@ public final class PortLines {
 
         @Override
         public List<String> lastWords() {
-            return stackTrace;
+            return List.of();
         }
 
         @Override

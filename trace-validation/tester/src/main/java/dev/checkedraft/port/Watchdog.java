@@ -1,0 +1,180 @@
+package dev.checkedraft.port;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Fails a test when a call to an implementation in this JVM does not return. Each instance watches one thread.
+ *
+ * <p>Calls stay on their thread, because they may need its thread-local state or its locks. So a stuck thread is first
+ * interrupted, and then stopped, which JDK 20 and later cannot do. If the test's own thread remains stuck, the only way
+ * to fail it is to print the failure and exit.
+ */
+public final class Watchdog {
+    /** Added to the response timeout. A call that is merely slow must pass, since it cannot be resumed. */
+    static final int GRACE_SECONDS = 40;
+
+    static final int SECONDS_UNTIL_STOP = 2;
+    static final int SECONDS_UNTIL_EXIT = 10;
+
+    private static final Set<Watchdog> OPEN = ConcurrentHashMap.newKeySet();
+    private static final ThreadLocal<@Nullable Watchdog> CURRENT = new ThreadLocal<>();
+
+    /** What the test's own thread is waiting for, if other threads do its work. */
+    private static final ThreadLocal<@Nullable CompletableFuture<?>> AWAITED = new InheritableThreadLocal<>();
+
+    static {
+        // Counting ticks leaves out the time in which the whole JVM is paused.
+        var unused = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "conform-watchdog"))
+                .scheduleWithFixedDelay(Watchdog::tickAll, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private final Thread thread = Thread.currentThread();
+    private final @Nullable CompletableFuture<?> awaited = AWAITED.get();
+    private final Duration patience;
+    private final Supplier<String> situation;
+
+    private boolean isInCall = false;
+    private long secondsInCall = 0;
+    private @Nullable AssertionError hang = null;
+
+    private Watchdog(Duration patience, Supplier<String> situation) {
+        this.patience = patience;
+        this.situation = situation;
+    }
+
+    /**
+     * Watches this thread's {@linkplain #call calls} until it is closed.
+     *
+     * @param situation describes the call that is stuck, and how to reproduce it
+     */
+    public static Watchdog open(Duration patience, Supplier<String> situation) {
+        Watchdog watchdog = new Watchdog(patience, situation);
+        CURRENT.set(watchdog);
+        OPEN.add(watchdog);
+        return watchdog;
+    }
+
+    /** Calls the implementation. Throws if the call was stuck, however it ended. */
+    public static <T> T call(Supplier<T> implementation) {
+        Watchdog watchdog = CURRENT.get();
+        if (watchdog == null) {
+            return implementation.get();
+        }
+        watchdog.enter();
+        try {
+            return implementation.get();
+        } finally {
+            watchdog.leave();
+        }
+    }
+
+    /** Runs a test on a new thread, and abandons its threads if one is stuck. This works on every JDK. */
+    public static <T> T runOnNewThread(Callable<T> test) throws InterruptedException {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable task = () -> {
+            AWAITED.set(result);
+            try {
+                result.complete(test.call());
+            } catch (Throwable e) { // rethrown by the waiting thread
+                result.completeExceptionally(e);
+            }
+        };
+        Thread runner = daemon(task, "conform-0");
+        runner.start();
+        try {
+            return result.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e.getCause());
+        } finally {
+            runner.interrupt();
+        }
+    }
+
+    private static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private synchronized void enter() {
+        isInCall = true;
+        secondsInCall = 0;
+    }
+
+    private synchronized void leave() {
+        isInCall = false;
+        AssertionError failure = hang;
+        if (failure != null) {
+            Thread.interrupted(); // clears this class's interrupt
+            throw failure;
+        }
+    }
+
+    /** Ends the watch, and throws an {@link AssertionError} if a call was stuck. */
+    public void close() {
+        OPEN.remove(this);
+        CURRENT.remove();
+        leave();
+    }
+
+    /** Lets one second pass. */
+    static void tickAll() {
+        OPEN.forEach(Watchdog::tick);
+    }
+
+    private synchronized void tick() {
+        secondsInCall++;
+        if (!isInCall || secondsInCall - GRACE_SECONDS < patience.toSeconds() || hasDebugger()) {
+            return;
+        }
+        AssertionError failure = hang == null ? describeHang() : hang;
+        hang = failure;
+        long overdue = secondsInCall - GRACE_SECONDS - patience.toSeconds();
+        if (overdue == 0) {
+            if (awaited != null) {
+                awaited.completeExceptionally(failure);
+            }
+            thread.interrupt();
+        } else if (overdue == SECONDS_UNTIL_STOP) {
+            stopIfSupported();
+        } else if (overdue == SECONDS_UNTIL_EXIT && awaited == null) {
+            failure.printStackTrace();
+            System.err.println("The test's thread cannot be interrupted or stopped, so this JVM exits.");
+            System.exit(1);
+        }
+    }
+
+    private AssertionError describeHang() {
+        AssertionError failure = new AssertionError("a call has not returned after " + secondsInCall
+                + " s. If it is only slow, allow more time with ConformOptions.withPatience.\n  "
+                + String.join("\n  ", StackText.frames(thread.getStackTrace())) + "\n" + situation.get());
+        failure.setStackTrace(thread.getStackTrace());
+        return failure;
+    }
+
+    private void stopIfSupported() {
+        try {
+            Thread.class.getMethod("stop").invoke(thread);
+        } catch (ReflectiveOperationException e) {
+            // From JDK 20 on, the method throws or is missing.
+        }
+    }
+
+    private static boolean hasDebugger() {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .anyMatch(argument -> argument.matches("-(agentlib:|agentpath:.*|Xrun)jdwp.*"));
+    }
+}
