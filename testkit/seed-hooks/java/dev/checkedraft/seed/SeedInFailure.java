@@ -2,6 +2,7 @@ package dev.checkedraft.seed;
 
 import java.util.Arrays;
 import java.util.List;
+import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
 import net.jqwik.api.lifecycle.PropagationMode;
 import net.jqwik.api.lifecycle.PropertyExecutionResult;
@@ -21,8 +22,10 @@ public final class SeedInFailure implements AroundPropertyHook {
         }
         Throwable cause = result.throwable().orElseGet(AssertionError::new);
         List<Object> sample = result.falsifiedParameters().orElse(List.of());
+        boolean shrinks = context.attributes().shrinking().orElse(ShrinkingMode.BOUNDED) != ShrinkingMode.OFF;
+        String label = shrinks ? ", shrunk to " : ", for ";
         String message = "with RAFT_SEED=" + result.seed().get()
-                + (sample.isEmpty() ? "" : ", shrunk to " + Arrays.deepToString(sample.toArray())) + ":\n" + cause;
+                + (sample.isEmpty() ? "" : label + Arrays.deepToString(sample.toArray())) + ":\n" + cause;
         AssertionError error = new AssertionError(message, cause);
         error.setStackTrace(cause.getStackTrace());
         return result.mapToFailed(error);

@@ -38,8 +38,14 @@ final class ExampleRun implements TestExecutionListener {
     /** @param test such as {@code BankTest#matchesModel} */
     static ExampleRun of(String test, List<Edit> edits, int seed, Path scratch)
             throws IOException, ClassNotFoundException {
+        return of(test, edits, seed, scratch, Map.of());
+    }
+
+    /** @param core the edited files of the core, by name */
+    static ExampleRun of(String test, List<Edit> edits, int seed, Path scratch, Map<String, String> core)
+            throws IOException, ClassNotFoundException {
         String[] names = test.split("#", 2);
-        Map<String, String> sources = new HashMap<>();
+        Map<String, String> sources = new HashMap<>(core);
         sources.put(
                 names[0] + ".java",
                 Files.readString(source(names[0])).replace("@Property(", "@Property(seed = \"" + seed + "\", "));
@@ -50,7 +56,8 @@ final class ExampleRun implements TestExecutionListener {
         }
         ExampleRun run = new ExampleRun();
         Path classes = EditedClasses.compile(sources, Files.createTempDirectory(scratch, "example"));
-        ClassLoader loader = new EditedClasses(name -> name.startsWith("example."), classes);
+        ClassLoader loader = new EditedClasses(
+                name -> name.startsWith("example.") || (!core.isEmpty() && EditedClasses.dependsOnCore(name)), classes);
         run.launch(loader.loadClass("example." + names[0]), names[1]);
         return run;
     }
@@ -94,6 +101,12 @@ final class ExampleRun implements TestExecutionListener {
         return message.startsWith("with RAFT_SEED=")
                 ? String.valueOf(failure.getCause().getMessage())
                 : message;
+    }
+
+    /** The shrunk sample, as our build prints it. */
+    String sample() {
+        String message = failure.getMessage();
+        return message.substring(message.indexOf('[') + 1, message.indexOf("]:\n"));
     }
 
     /** The number of the try that failed. */

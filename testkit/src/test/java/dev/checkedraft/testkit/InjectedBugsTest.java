@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.checkedraft.mutation.EditedClasses;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.testkit.ExampleRun.Edit;
 import java.io.IOException;
@@ -11,7 +14,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +25,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Injects the bugs of {@code example-bugs.txt} into the examples, and checks that the tests which users copy find them. */
 class InjectedBugsTest {
     private static final int SEEDS = 3;
+    private static final Path CORE = Path.of("../impl/core/src/main/java/dev/checkedraft/core");
+    private static final List<String> CORE_BUGS = List.of(
+            "figure-8",
+            "vote-twice",
+            "vote-forgotten",
+            "vote-ignores-last-term",
+            "prev-term-unchecked",
+            "truncate-always",
+            "old-term-ack",
+            "commit-beyond-message");
 
     @TempDir
     Path scratch;
@@ -89,6 +104,52 @@ class InjectedBugsTest {
         assertTrue(printedDecisions(ExampleRun.of(bug.test, bug.edits, 1, scratch)) <= 25);
         assertEquals(
                 5, printedDecisions(ExampleRun.of("TinyRaftTest#rejectsCandidateWithStaleLog", bug.edits, 1, scratch)));
+    }
+
+    @Test
+    @Tag("planted") // a search for each bug
+    void findsBugsInTheCoreWithSchedulesThatFailWhenPasted() throws IOException, ClassNotFoundException {
+        String example =
+                Files.readString(ExampleRun.source("MessageOrderingsTest")).split("\"\"\"\n?", -1)[1];
+        List<Integer> sizes = new ArrayList<>();
+        for (String bug : CORE_BUGS) {
+            Map<String, String> core = coreWith(bug);
+            for (int seed = 1; seed <= 5; seed++) {
+                ExampleRun run = ExampleRun.of("MessageOrderingsTest#followsTheSpec", List.of(), seed, scratch, core);
+                assertTrue(run.hasFailed(), bug + ", seed " + seed);
+                sizes.add(Schedule.parse(run.sample()).size());
+                List<Edit> paste = List.of(new Edit("MessageOrderingsTest", example, run.sample()));
+                ExampleRun again =
+                        ExampleRun.of("MessageOrderingsTest#candidateDoesNotVoteTwice", paste, seed, scratch, core);
+                assertTrue(again.hasFailed(), run::sample);
+                assertEquals(run.message(), again.message());
+            }
+        }
+        System.out.println("decisions after shrinking: " + sizes);
+        Collections.sort(sizes);
+        assertTrue(sizes.get(sizes.size() / 2) <= 12, sizes::toString);
+    }
+
+    /** The files of the core that a bug of {@code bugs.json} edits. */
+    private static Map<String, String> coreWith(String id) throws IOException {
+        Map<String, String> sources = new HashMap<>();
+        Path bugs = Path.of("../trace-validation/cli/src/test/resources/bugs.json");
+        for (JsonNode bug : new ObjectMapper().readTree(bugs.toFile()).get("bugs")) {
+            if (bug.get("id").asText().equals(id)) {
+                for (JsonNode edit : bug.get("edits")) {
+                    String file = edit.get("file").asText();
+                    String text = sources.getOrDefault(file, Files.readString(CORE.resolve(file)));
+                    sources.put(
+                            file,
+                            EditedClasses.replaceOnce(
+                                    file,
+                                    text,
+                                    edit.get("find").asText(),
+                                    edit.get("replace").asText()));
+                }
+            }
+        }
+        return sources;
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import javax.tools.JavaCompiler;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
@@ -22,6 +23,15 @@ public final class EditedClasses extends ClassLoader {
         registerAsParallelCapable();
     }
 
+    /**
+     * Classes that do not depend on those with Raft's logic, where most bugs are planted. All loaders share them,
+     * so the spec is read only once.
+     */
+    private static final Pattern SHARED =
+            Pattern.compile("dev\\.checkedraft\\.((replay\\.(eval|tlc)|spec|trace)\\.|core\\."
+                    + "(Action|DurableState|Entry|HardState|InstallSnapshot|LogChange|Message|MessageKind"
+                    + "|NamedFields|Quorum|RaftState|Ready|Snapshot|Voters)\\b)");
+
     private final Predicate<String> isReloaded;
     private final List<Path> folders;
 
@@ -33,6 +43,11 @@ public final class EditedClasses extends ClassLoader {
         super(EditedClasses.class.getClassLoader());
         this.isReloaded = isReloaded;
         this.folders = List.of(folders);
+    }
+
+    /** Whether a class needs a new copy after an edit of Raft's logic. */
+    public static boolean dependsOnCore(String name) {
+        return name.startsWith("dev.checkedraft.") && !SHARED.matcher(name).lookingAt();
     }
 
     /** Replaces text that must occur exactly once in a file's source. */

@@ -1,6 +1,7 @@
 package dev.checkedraft.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
@@ -21,8 +22,13 @@ class ScenariosTest {
 
     @TestFactory
     List<DynamicTest> scenarios() throws IOException {
-        return TestFiles.in("scenarios").stream()
-                .map(file -> DynamicTest.dynamicTest(TestFiles.name(file), () -> compare(file)))
+        List<Path> files;
+        try (Stream<Path> listed = Files.list(Path.of("src/test/resources/scenarios"))) {
+            files = listed.sorted().toList();
+        }
+        assertFalse(files.isEmpty());
+        return files.stream()
+                .map(file -> DynamicTest.dynamicTest(String.valueOf(file.getFileName()), () -> compare(file)))
                 .toList();
     }
 
@@ -35,25 +41,6 @@ class ScenariosTest {
             Files.writeString(file, schedule + DASHES + transcript);
         } else {
             assertEquals(text, schedule + DASHES + transcript, file + " (see ScenariosTest)");
-        }
-    }
-
-    /** Finds files in {@code src/test/resources}. */
-    static final class TestFiles {
-        private TestFiles() {}
-
-        static Path folder(String name) {
-            return Path.of("src", "test", "resources", name);
-        }
-
-        static List<Path> in(String name) throws IOException {
-            try (Stream<Path> files = Files.list(folder(name))) {
-                return files.sorted().toList();
-            }
-        }
-
-        static String name(Path file) {
-            return String.valueOf(file.getFileName());
         }
     }
 }

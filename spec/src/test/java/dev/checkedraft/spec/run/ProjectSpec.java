@@ -1,6 +1,11 @@
 package dev.checkedraft.spec.run;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.Models;
+import dev.checkedraft.spec.manifest.Mutant;
+import dev.checkedraft.spec.manifest.Mutants;
 import dev.checkedraft.spec.manifest.SpecChange;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -50,6 +55,12 @@ final class ProjectSpec {
                 : new ModelChecker(FILES, options().withTimeout(Duration.ofHours(2))).check(model);
     }
 
+    /** Whether {@link #selection} may leave one of the tests without anything to run. */
+    static boolean isFiltered() {
+        return !System.getProperty("raft.spec.before", "").isEmpty()
+                || !System.getProperty("raft.models", "").isEmpty();
+    }
+
     /**
      * Selects the models, comparisons and mutants to run, by name. These are all, unless {@code -Draft.spec.before} names
      * a directory with an earlier version of the spec, or {@code -Draft.models} is a regular expression for the names.
@@ -58,6 +69,15 @@ final class ProjectSpec {
         String before = System.getProperty("raft.spec.before", "");
         String names = System.getProperty("raft.models", "");
         Predicate<String> named = name -> names.isEmpty() || name.matches(names);
+        assertTrue(
+                FILES.models().all().stream().map(Model::name).anyMatch(named)
+                        || FILES.models().soundness().stream()
+                                .map(Models.Soundness::name)
+                                .anyMatch(named)
+                        || Mutants.ofAllManifests(FILES).all().stream()
+                                .map(Mutant::id)
+                                .anyMatch(named),
+                "no model, comparison or mutant matches -Draft.models=" + names);
         return before.isEmpty()
                 ? named
                 : named.and(SpecChange.affected(SpecFiles.in(Path.of(before)), FILES)::contains);

@@ -1,5 +1,9 @@
 package dev.checkedraft.spec.run;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -15,7 +19,8 @@ import org.junit.jupiter.api.DynamicTest;
  * beats one TLC with two workers: most runs are short, and TLC's start is not parallel.
  */
 final class TlcPool {
-    private static final int AT_ONCE = 2;
+    /** A run's heap of 1 GB, its memory outside the heap, and room for the pool of another test JVM. */
+    private static final long BYTES_PER_RUN = 3L << 30;
 
     private TlcPool() {}
 
@@ -28,12 +33,13 @@ final class TlcPool {
      * A test for each item, which runs it and checks the result.
      *
      * @param name an item's name, which is the test's
-     * @param run called in threads of their own, at most two at a time
+     * @param run called in threads of their own, as many at a time as the machine has processors and memory for
      * @param verdict called by the test
      */
     static <T, R> Stream<DynamicTest> test(
             List<T> items, Function<T, String> name, Function<T, Callable<R>> run, Function<T, Verdict<R>> verdict) {
-        ExecutorService executor = Executors.newFixedThreadPool(AT_ONCE);
+        assertTrue(!items.isEmpty() || ProjectSpec.isFiltered(), "there is nothing to check");
+        ExecutorService executor = Executors.newFixedThreadPool(size());
         List<DynamicTest> tests = items.stream()
                 .map(item -> {
                     Future<R> result = executor.submit(run.apply(item));
@@ -43,6 +49,12 @@ final class TlcPool {
                 .toList();
         executor.shutdown();
         return tests.stream();
+    }
+
+    private static int size() {
+        long memory =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        return (int) Math.max(1, Math.min(Runtime.getRuntime().availableProcessors(), memory / BYTES_PER_RUN));
     }
 
     private static <R> R resultOf(Future<R> future) throws Exception {

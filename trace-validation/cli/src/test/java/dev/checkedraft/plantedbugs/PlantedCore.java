@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Compiles and loads the Java core with a planted bug. */
@@ -22,15 +21,6 @@ final class PlantedCore {
             Path.of("target", "planted", Long.toString(ProcessHandle.current().pid()));
 
     private static final String OWN = "dev.checkedraft.";
-
-    /**
-     * Classes that do not depend on those with Raft's logic, where most bugs are planted. All loaders share them,
-     * so the spec is read only once.
-     */
-    private static final Pattern SHARED =
-            Pattern.compile("dev\\.checkedraft\\.((replay\\.(eval|tlc)|spec|trace)\\.|core\\."
-                    + "(Action|DurableState|Entry|HardState|InstallSnapshot|LogChange|Message|MessageKind"
-                    + "|NamedFields|Quorum|RaftState|Ready|Snapshot|Voters)\\b)");
 
     private PlantedCore() {}
 
@@ -64,16 +54,14 @@ final class PlantedCore {
      */
     static ClassLoader loader(Path... folders) {
         boolean shares = Stream.of(folders).noneMatch(PlantedCore::hasSharedClass);
-        return new EditedClasses(
-                name -> name.startsWith(OWN) && !(shares && SHARED.matcher(name).lookingAt()), folders);
+        return new EditedClasses(name -> shares ? EditedClasses.dependsOnCore(name) : name.startsWith(OWN), folders);
     }
 
     /** Nothing can be shared if the bug is in one of the shared classes. */
     private static boolean hasSharedClass(Path folder) {
         Path core = folder.resolve(Path.of("dev", "checkedraft", "core"));
         try (Stream<Path> files = Files.isDirectory(core) ? Files.list(core) : Stream.empty()) {
-            return files.anyMatch(
-                    file -> SHARED.matcher(OWN + "core." + file.getFileName()).lookingAt());
+            return files.anyMatch(file -> !EditedClasses.dependsOnCore(OWN + "core." + file.getFileName()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

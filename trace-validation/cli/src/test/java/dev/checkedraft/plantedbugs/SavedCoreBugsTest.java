@@ -1,9 +1,13 @@
 package dev.checkedraft.plantedbugs;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -14,6 +18,8 @@ import org.junit.jupiter.api.TestFactory;
 /** Plants each bug in the core, and replays the schedule that was saved for it. */
 @Tag("saved")
 class SavedCoreBugsTest {
+    private static final Path REGRESSIONS = Path.of("../impl/simulator/src/test/resources/schedules");
+
     /** These show only as a difference between two processes, which no schedule can force. */
     private static final Set<String> WITHOUT_SCHEDULE =
             Set.of("requests-in-hash-order", "timeout-by-identity-hash", "timeout-by-hash-seed");
@@ -48,17 +54,34 @@ class SavedCoreBugsTest {
         return replays("bugs-late", Bug.late(), "late");
     }
 
+    /** Every build replays these files with the correct core. Each is named after a bug that it must detect. */
+    @TestFactory
+    List<DynamicTest> regressionSchedules() throws IOException {
+        List<DynamicTest> tests = new ArrayList<>();
+        for (Bug bug : Bug.catalogue()) {
+            Path file = REGRESSIONS.resolve(bug.id() + ".schedule");
+            if (Files.exists(file)) {
+                tests.add(dynamicTest(
+                        bug.id(), () -> assertTrue(coreWith(bug, "verify").failsIn(Files.readString(file)), bug.id())));
+            }
+        }
+        try (Stream<Path> files = Files.list(REGRESSIONS)) {
+            assertEquals(files.count(), tests.size(), "each schedule needs a bug of its name in bugs.json");
+        }
+        return tests;
+    }
+
+    private static Core coreWith(Bug bug, String runs) throws IOException, ClassNotFoundException {
+        return new Core(PlantedCore.loader(PlantedCore.compile(bug)).loadClass(CoreSchedules.class.getName()), runs);
+    }
+
     private static Stream<DynamicTest> replays(String name, List<Bug> bugs, String runs) throws IOException {
         Path file = Path.of("cli", "src", "test", "resources", name + ".schedules");
         SavedSchedules saved =
                 new SavedSchedules(file, bugs.stream().map(Bug::id).toList());
         return bugs.stream()
                 .filter(bug -> !WITHOUT_SCHEDULE.contains(bug.id()))
-                .map(bug -> dynamicTest(bug.id(), () -> {
-                    Class<?> planted =
-                            PlantedCore.loader(PlantedCore.compile(bug)).loadClass(CoreSchedules.class.getName());
-                    saved.assertShows(bug.id(), new Core(planted, runs));
-                }));
+                .map(bug -> dynamicTest(bug.id(), () -> saved.assertShows(bug.id(), coreWith(bug, runs))));
     }
 
     /** @param planted {@link CoreSchedules}, loaded together with the planted core */

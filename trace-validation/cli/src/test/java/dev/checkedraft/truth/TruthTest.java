@@ -83,7 +83,9 @@ class TruthTest {
     @Tag("saved") // dozens of runs
     void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
         try (Stream<Path> files = Files.list(SAVED)) {
-            for (Path file : files.sorted().toList()) {
+            List<Path> saved = files.sorted().toList();
+            assertFalse(saved.isEmpty(), SAVED + " is empty");
+            for (Path file : saved) {
                 check(Sample.read(file), new Random(1));
             }
         }

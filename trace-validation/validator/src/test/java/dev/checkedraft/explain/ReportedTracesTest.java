@@ -22,8 +22,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -39,6 +41,9 @@ class ReportedTracesTest {
                 .filter(line -> line.startsWith("| "))
                 .map(line -> List.of(line.substring(2, line.length() - 2).split(" \\| ", -1)))
                 .forEach(row -> rows.put(row.get(0), row));
+        Set<String> withoutFile = new HashSet<>(rows.keySet());
+        SampleTrace.reported().forEach(trace -> withoutFile.remove(trace.name()));
+        assertEquals(Set.of("trace", "---"), withoutFile, "only the table's header has no trace");
         return SampleTrace.reported().stream()
                 .map(trace -> DynamicTest.dynamicTest(trace.name(), () -> {
                     Verdict verdict = trace.validate();
