@@ -18,8 +18,8 @@ jobs:
     container:
       image: debian:12
       options: --init
-    # The longest parts take nearly an hour, and a change to Raft.tla runs nearly all models and mutants.
-    timeout-minutes: 120
+    # GitHub's maximum. A change to Raft.tla runs nearly all models and mutants, and three Lean proofs.
+    timeout-minutes: 360
     env:
       # Java takes the home directory from /etc/passwd, but the actions take it from HOME.
       MAVEN_OPTS: -Duser.home=/github/home

@@ -3,6 +3,7 @@ package dev.checkedraft.scripts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -110,11 +111,16 @@ class LaneScriptTest {
     }
 
     @Test
-    void onlyOnePartDrawsNewSeeds() throws IOException, InterruptedException {
-        for (String part : List.of("long", "search", "planted", "pit")) {
-            assertTrue(shell(".ci/run --part " + part).get(0).startsWith("maven: seed=1 "), part);
-        }
-        assertEquals(List.of("maven: seed= -B verify"), shell("RAFT_SEED=7 .ci/run --part new-seeds"));
+    void partsDrawAndPrintASeedUnlessOneIsGiven() throws IOException, InterruptedException {
+        List<String> calls = shell(".ci/run --part long | tee log");
+        assertNotEquals(calls, shell(".ci/run --part long"));
+        assertEquals(calls, shell("eval \"$(sed -n 's/^== to repeat this run: //p' log)\""));
+    }
+
+    @Test
+    void commitsAreCheckedWithOneSeed() throws IOException, InterruptedException {
+        write(PROVER + "Prover.java", "changed");
+        assertTrue(shell("RAFT_SEED=7 .ci/run --changes").get(0).startsWith("maven: seed=1 "));
     }
 
     /** The script installs all other tools itself, with apt-get or micromamba. */
