@@ -29,8 +29,8 @@ def stop(path: str, line: int, problem: str) -> NoReturn:
 def lines(path: str) -> Iterator[Tuple[int, bytes]]:
     """Yields the numbered lines of a log, which may be compressed with gzip."""
     with open(path, "rb") as log:
-        is_compressed = log.read(2) == b"\x1f\x8b"
-        log.seek(0)
+        # A pipe cannot seek, and may have only one byte so far. No text begins with this control character.
+        is_compressed = log.peek(1).startswith(b"\x1f")
         number = 0
         try:
             for number, raw in enumerate(gzip.GzipFile(fileobj=log) if is_compressed else log, 1):

@@ -348,7 +348,7 @@ def main() -> None:
         if args.lines:
             logfile.write_lines(f"{args.OUT}.lines", traced)
     except OSError as problem:
-        sys.exit(f"{problem.filename}: {problem.strerror}")
+        sys.exit(f"{problem.filename}: {problem.strerror}" if problem.filename else str(problem))
     print(f"{len(traced)} events", file=sys.stderr)
 
 

@@ -13,6 +13,7 @@ import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,18 @@ abstract class AdapterTest {
         String text = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
         return text;
+    }
+
+    @Test
+    void logIsReadFromAPipe() throws IOException, InterruptedException {
+        adapt(sample);
+        Path piped = dir.resolve("piped");
+        Process process = new ProcessBuilder(PortingKit.python(adapter, "/dev/stdin", piped.toString())).start();
+        try (OutputStream in = process.getOutputStream()) {
+            Files.copy(sample, in);
+        }
+        assertEquals(0, process.waitFor());
+        assertEquals(Files.readString(dir.resolve("trace")), Files.readString(piped));
     }
 
     /** The adapter must report any damage in one line, without a stack trace. */
