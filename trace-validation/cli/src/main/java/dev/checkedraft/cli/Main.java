@@ -33,7 +33,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "Run raft COMMAND --help for a command's options.",
+            "Start with raft verify. Run raft COMMAND --help for a command's options.",
+            "The manual begins at docs/README.md.",
             "",
             "Exit codes: 0 all checks passed, 1 a check failed, 2 usage error or unreadable input, 3"
                     + " undecided (a limit was reached, too little was recorded, or a prerequisite is missing), 70"
@@ -52,7 +53,7 @@ public final class Main {
     static int run(String... args) {
         int exit;
         try {
-            exit = execute(args);
+            exit = execute(withHelpAsOption(args));
         } catch (Throwable e) { // the JVM would exit with 1, which means that a check failed
             exit = failed(e);
         }
@@ -96,6 +97,15 @@ public final class Main {
         commands(name).forEach(command::addSubcommand);
         HelpText.install(command);
         return command;
+    }
+
+    /** Rewrites {@code help cluster add} as {@code cluster add --help}. */
+    private static String[] withHelpAsOption(String... args) {
+        if (args.length == 0 || !args[0].equals("help")) {
+            return args;
+        }
+        Stream<String> command = Stream.of(args).skip(1).takeWhile(word -> !word.startsWith("-"));
+        return Stream.concat(command, Stream.of("--help")).toArray(String[]::new);
     }
 
     private static int execute(String... args) {

@@ -261,6 +261,12 @@ class CommandsTest {
         CommandRun run = raft(command, "--help");
         assertEquals(0, run.exit());
         assertTrue(run.out().startsWith("Usage: raft " + command), run.out());
+        assertEquals(run, raft("help", command));
+    }
+
+    @Test
+    void helpAloneListsTheCommands() {
+        assertEquals(raft("--help"), raft("help"));
     }
 
     @Test
