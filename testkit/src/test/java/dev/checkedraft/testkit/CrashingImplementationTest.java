@@ -81,12 +81,14 @@ class CrashingImplementationTest {
                             throw thrown;
                         }
                         return method.invoke(server, arguments);
-        long others = report.schedule().stream().filter(step -> !step.contains("clock ticks")).count();
-        assertTrue(others <= 1, report.schedule()::toString);
+                    });
         };
         ConformReport report = Conformance.drive(servers, OPTIONS);
         assertSame(thrown, failure(report).getCause());
-        assertTrue(report.schedule().size() <= 2, report.schedule()::toString);
+        long others = report.schedule().stream()
+                .filter(step -> !step.contains("clock ticks"))
+                .count();
+        assertTrue(others <= 1, report.schedule()::toString);
     }
 
     @Test

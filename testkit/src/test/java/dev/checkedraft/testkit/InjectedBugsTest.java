@@ -39,7 +39,7 @@ class InjectedBugsTest {
     @TempDir
     Path scratch;
 
-    private record Bug(String name, String test, List<Edit> edits) {
+    record Bug(String name, String test, List<Edit> edits) {
         static Bug parse(String paragraph) {
             List<String> lines =
                     paragraph.lines().map(line -> line.replace("\\n", "\n")).toList();
@@ -51,7 +51,7 @@ class InjectedBugsTest {
         }
     }
 
-    private static List<Bug> bugs(String testPrefix) throws IOException {
+    static List<Bug> bugs(String testPrefix) throws IOException {
         List<Bug> bugs = Stream.of(Files.readString(Path.of("src/test/resources/example-bugs.txt"))
                         .split("\n\n"))
                 .filter(paragraph -> !paragraph.startsWith("#"))
