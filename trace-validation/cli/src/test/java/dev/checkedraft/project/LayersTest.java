@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,44 @@ class LayersTest {
             Pattern.compile("(?m)^import (?:static )?dev\\.checkedraft\\.([a-z.]+)\\.[A-Z]");
 
     private static final Pattern PACKAGE = Pattern.compile("(?m)^package dev\\.checkedraft\\.([a-z.]+);");
+
+    /** Our TLC is an old fork, and each package that uses it makes it harder to replace. Do not extend this list. */
+    private static final Set<String> TLC_USERS = Set.of(
+            "conform.explore",
+            "explain",
+            "replay",
+            "replay.anyraft",
+            "replay.eval",
+            "replay.messages",
+            "replay.safety",
+            "replay.tlc",
+            "report.tlaexport",
+            "spec.evaluation",
+            "spec.invariant",
+            "spec.proof",
+            "spec.proof.code",
+            "spec.proof.lean",
+            "spec.proof.syntax",
+            "spec.proof.translation",
+            "spec.run",
+            "spec.substitute",
+            "spec.variant",
+            "spec.variant.search",
+            "spec.walk",
+            "validate");
+
+    private static final Pattern TLC_IMPORT = Pattern.compile("(?m)^import (?:static )?(?:tlc2|tla2sany|util)\\.");
+
+    @Test
+    void noFurtherPackageImportsTlc() throws IOException {
+        assertEquals(
+                List.of(),
+                sources().stream()
+                        .filter(source ->
+                                TLC_IMPORT.matcher(source.text()).find() && !TLC_USERS.contains(source.inPackage()))
+                        .map(Source::path)
+                        .toList());
+    }
 
     @Test
     void packagesImportOnlyEarlierPackages() throws IOException {
