@@ -2,6 +2,7 @@ package dev.checkedraft.emit;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
@@ -389,13 +390,9 @@ public final class Emitter {
     }
 
     static TraceAction handlerOf(TraceMessage kind) {
-        return switch (kind) {
-            case REQUEST_VOTE -> TraceAction.HANDLE_REQUEST_VOTE;
-            case REQUEST_VOTE_RESPONSE -> TraceAction.HANDLE_REQUEST_VOTE_RESPONSE;
-            case APPEND_ENTRIES -> TraceAction.HANDLE_APPEND_ENTRIES;
-            case APPEND_ENTRIES_RESPONSE -> TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE;
-            case HEARTBEAT -> TraceAction.HANDLE_HEARTBEAT;
-        };
+        return kind == TraceMessage.HEARTBEAT
+                ? TraceAction.HANDLE_HEARTBEAT
+                : TraceAction.of(MessageKind.valueOf(kind.name()).handledBy());
     }
 
     /**

@@ -63,6 +63,7 @@ public final class SafetyChecker implements StepChecker {
     public SafetyChecker(Setup setup) {
         this(setup.nodes(), setup.durableState());
         voters = setup.voters() == 0 ? null : setup.config(1).voters();
+        checked.removeIf(SkippedChecks::skips);
     }
 
     /** Creates a checker for a cluster in which all nodes start in this state. */
@@ -251,6 +252,20 @@ public final class SafetyChecker implements StepChecker {
                 incomplete(leader, committed.get(k));
             }
         }
+    }
+
+    /** Whether each leader has all entries that were committed in its term or earlier. */
+    boolean leadersHaveAckedValues() {
+        for (int node = 1; node <= nodes; node++) {
+            for (int k = committed.size() - 1;
+                    last[node].leads() && k >= 0 && !logs.holds(node, committed.get(k).held);
+                    k--) {
+                if (committed.get(k).term <= last[node].term()) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private void incomplete(Observation leader, Committed missing) {

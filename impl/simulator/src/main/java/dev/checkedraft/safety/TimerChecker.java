@@ -85,7 +85,8 @@ public final class TimerChecker {
      *     sending to all others
      */
     public void handled(long step, int node, @Nullable Message message, boolean led, RaftNode after, Ready ready) {
-        if (message instanceof RequestVote || message instanceof AppendEntries) {
+        if ((message instanceof RequestVote || message instanceof AppendEntries)
+                && !SkippedChecks.skips(Property.ANSWERED)) {
             checkAnswered(step, message, ready);
         }
         if (message instanceof AppendEntries && message.term() == after.currentTerm()) {
@@ -96,7 +97,7 @@ public final class TimerChecker {
             timer.ahead = 0;
         }
         boolean leads = after.isLeader();
-        if (leads && !led) {
+        if (leads && !led && !SkippedChecks.skips(Property.HEARTBEAT_IN_TIME)) {
             checkSent(step, timer.config, () -> "became leader and sent AppendEntries", timer.peers, ready);
         }
         if (leads != led || ready.action() == Action.START_ELECTION || (!leads && resetsTimer(message, after, ready))) {
@@ -153,6 +154,9 @@ public final class TimerChecker {
      * @throws SafetyViolation if an election or heartbeat that was due did not happen, or one happened too early
      */
     public void ticked(long step, int node, boolean led, long oldTerm, RaftNode after, Ready ready) {
+        if (SkippedChecks.skips(led ? Property.HEARTBEAT_IN_TIME : Property.ELECTION_IN_TIME)) {
+            return;
+        }
         Timer timer = timers[node];
         timer.waited++;
         timer.ahead += timer.ahead < 0 ? 0 : 1;

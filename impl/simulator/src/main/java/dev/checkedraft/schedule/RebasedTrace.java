@@ -38,7 +38,7 @@ public final class RebasedTrace {
         return startsEmpty(setup) ? event : new RebasedTrace(setup).rebase(event);
     }
 
-    private static boolean startsEmpty(Setup setup) {
+    public static boolean startsEmpty(Setup setup) {
         return setup.baseTerm() == 0 && setup.baseLog() == 0;
     }
 

@@ -4,6 +4,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.ProgressCheck;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.safety.SkippedChecks;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Propose;
@@ -40,7 +41,9 @@ final class BareQuorum {
     /** The check takes a second run. With fixed voters, one seed in four is enough, including that of minimized schedules. */
     static boolean appliesTo(Setup setup) {
         boolean isOfCore = ServerProvider.of(setup) == null;
-        return isOfCore && (setup.voters() > 0 || (setup.nodes() > 2 && setup.seed() % 4 == 0));
+        return isOfCore
+                && !SkippedChecks.ALL.contains(SkippedChecks.MAJORITY_PROGRESS)
+                && (setup.voters() > 0 || (setup.nodes() > 2 && setup.seed() % 4 == 0));
     }
 
     /**

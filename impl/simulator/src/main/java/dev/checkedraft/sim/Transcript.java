@@ -1,5 +1,6 @@
 package dev.checkedraft.sim;
 
+import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
@@ -27,6 +28,7 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.StepEffects.NodeState;
 import dev.checkedraft.text.EntryText;
 import dev.checkedraft.text.Plurals;
+import dev.checkedraft.trace.Fork;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -159,6 +161,10 @@ public final class Transcript {
             effects.add(
                     "Follower, term " + after.currentTerm() + ", vote " + vote(after) + ", log " + log(after.log()));
         } else if (before != null && after != null) {
+            Action action = step.ready == null ? null : step.ready.action();
+            if (action != null && Fork.NEW_ACTIONS.contains(action)) {
+                effects.add(action.label());
+            }
             changes(before, after, step.ready, effects);
         }
         effects.addAll(sends(step.sent));
@@ -250,7 +256,9 @@ public final class Transcript {
     }
 
     private String format(Message message) {
-        return message.type() + "{term " + message.term() + " from " + message.from() + ", " + content(message) + "}";
+        String content = content(message);
+        return message.type() + "{term " + message.term() + " from " + message.from()
+                + (content.isEmpty() ? "" : ", " + content) + "}";
     }
 
     private String content(Message message) {
@@ -264,6 +272,8 @@ public final class Transcript {
         } else if (message instanceof AppendEntriesResponse m) {
             return m.success() ? "matches up to " + m.matchIndex() : "refused after " + m.matchIndex();
         }
-        throw new AssertionError(message);
+        return message.kind().ownFields().stream()
+                .map(field -> field + " " + message.fields().get(field))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -12,6 +12,7 @@ import dev.checkedraft.trace.MessageLogHeader.Completeness;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,7 +41,7 @@ final class HeaderParser extends StateParser {
             .key("format", HeaderParser::format)
             .key("version", HeaderParser::version)
             .key("servers", HeaderParser::servers)
-            .key("observes", in -> in.names(in.stateFields(), ""))
+            .key("observes", in -> in.names(in.observable(), ""))
             .key("omits", in -> in.names(TraceHeader.OMITTABLE, ""))
             .key("about", HeaderParser::about)
             .key("quorums", ANY_RAFT, in -> in.version < MEMBERS ? in.quorums(in.servers.size()) : in.bySize())
@@ -66,16 +67,39 @@ final class HeaderParser extends StateParser {
             .key("election", LineParser::integer)
             .key("commit", LineParser::integer);
 
+    /** The values of an edited spec's constants. */
+    Map<String, Object> constants = Map.of();
+
+    /** The variables of an edited spec. */
+    private List<String> variables = List.of();
+
     HeaderParser(LineReader lines, String name, TraceLimits limits) {
         super(lines, name, limits);
     }
 
     TraceHeader header() throws IOException {
+        return header(HEADER);
+    }
+
+    /** Reads the header of an edited spec's trace. */
+    TraceHeader header(VariantNames names) throws IOException {
+        variables = names.variables();
+        return header(HEADER.copy()
+                .key("constants", in -> constants = object("an object of constants", names.constants(), Set.of())));
+    }
+
+    private Set<String> observable() {
+        Set<String> fields = new LinkedHashSet<>(stateFields());
+        fields.addAll(variables);
+        return fields;
+    }
+
+    private TraceHeader header(ObjectFormat<HeaderParser> format) throws IOException {
         return line("a header", () -> {
             // The other keys depend on these two, which may come later in the line.
             lookAhead(this::version, "version");
             lookAhead(this::servers, "servers");
-            return header(HEADER.read(this));
+            return header(format.read(this));
         });
     }
 

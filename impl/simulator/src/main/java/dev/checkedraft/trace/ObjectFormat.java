@@ -31,6 +31,13 @@ final class ObjectFormat<P extends LineParser> {
         this.what = what;
     }
 
+    /** A table with the same keys, to which others can be added. */
+    ObjectFormat<P> copy() {
+        ObjectFormat<P> copy = new ObjectFormat<>(what);
+        copy.keys = keys;
+        return copy;
+    }
+
     /** Adds a key of all versions. */
     ObjectFormat<P> key(String name, Value<P> value) {
         return key(name, TraceHeader.VERSION, value);

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Parses the states of servers, for the header and for events. */
-abstract class StateParser extends LineParser {
+abstract class StateParser extends TreeParser {
     private static final List<String> ROLES = StateField.ROLES;
 
     private static final ObjectFormat<StateParser> STATE = stateFormat();

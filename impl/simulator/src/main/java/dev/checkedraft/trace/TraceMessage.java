@@ -13,7 +13,7 @@ public enum TraceMessage {
     REQUEST_VOTE_RESPONSE(MessageKind.REQUEST_VOTE_RESPONSE),
     APPEND_ENTRIES(MessageKind.APPEND_ENTRIES),
     APPEND_ENTRIES_RESPONSE(MessageKind.APPEND_ENTRIES_RESPONSE),
-    HEARTBEAT(4, "Heartbeat", "leaderCommit");
+    HEARTBEAT(MessageKind.values().length, "Heartbeat", "leaderCommit");
 
     private final int code;
     private final String label;

@@ -94,7 +94,7 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
             field("event", event.action().label());
             field("node", event.node());
             field("msg", event.msg());
-            field("sent", event.sent());
+            field("sent", event.sent() instanceof SentMessages exact ? exact.all : event.sent());
             field("value", event.value());
             field("index", event.index());
             field(TraceEvent.VOTERS, event.voters());

@@ -72,10 +72,16 @@ public final class Tracer {
         Action action = ready.action();
         if (action != null) {
             Map<String, Object> msg = message == null ? null : message.fields();
-            emit(action, msg, sentBy(ready), value, voters(action, ready.log()), changes(after, ready.log()));
+            emit(
+                    action,
+                    msg,
+                    Fork.EXISTS ? new SentMessages(action, ready.messages()) : sentBy(ready),
+                    value,
+                    voters(action, ready.log()),
+                    changes(after, ready.log()));
         }
         for (Message sent : ready.messages()) {
-            if (sent instanceof AppendEntries) {
+            if (!SentMessages.isPartOf(action, sent)) {
                 emit(Action.SEND_APPEND_ENTRIES, sent.fields(), null, null, null, Map.of());
             }
         }

@@ -100,9 +100,9 @@ public final class TlcFormulas {
         return failure(formula);
     }
 
-    public @Nullable FailingPart detailedFailure(SemanticNode formula) {
+    public @Nullable FailingPart detailedFailure(SemanticNode formula, Context context) {
         isDetailed = true;
-        return failure(formula);
+        return failure(formula, context, Map.of());
     }
 
     private @Nullable FailingPart failure(SemanticNode node, Context context, Map<String, TlaValue> bound) {

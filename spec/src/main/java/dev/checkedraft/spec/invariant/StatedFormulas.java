@@ -2,11 +2,13 @@ package dev.checkedraft.spec.invariant;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.syntax.TheoremProperty;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
@@ -15,14 +17,16 @@ public final class StatedFormulas {
     private StatedFormulas() {}
 
     /**
-     * The definitions that the module's own theorems claim.
+     * The definitions that the module's {@linkplain TheoremProperty#statements theorems} claim.
      *
      * @throws IllegalArgumentException if a theorem has another form
      */
     public static List<OpDefNode> of(SpecTree tree, String module) {
         List<OpDefNode> stated = new ArrayList<>();
-        for (LevelNode theorem : tree.theorems("")) {
-            if (theorem.getLocation().source().equals(module)) {
+        for (ModuleNode each : tree.modules().stream()
+                .filter(one -> one.getName().equals(module))
+                .toList()) {
+            for (LevelNode theorem : TheoremProperty.statements(each)) {
                 if (!Nodes.operator(theorem).equals("=>") || !isSpec(Nodes.arguments(theorem)[0], tree)) {
                     throw unsupported(theorem);
                 }

@@ -123,16 +123,28 @@ public final class SpecFiles {
         }
     }
 
+    /** The modules in all {@link #folders}. Of several with one name, the first counts. */
+    public List<Path> modules() throws IOException {
+        List<Path> modules = new ArrayList<>();
+        for (Path folder : folders()) {
+            try (Stream<Path> files = Files.list(folder)) {
+                files.filter(SpecFiles::isModule).sorted().forEach(modules::add);
+            }
+        }
+        return modules;
+    }
+
+    private static boolean isModule(Path file) {
+        return String.valueOf(file.getFileName()).matches("\\w+\\.tla") && Files.isRegularFile(file);
+    }
+
     /** The modules in {@code proof}; none if the directory is flat. */
     public List<Path> proofModules() throws IOException {
         if (!Files.isDirectory(root.resolve("proof"))) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(root.resolve("proof"))) {
-            return files.filter(file -> String.valueOf(file.getFileName()).matches("\\w+\\.tla"))
-                    .filter(Files::isRegularFile)
-                    .sorted()
-                    .toList();
+            return files.filter(SpecFiles::isModule).sorted().toList();
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.substitute;
 
 /** Thrown if a verdict depends on edited text that cannot be evaluated. Commands print the message, and exit with 3. */
-public final class NotEvaluated extends RuntimeException {
+public class NotEvaluated extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 

@@ -15,6 +15,10 @@ record ShippedFingerprint(List<String> files, String textHash, Map<String, Strin
 
     static final String FILE = "fingerprints.txt";
 
+    /** The standard modules that the shipped files import. A local file would take their place. */
+    private static final List<String> STANDARD =
+            List.of("Naturals.tla", "Integers.tla", "Sequences.tla", "FiniteSets.tla");
+
     private static final Map<String, Map<String, String>> ENTRIES = Sections.read(FILE);
 
     /** The entry for a substitute; an empty one unless the substitute is valid for it. */
@@ -31,6 +35,7 @@ record ShippedFingerprint(List<String> files, String textHash, Map<String, Strin
     }
 
     boolean isOf(SpecText spec) {
-        return spec.hash(files).equals(textHash);
+        return spec.hash(files).equals(textHash)
+                && STANDARD.stream().allMatch(file -> spec.read(file).isEmpty());
     }
 }

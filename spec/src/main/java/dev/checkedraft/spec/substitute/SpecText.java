@@ -40,6 +40,7 @@ public final class SpecText {
     private final Map<String, Optional<String>> texts = new ConcurrentHashMap<>();
     private final Map<String, List<String>> imports = new ConcurrentHashMap<>();
     private final Map<String, ModuleNode> parsed = new ConcurrentHashMap<>();
+    private final Map<String, IOException> errors = new ConcurrentHashMap<>();
 
     public SpecText(Source source) {
         this.source = source;
@@ -110,6 +111,10 @@ public final class SpecText {
         if (module != null) {
             return module;
         }
+        IOException error = errors.get(name);
+        if (error != null) {
+            throw new UncheckedIOException(error);
+        }
         try {
             if (read(name + ".tla").isEmpty()) {
                 throw new IOException("the spec has no " + name + ".tla");
@@ -123,6 +128,7 @@ public final class SpecText {
                 Cleanup.delete(folder);
             }
         } catch (IOException e) {
+            errors.put(name, e);
             throw new UncheckedIOException(e);
         }
         return module(name);

@@ -145,7 +145,7 @@ public final class PropertiesModule {
         return renamed.isEmpty() && disabled.isEmpty();
     }
 
-    List<String> constants() {
+    public List<String> constants() {
         return constants;
     }
 

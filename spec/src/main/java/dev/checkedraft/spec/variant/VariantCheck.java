@@ -4,10 +4,13 @@ import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.spec.walk.WalkModel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -15,6 +18,9 @@ import java.util.function.IntConsumer;
 public final class VariantCheck {
     /** The length of a full search. */
     public static final int STEPS = 200_000;
+
+    /** The name of the exhaustive search for {@code raft check}. */
+    public static final String BOUNDED = "bounded";
 
     private static final String MODULE = "UserVariant";
 
@@ -28,6 +34,10 @@ public final class VariantCheck {
          * @throws IllegalArgumentException if the spec cannot be walked
          */
         VariantVerdict run(PropertiesModule properties, VariantText text, long seed, int steps, IntConsumer progress);
+
+        VariantVerdict bounded(PropertiesModule properties, VariantText text, Duration limit, IntConsumer progress);
+
+        VariantReplay replay(PropertiesModule properties, VariantText text);
     }
 
     /**
@@ -42,23 +52,69 @@ public final class VariantCheck {
         try {
             PropertiesModule properties = PropertiesModule.adapt(walked, spec.root(), folder);
             boolean hasLemmas = walked == WalkedSpec.RAFT && properties.isAsWritten() && proofParses(folder);
-            // TLC insists on an initial predicate and a next-state relation. The walks take theirs from Spec.
-            Files.write(
-                    folder.resolve(MODULE + ".tla"),
-                    List.of(
-                            "---- MODULE " + MODULE + " ----",
-                            "EXTENDS " + (hasLemmas ? ShippedNames.PROOF : walked.properties()),
-                            "Unused_ == FALSE /\\ UNCHANGED " + properties.nameOf("elected"),
-                            "Numbers_ == " + WalkModel.NUMBERS,
-                            "===="));
-            Search search = (Search) new Evaluator.Loader(VariantCheck.class.getPackageName() + ".search.")
-                    .load("VariantSearch", folder, MODULE, "Unused_", "Unused_", properties.constants());
-            return search.run(properties, new VariantText(spec, walked), seed, steps, progress);
+            Search search = load(folder, hasLemmas ? ShippedNames.PROOF : walked.properties(), properties);
+            return search.run(
+                    properties, new VariantText(spec, walked, walked == WalkedSpec.RAFT), seed, steps, progress);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
             Cleanup.delete(folder);
         }
+    }
+
+    /**
+     * Searches all runs of Raft.tla within small bounds. The proof's lemmas are left out, since they read {@code messages}.
+     *
+     * @param limit the most CPU time
+     * @param progress receives the number of states so far
+     * @throws IOException as for {@link #run}
+     */
+    public static VariantVerdict bounded(SpecFiles spec, Duration limit, IntConsumer progress) throws IOException {
+        Path folder = spec.copy().root();
+        try {
+            PropertiesModule properties = PropertiesModule.adapt(WalkedSpec.RAFT, spec.root(), folder);
+            return load(folder, WalkedSpec.RAFT.properties(), properties)
+                    .bounded(properties, new VariantText(spec, WalkedSpec.RAFT, false), limit, progress);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            Cleanup.delete(folder);
+        }
+    }
+
+    /**
+     * Loads Raft.tla and its theorems, to validate traces against them.
+     *
+     * @throws IOException if the spec cannot be read; the message is one line for the user
+     */
+    public static VariantReplay replay(Substitutes spec) throws IOException {
+        // Explanations quote these files, so they are kept.
+        Path original = Cleanup.temporaryDirectory("variant");
+        spec.spec().write(WalkedSpec.RAFT.properties(), original);
+        Path folder = SpecFiles.in(original).copy().root();
+        try {
+            PropertiesModule properties = PropertiesModule.adapt(WalkedSpec.RAFT, original, folder);
+            return load(folder, WalkedSpec.RAFT.properties(), properties)
+                    .replay(properties, new VariantText(spec, WalkedSpec.RAFT));
+        } catch (IllegalArgumentException e) {
+            throw new NotEvaluated(String.valueOf(e.getMessage()), e);
+        } finally {
+            Cleanup.delete(folder);
+        }
+    }
+
+    private static Search load(Path folder, String module, PropertiesModule properties) throws IOException {
+        // TLC insists on an initial predicate and a next-state relation. The search takes its own from Spec.
+        Files.write(
+                folder.resolve(MODULE + ".tla"),
+                List.of(
+                        "---- MODULE " + MODULE + " ----",
+                        "EXTENDS " + module,
+                        "Unused_ == FALSE /\\ UNCHANGED " + properties.nameOf("elected"),
+                        "Numbers_ == " + WalkModel.NUMBERS,
+                        "===="));
+        return (Search) new Evaluator.Loader(VariantCheck.class.getPackageName() + ".search.")
+                .load("VariantSearch", folder, MODULE, "Unused_", "Unused_", properties.constants());
     }
 
     private static boolean proofParses(Path folder) {

@@ -85,7 +85,9 @@ class SubstitutesTest {
     private static boolean exists(String name) {
         return Substitute.isFile(name)
                 ? !SPEC.read(name).isEmpty()
-                : SPEC.module(Substitute.module(name)).getOpDef(name.substring(name.indexOf('!') + 1)) != null;
+                : SPEC.module(Substitute.module(name))
+                                .getOpDef(name.substring(name.indexOf('!') + 1).replace("/Send", ""))
+                        != null;
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package dev.checkedraft.cli;
 
 import dev.checkedraft.explain.Judge;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.tlaexport.TlcVerdict;
 import dev.checkedraft.report.tlaexport.TraceModule;
@@ -13,10 +14,10 @@ import java.util.List;
 final class TlcOnlyReport {
     private TlcOnlyReport() {}
 
-    static int run(List<String> traces) throws IOException, InterruptedException {
+    static int run(List<String> traces, TraceSpec spec) throws IOException, InterruptedException {
         int worst = ExitCode.OK;
         for (String trace : traces) {
-            worst = ExitCode.worse(worst, print(trace, TraceModule.validate(Path.of(trace))));
+            worst = ExitCode.worse(worst, print(trace, TraceModule.validate(Path.of(trace), spec)));
         }
         return worst;
     }

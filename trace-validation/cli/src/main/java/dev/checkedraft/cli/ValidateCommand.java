@@ -5,6 +5,7 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.tlc.SpecLoader;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.CompleteTraces;
 import dev.checkedraft.report.CoverageFile;
@@ -109,6 +110,14 @@ final class ValidateCommand implements Callable<Integer> {
 
     @Option(names = "--strict", description = "accept only what Raft.tla allows")
     private boolean strict;
+
+    @Option(
+            names = "--spec",
+            paramLabel = "DIR",
+            description = "validate against DIR, an edited copy of the spec directory (docs/VARIANTS.md)")
+    private @Nullable Path folder;
+
+    private TraceSpec spec = TraceSpec.BUILT_IN;
 
     @Option(
             names = "--go-on",
@@ -216,6 +225,9 @@ final class ValidateCommand implements Callable<Integer> {
         AtomicFile.check(junitXml);
         CoverageFile.check(coverage);
         AtomicFile.check(html);
+        if (folder != null) {
+            spec = TraceSpec.of(SpecLoader.modulesIn(folder));
+        }
         if (byTheBook) {
             if (merge || isLive || format == Format.JSON || junitXml != null || coverage != null) {
                 throw new IllegalArgumentException(
@@ -223,7 +235,7 @@ final class ValidateCommand implements Callable<Integer> {
                                 + " with -, --merge, --follow, --format json, --junit-xml or --coverage");
             }
             given.noteIgnored("with --by-the-book", "--verbose", "--frontier");
-            return TlcOnlyReport.run(traces);
+            return TlcOnlyReport.run(traces, spec);
         }
         if (summary || format == Format.JSON) {
             given.noteIgnored(summary ? "with --summary" : "with --format json", "--verbose");
@@ -252,7 +264,7 @@ final class ValidateCommand implements Callable<Integer> {
 
     private TraceFormulas formulas(FormulaArgument argument, List<String> traces) throws IOException {
         TraceFormulas formulas =
-                new TraceFormulas(isOfMembers -> argument.parse(SpecLoader.builtIn(), isOfMembers), options());
+                new TraceFormulas(isOfMembers -> argument.parse(SpecFolder.of(folder), isOfMembers), options());
         formulas.prepare(traces);
         return formulas;
     }
@@ -300,7 +312,7 @@ final class ValidateCommand implements Callable<Integer> {
 
     private ValidatorOptions options() {
         return new ValidatorOptions(
-                frontier, ValidatorOptions.DEFAULT.messages(), ValidatorOptions.DEFAULT.bytes(), strict);
+                frontier, ValidatorOptions.DEFAULT.messages(), ValidatorOptions.DEFAULT.bytes(), strict, spec);
     }
 
     /**
@@ -341,14 +353,16 @@ final class ValidateCommand implements Callable<Integer> {
         } else if (reports.size() == 1) {
             TraceReport only = reports.get(0);
             boolean isExplained = only.kind() == TraceReport.Kind.DIVERGED && !verbose;
-            print(only, only.explained(verbose) + (isExplained ? "" : TraceReport.text(only.evidence(), verbose)));
+            print(
+                    only,
+                    only.explained(verbose) + (isExplained ? "" : TraceReport.text(only.evidence(), spec, verbose)));
         } else {
             if (!isPrinted) {
                 reports.stream().sorted(TraceReport.WORST_FIRST).forEach(this::printOneOfMany);
             }
             if (format == Format.TEXT) {
                 String found = PrintableText.lines(FindingList.all(reports) + FindingList.grades(reports));
-                System.out.println(summary(reports) + found + TraceReport.text(evidence(reports), verbose));
+                System.out.println(summary(reports) + found + TraceReport.text(evidence(reports), spec, verbose));
             }
         }
         if (junitXml != null) {
@@ -356,7 +370,9 @@ final class ValidateCommand implements Callable<Integer> {
         }
         Path page = html;
         Verdict verdict = singleVerdict;
-        if (page != null && verdict != null) {
+        if (page != null && verdict != null && !verdict.evidence().ofNext().isEmpty()) {
+            System.err.println("raft: " + page + " was not written: --html cannot render a variant's events");
+        } else if (page != null && verdict != null) {
             new Picture(Path.of(reports.get(0).name()), verdict).write(page);
         }
         if (coverage != null) {

@@ -9,6 +9,7 @@ import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.validate.VariantValidator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Validates complete trace files or logs of messages, either together as one run or each as a separate run. */
@@ -90,7 +92,9 @@ public final class CompleteTraces {
         try {
             try {
                 for (String file : files) {
-                    inputs.add(TraceInput.open(Path.of(file)));
+                    inputs.add(TraceInput.open(
+                            Path.of(file),
+                            VariantValidator.bytesToKeep(share.options().spec())));
                 }
                 return ignored.isEmpty() && inputs.stream().allMatch(TraceInput::isMessageLog)
                         ? checkMessages(name, inputs, share, began)
@@ -139,13 +143,18 @@ public final class CompleteTraces {
     private TraceReport validate(
             List<String> files, List<TraceInput> inputs, Judge share, boolean isOnlyRun, long began)
             throws IOException {
-        List<TraceReader> readers = new ArrayList<>();
-        for (TraceInput input : inputs) {
-            readers.add(withoutIgnored(input.trace()));
-        }
+        LongConsumer shown = isOnlyRun ? this::showProgress : null;
+        boolean isPlain = files.size() == 1 && ignored.isEmpty() && !share.goesOn();
         Judgement judgement;
         try {
-            judgement = share.ofFiles(readers, ignored, isOnlyRun ? this::showProgress : null);
+            judgement = isPlain
+                    ? share.ofTrace(files.get(0), inputs.get(0), shown)
+                    : share.ofFiles(readers(inputs), ignored, shown);
+        } catch (IOException | RuntimeException e) {
+            if (!isPlain) {
+                VariantValidator.refuseAfter(e, share.options().spec(), "--merge, --go-on or --without");
+            }
+            throw e;
         } finally {
             if (isOnlyRun) {
                 progress.clear();
@@ -155,6 +164,14 @@ public final class CompleteTraces {
             decided = judgement.verdict();
         }
         return TraceReport.of(String.join(" + ", files), judgement, share.goesOn(), secondsSince(began));
+    }
+
+    private List<TraceReader> readers(List<TraceInput> inputs) throws IOException {
+        List<TraceReader> readers = new ArrayList<>();
+        for (TraceInput input : inputs) {
+            readers.add(withoutIgnored(input.trace()));
+        }
+        return readers;
     }
 
     private void showProgress(long events) {

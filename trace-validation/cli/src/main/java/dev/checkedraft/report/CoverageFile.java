@@ -105,7 +105,8 @@ public final class CoverageFile {
      * lacks has not been taken yet.
      */
     private static Evidence relocated(Evidence before, Evidence now, Path file) {
-        if (before.branches().keySet().equals(now.branches().keySet())) {
+        if (before.branches().keySet().equals(now.branches().keySet())
+                || now.branches().isEmpty()) {
             return before;
         }
         Map<Branch, Long> counts = new LinkedHashMap<>();
@@ -134,6 +135,7 @@ public final class CoverageFile {
                 before.checked(),
                 counts,
                 before.choices(),
-                before.shares());
+                before.shares(),
+                before.ofNext());
     }
 }

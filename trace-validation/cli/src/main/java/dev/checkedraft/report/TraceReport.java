@@ -133,13 +133,13 @@ public record TraceReport(
     }
 
     /** Describes the evidence in a few lines. If verbose, lists every branch of the spec that was not taken. */
-    public static String text(Evidence evidence, boolean verbose) {
+    public static String text(Evidence evidence, TraceSpec spec, boolean verbose) {
         if (evidence.events() == 0) {
             return "";
         }
-        String actions = evidence.byAction().entrySet().stream()
+        String actions = evidence.byName().entrySet().stream()
                 .filter(action -> action.getValue() > 0)
-                .map(action -> action.getKey().label() + " " + action.getValue())
+                .map(action -> action.getKey() + " " + action.getValue())
                 .collect(Collectors.joining(", "));
         List<String> lines = new ArrayList<>(List.of("events: " + actions));
         evidence.choices().forEach((what, choice) -> {
@@ -148,15 +148,22 @@ public record TraceReport(
         });
         int branches = evidence.branches().size();
         List<Branch> never = evidence.neverTaken();
-        lines.add("branches of Raft.tla taken: " + (branches - never.size()) + " of " + branches
-                + (never.isEmpty() || verbose ? "" : " (--verbose lists the others)"));
+        boolean isOfNext = !evidence.ofNext().isEmpty();
+        if (!isOfNext) {
+            lines.add("branches of Raft.tla taken: " + (branches - never.size()) + " of " + branches
+                    + (never.isEmpty() || verbose ? "" : " (--verbose lists the others)"));
+        } else if (!evidence.actionsNeverTaken().isEmpty()) {
+            lines.add("never taken: " + String.join(", ", evidence.actionsNeverTaken()));
+        }
         String safety = evidence.safe() == evidence.events()
                 ? "hold after every event"
-                : "checked after " + evidence.safe() + " of " + evidence.events()
-                        + " events; this needs an unambiguous spec state and, for reads, a single trace that"
-                        + " reports the server's commitIndex";
+                : "checked after " + evidence.safe() + " of " + evidence.events() + " events"
+                        + (isOfNext
+                                ? ""
+                                : "; this needs an unambiguous spec state and, for reads, a single trace that"
+                                        + " reports the server's commitIndex");
         // An edit may give the two theorems different properties.
-        String module = TraceSpec.BUILT_IN.substitutes().isValid("raft-properties")
+        String module = isOfNext || spec.substitutes().isValid("raft-properties")
                 ? "RaftProperties.tla"
                 : "RaftProperties.tla (of RaftMembershipProperties.tla if voters can change)";
         lines.add("safety properties of " + module + ": " + safety);

@@ -23,4 +23,20 @@ final class EditedSpecs {
         assertTrue(old.contains(text), () -> file + " has no " + text);
         Files.writeString(file, old.replace(text, replacement));
     }
+
+    /** A copy with a safe new action. */
+    static Path withStepDown() throws IOException {
+        return with("\nNext ==\n", """
+
+                StepDown(i) ==
+                    /\\ role[i] = Leader
+                    /\\ BecomeFollower(i)
+                    /\\ UNCHANGED log
+                    /\\ UNCHANGED <<currentTerm, votedFor, commitIndex>>
+                    /\\ Send({})
+
+                Next ==
+                    \\/ \\E i \\in Server : StepDown(i)
+                """);
+    }
 }

@@ -83,11 +83,62 @@ class GuardedCheckTest {
             AnyRaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); any-smoke; 3; not checked
             Reads; : Transfer(i); : Transfer(i) \\/ EndPromise(i); reads; 3; ReadStep
             Reads; : Transfer(i); : Transfer(i) \\/ EndPromise(i); plain; 0; every property holds
+            Raft; /\\ j # i; /\\ j /= i; smoke; 0; every property holds
+            RaftProperties; THEOREM HistorySpec; THEOREM Spec; hunt --steps=500; 3; was not checked
+            RaftProperties; THEOREM; N == INSTANCE Raft WITH Value <- {} THEOREM Spec => [](\\A s \\in Server : N!IsLog(log[s])) THEOREM; hunt --steps=2000; 1; is violated
+            RaftMembershipProperties; THEOREM MembersSafety; THEOREM HistorySpec => []TypeOK THEOREM MembersSafety; hunt-members --steps=500; 3; was not checked
+            Raft; THEOREM; CONSTANT M ASSUME M = 1 ---- MODULE In ---- On == M = 1 Q(x) == On => x = {} ==== I == INSTANCE In THEOREM Spec => []I!Q(messages) THEOREM; hunt --steps=500; 1; is violated
+            Raft; 2 * Cardinality(servers) >; 2 * Cardinality(servers) >=; bounded; 1; is violated by this run
+            Raft; /\\ upToDate; /\\ FALSE; bounded; 3; ever committed
+            Raft; /\\ upToDate; /\\ m.typo; bounded; 2; cannot be evaluated
+            Raft; /\\ upToDate; /\\ messages # {}; bounded; 3; uses `messages`
             Rejoin; Index == Nat; Index == {0}; rejoin; 3; Index
             """)
     void verdictIsAboutTheEditedText(
             String module, String text, String replacement, String arguments, int exit, String output)
             throws IOException {
         assertCheck(module, text, replacement, arguments, exit, output);
+    }
+
+    @Test
+    @Tag("long") // runs TLC
+    void plainAppliesOnceItCoversNext() throws IOException {
+        Path spec = EditedSpecs.withStepDown();
+        assertCheck(spec, "plain", 3, "lacks the part of Next");
+        EditedSpecs.edit(
+                spec.resolve("models/MCPlain.tla"),
+                ": Crash(i)",
+                ": Crash(i) \\/ (StepDown(i) /\\ UNCHANGED restarts)");
+        assertCheck(spec, "plain", 0, "974 distinct");
+        EditedSpecs.edit(spec.resolve("Raft.tla"), ": StepDown(i)", ": FALSE /\\ StepDown(i)");
+        assertCheck(spec, "plain", 3, "lacks the part of Next");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void boundedSearchRefutesAnUnsafeAction() throws IOException {
+        Path spec = EditedSpecs.withStepDown();
+        EditedSpecs.edit(spec.resolve("Raft.tla"), "UNCHANGED log\n", "log' = [log EXCEPT ![i] = << >>]\n");
+        assertCheck(spec, "bounded", 1, "StepDown at s");
+    }
+
+    @Test
+    @Tag("long") // loads TLC
+    void walksDrawNegativeIntegersAndNameAnIgnoredOverride() throws IOException {
+        Path spec = EditedSpecs.with("Naturals", "Integers");
+        EditedSpecs.edit(spec.resolve("models/MCHunt.cfg"), "Send <- ", "IsMajority <- AnyOne Send <- ");
+        assertCheck(spec, "hunt --steps=500", 3, "the override of IsMajority");
+        EditedSpecs.edit(
+                spec.resolve("Raft.tla"),
+                "commitIndex' = [commitIndex EXCEPT ![i] = 0]",
+                "\\E d \\in Int : d < 1 /\\ commitIndex' = [commitIndex EXCEPT ![i] = d]");
+        assertCheck(spec, "hunt --steps=500", 3, "failed lemmas: TypeOK");
+    }
+
+    @Test
+    void anEditInAHiddenCopyIsRejected() throws IOException {
+        Path spec = SpecFiles.extract().root();
+        EditedSpecs.edit(Files.copy(spec.resolve("Raft.tla"), spec.resolve("models/Raft.tla")), "/\\ upToDate", "");
+        assertCheck(spec, "smoke", 2, "Raft.tla and models/Raft.tla differ");
     }
 }

@@ -145,7 +145,8 @@ class ValidateCommandTest {
                 Map.of("log", 3L),
                 Map.of(),
                 Map.of("another reply", choice),
-                Map.of("reads", new Evidence.Share(1, 2)));
+                Map.of("reads", new Evidence.Share(1, 2)),
+                Map.of("Ping", 3L));
         Path coverage = dir.resolve("choices.json");
         CoverageFile.add(coverage, one);
         assertEquals(one.plus(one), CoverageFile.add(coverage, one));

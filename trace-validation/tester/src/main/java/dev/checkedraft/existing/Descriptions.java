@@ -60,7 +60,7 @@ final class Descriptions {
             case APPEND_ENTRIES_RESPONSE ->
                 MessageFields.appendEntriesResponse(m.term(), m.from(), m.to(), m.accepts(), m.matchIndex());
             case HEARTBEAT -> MessageFields.heartbeat(m.term(), m.from(), m.to(), m.leaderCommit());
-            case APPEND_ENTRIES ->
+            default ->
                 m.isSnapshot()
                         ? MessageFields.snapshot(m.term(), m.from(), m.to(), m.lastIndex(), m.lastTerm())
                         : MessageFields.appendEntries(

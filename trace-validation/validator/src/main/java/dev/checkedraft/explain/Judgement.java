@@ -17,6 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param rules null if the replay alone has decided
  * @param uncheckedStart what the replay alone cannot confirm of the initial states; null if there is nothing
  * @param isMerged whether the run is in several files
+ * @param editNote what the first line of an accepted trace must say about an edit of the spec; empty if nothing
  */
 public record Judgement(
         Verdict verdict,
@@ -26,7 +27,8 @@ public record Judgement(
         @Nullable String uncheckedStart,
         Acceptance acceptance,
         Outcome outcome,
-        boolean isMerged) {
+        boolean isMerged,
+        String editNote) {
     /** The violations of rules, also those that are accepted. */
     public List<RuleVerdict.Violation> violations() {
         return rules == null ? List.of() : rules.violations();
@@ -40,6 +42,8 @@ public record Judgement(
                 .forEach(finding -> reasons.add(finding.headline()));
         if (verdict instanceof Verdict.Unsafe unsafe) {
             reasons.add(unsafe.headline());
+        } else if (verdict instanceof Verdict.Rejected rejected) {
+            reasons.add(rejected.text());
         } else if (verdict instanceof Verdict.Undecided open) {
             reasons.add(open.where() + ": undecided: " + open.limit());
         }

@@ -3,6 +3,7 @@ package dev.checkedraft.explain;
 import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
 import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ final class StepWalk {
     private static final int ACTION_LEVEL = 2;
     private static final int SHORT_SEQUENCE = 3;
 
+    private final TraceSpec modules;
     private final ReplayTool tool;
     private final TriedStep attempt;
     private final TLCState before;
@@ -72,6 +74,7 @@ final class StepWalk {
     private final @Nullable FalseGuard falseGuard;
 
     StepWalk(SpecEvaluator spec, TriedStep attempt, TraceAction event) {
+        modules = spec.modules();
         this.attempt = attempt;
         tool = spec.tool();
         before = attempt.before();
@@ -124,7 +127,7 @@ final class StepWalk {
         Location at = definition.getBody() instanceof SubstInNode instance
                 ? instance.getBody().getLocation()
                 : definition.getLocation();
-        List<String> lines = SpecEvaluator.source(at.source());
+        List<String> lines = modules.source(at.source());
         // Of an action in an instantiated module, only the body's location is known, so search for its name above.
         String name = definition.getName().toString();
         String start = name.substring(name.indexOf('!') + 1) + "(";
@@ -216,7 +219,7 @@ final class StepWalk {
     }
 
     private void addEvaluated(SemanticNode node) {
-        evaluated.append(SpecEvaluator.text(node.getLocation())).append('\n');
+        evaluated.append(modules.text(node.getLocation())).append('\n');
     }
 
     /** Records the lines of a branch that is not taken, except those shared with the one that is. */
@@ -275,7 +278,7 @@ final class StepWalk {
         }
         Location at = condition.getLocation();
         return new FalseGuard(
-                SpecEvaluator.text(at), at.source() + ".tla:" + at.beginLine() + ":" + at.beginColumn(), values);
+                modules.text(at), at.source() + ".tla:" + at.beginLine() + ":" + at.beginColumn(), values);
     }
 
     /** Collects the values of a condition's operands, below all logical and arithmetic operators. */
@@ -295,7 +298,7 @@ final class StepWalk {
         if (isLeaf && !isArithmetic(application)) {
             Value value = eval(application, context);
             if (value != null && isShort(value)) {
-                values.put(SpecEvaluator.text(application.getLocation()), shown(value));
+                values.put(modules.text(application.getLocation()), shown(value));
             }
             return;
         }
@@ -315,8 +318,7 @@ final class StepWalk {
             if (value != null && isShort(value)) {
                 String name = definition.getName().toString();
                 definitions.put(name, shown(value));
-                definitionTexts.put(
-                        name, SpecEvaluator.text(definition.getBody().getLocation()));
+                definitionTexts.put(name, modules.text(definition.getBody().getLocation()));
             }
         }
     }

@@ -147,6 +147,6 @@ final class EvidenceCount {
         for (int k = 0; k < taken.length; k++) {
             counts.put(branches.get(k), taken[k]);
         }
-        return new Evidence(events, safe, actions, checked, counts, choices, shares);
+        return new Evidence(events, safe, actions, checked, counts, choices, shares, Map.of());
     }
 }

@@ -1,5 +1,7 @@
 package dev.checkedraft.replay;
 
+import dev.checkedraft.replay.tlc.TraceSpec;
+
 /**
  * Limits on the resources of a validation. If one is exceeded, the verdict is {@link Verdict.Undecided}, never a wrong
  * one.
@@ -9,8 +11,9 @@ package dev.checkedraft.replay;
  * @param bytes the maximum estimated memory. Logs and spec states may take three quarters of it. Messages get the rest;
  *     if it is too small for all, fewer are stored
  * @param strict whether only Raft.tla is allowed. Otherwise AnyRaft.tla may explain an event that Raft.tla does not
+ * @param spec the text to validate against
  */
-public record ValidatorOptions(int frontier, int messages, long bytes, boolean strict) {
+public record ValidatorOptions(int frontier, int messages, long bytes, boolean strict, TraceSpec spec) {
     /** 10,000 states, 1,000,000 messages and half of the heap. */
     public static final ValidatorOptions DEFAULT = new ValidatorOptions(10_000, 1_000_000);
 
@@ -21,6 +24,11 @@ public record ValidatorOptions(int frontier, int messages, long bytes, boolean s
         }
     }
 
+    /** Limits for a validation against the built-in spec. */
+    public ValidatorOptions(int frontier, int messages, long bytes, boolean strict) {
+        this(frontier, messages, bytes, strict, TraceSpec.BUILT_IN);
+    }
+
     /** Limits for a validation against Raft.tla only. */
     public ValidatorOptions(int frontier, int messages, long bytes) {
         this(frontier, messages, bytes, true);
@@ -28,12 +36,12 @@ public record ValidatorOptions(int frontier, int messages, long bytes, boolean s
 
     /** The same limits, with AnyRaft.tla for events that Raft.tla does not explain. */
     public ValidatorOptions anyRaft() {
-        return new ValidatorOptions(frontier, messages, bytes, false);
+        return new ValidatorOptions(frontier, messages, bytes, false, spec);
     }
 
     /** The same limits, with Raft.tla only. */
     public ValidatorOptions raftOnly() {
-        return new ValidatorOptions(frontier, messages, bytes, true);
+        return new ValidatorOptions(frontier, messages, bytes, true, spec);
     }
 
     /** Limits with half of the heap. */
@@ -43,6 +51,11 @@ public record ValidatorOptions(int frontier, int messages, long bytes, boolean s
 
     /** The limits for each of several traces that are validated at the same time. */
     public ValidatorOptions sharedBy(int traces) {
-        return new ValidatorOptions(frontier, messages, Math.max(1, bytes / traces), strict);
+        return new ValidatorOptions(frontier, messages, Math.max(1, bytes / traces), strict, spec);
+    }
+
+    /** The same limits for another spec. */
+    public ValidatorOptions withSpec(TraceSpec other) {
+        return new ValidatorOptions(frontier, messages, bytes, strict, other);
     }
 }

@@ -108,6 +108,9 @@ public final class TraceValidator {
         unknownValues = new UnknownValues(header);
         this.likely = likely;
         this.lacksServers = lacksServers;
+        if (!header.initial().isEmpty()) {
+            spec.modules().require("message-rules");
+        }
         rules = header.initial().isEmpty() ? null : new TraceRules(header, name, false, lacksServers);
         edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
         replay = new Replay(header, options, spec, edited, likely);
@@ -127,7 +130,7 @@ public final class TraceValidator {
      * @param name the trace's name in verdicts, such as its file
      */
     public static TraceValidator open(TraceHeader header, ValidatorOptions options, String name) {
-        return open(header, options, name, SpecEvaluator.of(header));
+        return open(header, options, name, SpecEvaluator.of(header, options.spec()));
     }
 
     /** Opens a validator against a spec other than {@code spec/Raft.tla}. */
@@ -148,7 +151,13 @@ public final class TraceValidator {
     public static TraceValidator open(TraceReader reader, ValidatorOptions options) {
         TraceHeader header = reader.header();
         return new TraceValidator(
-                header, options, reader.name(), SpecEvaluator.of(header), Replay.LIKELY, reader.lacksServers(), true);
+                header,
+                options,
+                reader.name(),
+                SpecEvaluator.of(header, options.spec()),
+                Replay.LIKELY,
+                reader.lacksServers(),
+                true);
     }
 
     /** Opens a validator that only replays the steps, for a caller that checks the rules itself. */

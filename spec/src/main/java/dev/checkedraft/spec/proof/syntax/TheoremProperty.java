@@ -1,10 +1,16 @@
 package dev.checkedraft.spec.proof.syntax;
 
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ExprNode;
+import tla2sany.semantic.InstanceNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
@@ -18,7 +24,7 @@ import tla2sany.semantic.TheoremNode;
  * A property that a module's THEOREM claims for all behaviors. A conjunct such as {@code Init /\ [][Next]_v} gives
  * several properties with one name.
  *
- * @param module the module with the theorem
+ * @param module the module whose {@link #statements} have the theorem
  * @param conjunct the theorem's conjunct that contains the property
  * @param formula what to evaluate: P for {@code []P}
  * @param instances the substitutions around {@code formula}, outermost first
@@ -29,6 +35,10 @@ public record TheoremProperty(
     /** The hypotheses that stand for all behaviors of a spec. */
     private static final Set<String> SPECS = Set.of("Spec", "HistorySpec", "MembersSpec", "Members!Spec");
 
+    /** The shipped modules whose theorems are checked separately from those of the modules that extend them. */
+    private static final Pattern OWNERS = Pattern.compile(
+            "Raft|RaftMembership|(Raft|RaftMembership|AnyRaft|Cluster)Properties|AnyRaftMessages|Cluster(Facts|Premises)|(Raft|AnyRaft|Cluster|Reads|GuardedReads|Positions|Rejoin|SendingEarly)\\w*Induction");
+
     /** Where the formula must hold. */
     public enum Kind {
         INITIAL_STATE,
@@ -38,23 +48,83 @@ public record TheoremProperty(
         UNSUPPORTED
     }
 
-    /** The properties of a module's own theorems, in order. A theorem without temporal operators has none. */
+    /** Whether a module's theorems are left out of the {@link #statements} of those that extend it. */
+    public static boolean ownsTheorems(ModuleNode module) {
+        return OWNERS.matcher(module.getName().toString()).matches();
+    }
+
+    /** The theorems of a module, and of the user's modules that it extends. Every command finds theorems here. */
+    public static List<LevelNode> statements(ModuleNode module) {
+        return own(module, each -> Stream.of(each.getTheorems()).map(TheoremNode::getTheorem));
+    }
+
+    private static <T extends SemanticNode> List<T> own(ModuleNode module, Function<ModuleNode, Stream<T>> nodes) {
+        Set<T> found = new LinkedHashSet<>(nodes.apply(module).toList());
+        for (Object extended : module.getExtendedModuleSet()) {
+            if (extended instanceof ModuleNode other && ownsTheorems(other)) {
+                nodes.apply(other).forEach(found::remove);
+            }
+        }
+        return List.copyOf(found);
+    }
+
+    /** The statements that have no properties, because they are about constants or about any step at all. */
+    public static List<LevelNode> others(ModuleNode module) {
+        return statements(module).stream()
+                .filter(statement -> !isTemporal(statement) && !isAboutStates(statement))
+                .toList();
+    }
+
+    private static boolean isAboutStates(LevelNode statement) {
+        return statement instanceof ExprNode && level(statement) == LevelConstants.VariableLevel;
+    }
+
+    /** The properties of a module's {@link #statements}, in order. */
     public static List<TheoremProperty> of(ModuleNode module) {
         String name = module.getName().toString();
         List<TheoremProperty> properties = new ArrayList<>();
-        for (TheoremNode theorem : module.getTheorems()) {
-            LevelNode statement = theorem.getTheorem();
-            if (!theorem.getLocation().source().equals(name) || !isTemporal(statement)) {
-                continue;
-            }
-            if (Nodes.operator(statement).equals("=>")
-                    && SPECS.contains(Nodes.operator(Nodes.arguments(statement)[0]))) {
+        for (LevelNode statement : statements(module)) {
+            if (isAboutStates(statement)) {
+                properties.add(new TheoremProperty(name, statement, Kind.EVERY_STATE, statement, List.of()));
+            } else if (isAboutRuns(statement, module)) {
                 Nodes.conjuncts(Nodes.arguments(statement)[1]).forEach(one -> addConjunct(name, one, properties));
-            } else {
+            } else if (isTemporal(statement)) {
                 properties.add(new TheoremProperty(name, statement, Kind.UNSUPPORTED, statement, List.of()));
             }
         }
+        for (InstanceNode instance : own(
+                module,
+                each -> Stream.of(each.getTopLevel())
+                        .filter(InstanceNode.class::isInstance)
+                        .map(InstanceNode.class::cast))) {
+            // Such a theorem may be about other constants or variables.
+            if (!ownsTheorems(instance.getModule())
+                    && Stream.of(instance.getModule().getVariableDecls())
+                            .anyMatch(one -> one.getLocation().source().equals("Raft"))) {
+                statements(instance.getModule()).stream()
+                        .filter(TheoremProperty::isTemporal)
+                        .forEach(one ->
+                                properties.add(new TheoremProperty(name, one, Kind.UNSUPPORTED, one, List.of())));
+            }
+        }
         return properties;
+    }
+
+    /** Whether a theorem's hypothesis describes the runs that are checked for this module, and all variables of its conclusion. */
+    private static boolean isAboutRuns(LevelNode statement, ModuleNode module) {
+        if (!Nodes.operator(statement).equals("=>")) {
+            return false;
+        }
+        SemanticNode hypothesis = Nodes.arguments(statement)[0];
+        Set<String> free = new HashSet<>(UsedVariables.of(Nodes.arguments(statement)[1]));
+        free.retainAll(Stream.of(module.getVariableDecls())
+                .map(variable -> variable.getName().toString())
+                .toList());
+        free.removeAll(UsedVariables.of(hypothesis));
+        return SPECS.contains(Nodes.operator(hypothesis))
+                && Nodes.operator(hypothesis).startsWith("Members")
+                        == module.getName().equals("RaftMembershipProperties")
+                && free.isEmpty();
     }
 
     private static void addConjunct(String module, SemanticNode conjunct, List<TheoremProperty> properties) {

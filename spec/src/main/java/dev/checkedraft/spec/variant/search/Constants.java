@@ -3,7 +3,9 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.evaluation.TlcConversion;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,13 +13,19 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -42,6 +50,12 @@ final class Constants {
         final Map<String, TlaValue> shown = new TreeMap<>();
         private final Map<SymbolNode, Value> values = new LinkedHashMap<>();
         final List<Value> servers = new ArrayList<>();
+
+        Stream<Value> constants() {
+            return values.entrySet().stream()
+                    .filter(one -> one.getKey() instanceof OpDeclNode)
+                    .map(Map.Entry::getValue);
+        }
     }
 
     /** The settings by their number of servers. */
@@ -56,6 +70,9 @@ final class Constants {
     private final List<OpDeclNode> order = new ArrayList<>();
 
     private final Map<OpDeclNode, SemanticNode> ranges = new HashMap<>();
+    /** The size of Value, unless an assumption gives it. */
+    private int clientValues;
+
     private String rejection = "";
 
     private Constants(LoadedSpec spec, Random random) {
@@ -66,13 +83,20 @@ final class Constants {
                 .toList();
     }
 
-    static Constants choose(LoadedSpec spec, Random random) {
+    /** Reads the assumptions, without choosing any values. */
+    static Constants of(LoadedSpec spec, Random random) {
         Constants constants = new Constants(spec, random);
         Stream.of(spec.tool.getAssumptions()).forEach(constants::addAssumption);
         if (spec.hasMembership()) {
             Stream.of(spec.protocol.getAssumptions()).forEach(one -> constants.addAssumption(one.getAssume()));
         }
         constants.findRanges();
+        return constants;
+    }
+
+    static Constants choose(LoadedSpec spec, Random random, int clientValues) {
+        Constants constants = of(spec, random);
+        constants.clientValues = clientValues;
         for (boolean guesses : List.of(false, true)) {
             for (int size = 1; size <= (constants.settings.isEmpty() ? MOST_SERVERS : USUAL_SERVERS); size++) {
                 constants.addSettings(size, guesses);
@@ -130,7 +154,7 @@ final class Constants {
         int wanted = spec.hasMembership() ? MEMBERSHIP_SETTINGS_PER_SIZE : SETTINGS_PER_SIZE;
         Set<Map<String, TlaValue>> tried = new HashSet<>();
         for (int k = 0; k < (ranges.isEmpty() && !guesses ? 1 : ATTEMPTS) && tried.size() < wanted; k++) {
-            Setting setting = draw(size, guesses);
+            Setting setting = assign(constant -> draw(constant, size, guesses), assumptions);
             if (setting != null && tried.add(setting.shown)) {
                 List<Setting> known = settings.computeIfAbsent(setting.servers.size(), first -> new ArrayList<>());
                 if (known.size() < wanted) {
@@ -142,11 +166,55 @@ final class Constants {
     }
 
     /**
-     * Random values; null if they violate an assumption.
+     * Makes TLC use the constants of a trace. Value may be left open, so nothing that depends on it is evaluated.
      *
-     * @param guesses whether to try large numbers, and values for constants without a range
+     * @param given returns the value for a constant's name and range, or null
+     * @throws NotEvaluated if a constant with a range has no value, or an assumption is false
      */
-    private @Nullable Setting draw(int size, boolean guesses) {
+    Setting fix(BiFunction<String, @Nullable Value, @Nullable Value> given) {
+        Predicate<SemanticNode> isClosed = node -> !UsedVariables.of(node).contains("Value");
+        Setting setting = assign(
+                constant -> fix(constant, given),
+                assumptions.stream().filter(isClosed).toList());
+        if (setting == null) {
+            throw new NotEvaluated(
+                    "the ASSUME at " + rejection + " does not hold for the header's \"servers\" and \"constants\"");
+        }
+        definitions.stream().filter(isClosed).forEach(definition -> precompute(definition, setting));
+        use(setting);
+        return setting;
+    }
+
+    private Value fix(OpDeclNode constant, BiFunction<String, @Nullable Value, @Nullable Value> given) {
+        String name = constant.getName().toString();
+        SemanticNode assumption = ranges.get(constant);
+        if (assumption == null) {
+            return Objects.requireNonNullElse(given.apply(name, null), atom(name));
+        }
+        Value bound = spec.constant(Nodes.arguments(assumption)[1]);
+        Value range = switch (Nodes.operator(assumption)) {
+            case "=" -> Draws.setOf(List.of(bound));
+            case "\\in" -> bound;
+            default -> new SubsetValue(bound);
+        };
+        Value value = given.apply(name, range);
+        if (value == null && !(Enumerator.canList(range) && range.size() == 1)) {
+            throw new NotEvaluated(
+                    name + " has several possible values (" + Nodes.place(assumption) + "): add \"constants\":{\""
+                            + name + "\":...} to the trace's header, or ASSUME " + name + " = ... to the spec");
+        }
+        return value != null ? value : Draws.elements(range).get(0);
+    }
+
+    /** The names that may stand for model values. */
+    Set<String> symbols() {
+        return Stream.<SymbolNode>concat(order.stream(), definitions.stream().filter(one -> isOutsider(one.getBody())))
+                .map(symbol -> symbol.getName().toString())
+                .collect(Collectors.toSet());
+    }
+
+    /** Gives each constant its value; null if one has none, or they violate one of these assumptions. */
+    private @Nullable Setting assign(Function<OpDeclNode, @Nullable Value> values, List<SemanticNode> checked) {
         Setting setting = new Setting();
         for (OpDefNode definition : definitions) {
             if (isOutsider(definition.getBody())) {
@@ -157,7 +225,7 @@ final class Constants {
         try {
             for (OpDeclNode constant : order) {
                 rejection = Nodes.place(ranges.getOrDefault(constant, constant));
-                Value value = draw(constant, size, guesses);
+                Value value = values.apply(constant);
                 if (value == null) {
                     return null;
                 }
@@ -170,19 +238,22 @@ final class Constants {
                 setting.shown.put(constant.getName().toString(), TlcConversion.from(value));
             }
             spec.find("Server").ifPresent(defined -> setting.servers.addAll(Draws.elements(spec.constant(defined))));
-            for (SemanticNode assumption : assumptions) {
+            for (SemanticNode assumption : checked) {
                 rejection = Nodes.place(assumption);
                 if (!LoadedSpec.isTrue(spec.constant(assumption))) {
                     return null;
                 }
             }
             return setting;
+        } catch (NotEvaluated e) {
+            throw e;
         } catch (RuntimeException e) {
             rejection += " (" + LoadedSpec.reason(e) + ")";
             return null;
         }
     }
 
+    /** @param guesses whether to try large numbers, and values for constants without a range */
     private @Nullable Value draw(OpDeclNode constant, int size, boolean guesses) {
         if (spec.hasMembership() && constant.getName().equals("Initial")) {
             return Draws.setOf(List.of(atoms("s", Math.max(1, size - random.nextInt(3)))));
@@ -204,7 +275,7 @@ final class Constants {
         }
         String name = constant.getName().toString();
         if (name.equals("Server") || name.equals("Value")) {
-            return name.equals("Server") ? atoms("s", size) : atoms("v", 2);
+            return name.equals("Server") ? atoms("s", size) : atoms("v", clientValues);
         } else if (!guesses || !isConstrained(name)) {
             return atom(name);
         }
@@ -237,6 +308,10 @@ final class Constants {
     }
 
     private void precompute(OpDefNode definition, Setting setting) {
+        // All instances of a module share its nodes, but may substitute other constants.
+        if (isInstantiated(definition) && !UsedVariables.of(definition).isEmpty()) {
+            return;
+        }
         try {
             Value value = spec.constant(definition.getBody());
             value.deepNormalize();
@@ -246,7 +321,13 @@ final class Constants {
         }
     }
 
-    private static Value atom(String name) {
+    private boolean isInstantiated(OpDefNode definition) {
+        ModuleNode home = definition.getOriginallyDefinedInModuleNode();
+        return Stream.of(spec.tool.getSpecProcessor().getModuleTbl().getModuleNodes())
+                .anyMatch(module -> module.isInstantiated() && (module.equals(home) || module.extendsModule(home)));
+    }
+
+    static Value atom(String name) {
         return TlcConversion.of(new TlaValue.Atom(name));
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
@@ -78,16 +79,20 @@ final class Draws {
         return values.toArray(Value[]::new);
     }
 
-    /** The elements of a set. An infinite set of numbers is cut off after the first few natural numbers. */
+    /** The elements of a set. An infinite set of numbers is cut off after the few that are closest to 0. */
     static List<Value> elements(Value set) {
         if (set instanceof SetEnumValue || isFinite(set)) {
             return Arrays.asList(((SetEnumValue) set.toSetEnum()).elems.toArray());
         }
-        return IntStream.rangeClosed(0, 1000)
-                .<Value>mapToObj(IntValue::gen)
-                .filter(set::member)
-                .limit(SMALL_NUMBERS)
+        return Stream.concat(
+                        members(set, IntStream.rangeClosed(0, 1000)).limit(SMALL_NUMBERS),
+                        members(set, IntStream.rangeClosed(1, 1000).map(n -> -n))
+                                .limit(SMALL_NUMBERS / 2))
                 .toList();
+    }
+
+    private static Stream<Value> members(Value set, IntStream numbers) {
+        return numbers.<Value>mapToObj(IntValue::gen).filter(set::member);
     }
 
     private static boolean isFinite(Value set) {

@@ -7,6 +7,7 @@ import dev.checkedraft.spec.variant.ShippedNames;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
@@ -45,6 +46,17 @@ final class Property {
         isSampled = isOfProof && isListed;
         isLemma = isOfProof || ShippedNames.LEMMAS.contains(name);
         reads = spec.reads(formula);
+    }
+
+    /** Its conjuncts, as properties with the same name. */
+    List<Property> conjuncts() {
+        return Nodes.conjuncts(formula).stream()
+                .map(part -> new Property(spec, name, part, isAlways, isSampled))
+                .toList();
+    }
+
+    boolean readsHistory() {
+        return reads.stream().anyMatch(k -> !spec.ownVariables.contains(spec.variables.get(k)));
     }
 
     /** Whether it holds at the end of a run, given that it held before. Throws if it has no value. */
@@ -105,7 +117,8 @@ final class Property {
                     .stream()
                     .allMatch(inner -> holds(Nodes.arguments(node)[0], inner, always, run));
         }
-        throw new IllegalStateException(Nodes.place(node) + ": the walks check only Spec => []P and Spec => [][A]_v");
+        throw new IllegalStateException(Nodes.place(node)
+                + ": only Spec => []P and Spec => [][A]_v are checked, with HistorySpec for a property of the history");
     }
 
     static boolean isConstant(SemanticNode node) {
@@ -114,9 +127,13 @@ final class Property {
 
     /** Says which part is false at the end of a run, if the formula is simple enough. */
     List<String> explain(Run run) {
-        FailingPart part = new TlcFormulas(
-                        spec.tool, spec.sources, isAboutSteps() ? run.before() : run.state, run.state)
-                .detailedFailure(formula);
+        FailingPart part = failingPart(run);
         return part != null && part.isFalse() ? part.lines() : List.of();
+    }
+
+    @Nullable
+    FailingPart failingPart(Run run) {
+        return new TlcFormulas(spec.tool, spec.sources, isAboutSteps() ? run.before() : run.state, run.state)
+                .detailedFailure(formula, Context.Empty);
     }
 }

@@ -42,7 +42,7 @@ import util.UniqueString;
  * Finds one random step of an action, or one initial state. It reads a formula from left to right as TLC does, but tries
  * disjuncts and witnesses in random order and stops at the first solution. TLC evaluates every expression.
  */
-final class Sampler {
+class Sampler {
     /** How many witnesses of one quantifier are tried, and how many alternatives in all. */
     private static final int WITNESSES = 6;
 
@@ -80,7 +80,7 @@ final class Sampler {
     private final boolean isInitial;
     private final TLCState current;
     private final TLCState next;
-    private final TLCState target;
+    final TLCState target;
     private int alternatives;
 
     /** The size of {@link #calls} when a witness was last drawn. */
@@ -106,7 +106,7 @@ final class Sampler {
     }
 
     /** Solves a formula and then the rest. On failure, it takes back what it has chosen and assigned. */
-    private boolean solve(SemanticNode node, Context context, BooleanSupplier rest) {
+    boolean solve(SemanticNode node, Context context, BooleanSupplier rest) {
         if (node instanceof LetInNode let) {
             return solve(let.getBody(), withDefinitions(let, context), rest);
         } else if (node instanceof SubstInNode instance) {
@@ -114,8 +114,8 @@ final class Sampler {
         } else if (node instanceof LabelNode label) {
             return solve(label.getBody(), context, rest);
         }
-        if (!(node instanceof OpApplNode formula) || !mayAssign(formula, context)) {
-            return holds(node, context) && rest.getAsBoolean();
+        if (!(node instanceof OpApplNode formula) || !isSearched(formula, context)) {
+            return guard(node, context) && rest.getAsBoolean();
         }
         SemanticNode[] args = formula.getArgs();
         return switch (Nodes.operator(node)) {
@@ -124,7 +124,7 @@ final class Sampler {
             case "$BoundedExists" -> exists(formula, 0, 0, context, rest);
             case "$BoundedForall" ->
                 each(args[0], instances(spec.tool.contexts(formula, context, current, next, control())), rest);
-            case "$IfThenElse" -> solve(args[holds(args[0], context) ? 1 : 2], context, rest);
+            case "$IfThenElse" -> takeArm(args[holds(args[0], context) ? 1 : 2], context, rest);
             case "$Case" -> takeArm(arm(formula, context), context, rest);
             case "=>" -> holds(args[0], context) ? solve(args[1], context, rest) : rest.getAsBoolean();
             case "=", "\\in", "\\subseteq" -> relate(formula, context, rest);
@@ -133,6 +133,11 @@ final class Sampler {
             case "$AngleAct" -> solve(args[0], context, () -> !isUnchanged(args[1], context) && rest.getAsBoolean());
             default -> call(formula, context, rest);
         };
+    }
+
+    /** Whether to look for a solution within a formula, instead of evaluating it as a condition. */
+    boolean isSearched(OpApplNode formula, Context context) {
+        return mayAssign(formula, context);
     }
 
     /** The level of a formula ignores its parameters, which may be primed variables or actions. */
@@ -185,15 +190,19 @@ final class Sampler {
             return solve(parts[fixed], context, rest);
         } else if (!mayAssign((LevelNode) parts[0], context) && assigned.size() >= spec.ownVariables.size()) {
             // A condition on a finished step, whose first disjunct may guard the others.
-            return holds(node, context) && rest.getAsBoolean();
+            return guard(node, context) && rest.getAsBoolean();
         }
         List<Value> order = new ArrayList<>(Draws.elements(new IntervalValue(0, parts.length - 1)));
-        Collections.shuffle(order, random);
+        shuffle(order);
         Value given = move.given(choices.size(), node);
         if (given != null) {
             Collections.swap(order, 0, order.indexOf(given));
         }
         return choose(node, order, k -> solve(parts[((IntValue) k).val], context, rest));
+    }
+
+    void shuffle(List<Value> disjuncts) {
+        Collections.shuffle(disjuncts, random);
     }
 
     private boolean exists(OpApplNode node, int group, int k, Context context, BooleanSupplier rest) {
@@ -216,7 +225,7 @@ final class Sampler {
     }
 
     /** The elements to try. Nested quantifiers get one each, or a disabled action would cost the product of their sets. */
-    private List<Value> witnesses(SemanticNode site, Value set) {
+    List<Value> witnesses(SemanticNode site, Value set) {
         Value given = move.given(choices.size(), site);
         if (given != null) {
             // A replayed index may be beyond the end of a log that is now shorter.
@@ -259,14 +268,19 @@ final class Sampler {
             }
             choices.remove(choices.size() - 1);
             lastDraw = draw;
-            if (++alternatives > ALTERNATIVES) {
+            if (givesUp(++alternatives, site)) {
                 break;
             }
         }
         return false;
     }
 
-    private boolean takeArm(SemanticNode arm, Context context, BooleanSupplier rest) {
+    /** Whether to stop after this many failed alternatives, the last of them at {@code site}. */
+    boolean givesUp(int alternatives, SemanticNode site) {
+        return alternatives > ALTERNATIVES;
+    }
+
+    boolean takeArm(SemanticNode arm, Context context, BooleanSupplier rest) {
         arms.add(arm);
         boolean isSolved = solve(arm, context, rest);
         if (!isSolved) {
@@ -275,7 +289,7 @@ final class Sampler {
         return isSolved;
     }
 
-    private SemanticNode arm(OpApplNode node, Context context) {
+    final SemanticNode arm(OpApplNode node, Context context) {
         for (SemanticNode arm : node.getArgs()) {
             SemanticNode guard = Nodes.arguments(arm)[0];
             if (Nodes.isOther(guard) || holds(guard, context)) {
@@ -286,13 +300,13 @@ final class Sampler {
         throw new IllegalStateException("no arm of this CASE applies");
     }
 
-    private boolean call(OpApplNode node, Context context, BooleanSupplier rest) {
+    boolean call(OpApplNode node, Context context, BooleanSupplier rest) {
         Object meaning = spec.tool.lookup(node.getOperator(), context, false);
         if (meaning instanceof LazyValue argument) {
             return solve(argument.expr, argument.con, rest);
         }
         if (!(meaning instanceof OpDefNode definition) || Nodes.isBuiltIn(definition)) {
-            return holds(node, context) && rest.getAsBoolean();
+            return guard(node, context) && rest.getAsBoolean();
         }
         Call call = new Call(node, context, assigned.size());
         calls.add(call);
@@ -312,11 +326,11 @@ final class Sampler {
     }
 
     /** Solves {@code x' = e}, {@code x' \in S} or {@code x' \subseteq S}, which is a condition once x' has a value. */
-    private boolean relate(OpApplNode node, Context context, BooleanSupplier rest) {
+    boolean relate(OpApplNode node, Context context, BooleanSupplier rest) {
         SemanticNode left = node.getArgs()[0];
         SymbolNode symbol = isInitial ? variable(left, context) : spec.tool.getPrimedVar(left, context, false);
         if (!(symbol instanceof OpDeclNode variable) || target.containsKey(variable.getName())) {
-            return holds(node, context) && rest.getAsBoolean();
+            return guard(node, context) && rest.getAsBoolean();
         }
         Value right = value(node.getArgs()[1], context);
         if (Nodes.operator(node).equals("=")) {
@@ -383,11 +397,16 @@ final class Sampler {
         return false;
     }
 
+    /** Evaluates a condition without which the current alternative fails. */
+    boolean guard(SemanticNode node, Context context) {
+        return holds(node, context);
+    }
+
     private boolean holds(SemanticNode node, Context context) {
         return LoadedSpec.isTrue(value(node, context));
     }
 
-    private Value value(SemanticNode node, Context context) {
+    final Value value(SemanticNode node, Context context) {
         evaluated = node;
         return spec.tool.eval(node, context, current, next, control(), CostModel.DO_NOT_RECORD);
     }

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -44,7 +45,7 @@ final class Stepper {
 
     private final LoadedSpec spec;
     private final Random random;
-    private final Behaviors history;
+    final Behaviors history;
     private final List<Property> constraints;
 
     /** @param unchecked receives the behaviors of Spec and HistorySpec that the runs may leave out */
@@ -98,7 +99,7 @@ final class Stepper {
     @Nullable
     Run start(Constants.Setting setting) {
         for (int k = 0; k < ATTEMPTS; k++) {
-            Run run = extend(null, setting, Move.ANY);
+            Run run = extend(null, setting, Move.ANY, false);
             if (run != null) {
                 String error = run.error != null ? run.error : run.historyError;
                 if (error != null) {
@@ -121,15 +122,26 @@ final class Stepper {
     /** The run with one more step; null if none is found that changes a variable. */
     @Nullable
     Run step(Run from, Move move) {
-        return extend(from, from.setting, move);
+        return extend(from, from.setting, move, false);
     }
 
-    private @Nullable Run extend(@Nullable Run from, Constants.Setting setting, Move move) {
+    /** The run with a step that is known to be possible, even if it changes nothing. */
+    Run repeat(@Nullable Run from, Constants.Setting setting, List<Sampler.Choice> choices) {
+        Run run = extend(from, setting, new Move(Disjunct.WHOLE, null, List.of(), choices), true);
+        if (run == null) {
+            throw new IllegalStateException("a step cannot be repeated");
+        }
+        return run;
+    }
+
+    private @Nullable Run extend(@Nullable Run from, Constants.Setting setting, Move move, boolean mayStutter) {
         TLCState state = TLCState.Empty.createEmpty();
         Sampler sampler = new Sampler(spec, random, move, from == null ? null : from.state, state);
         Run run = new Run(from, setting, state, move.disjunct(), sampler);
         try {
-            if (!sampler.solve(from == null ? raft.init() : raft.next(), () -> accepts(run))) {
+            if (!sampler.solve(
+                    from == null ? raft.init() : raft.next(),
+                    () -> accepts(run) && (mayStutter || run.length == 0 || !run.changed.isEmpty()))) {
                 return null;
             }
         } catch (RuntimeException | StackOverflowError e) {
@@ -142,17 +154,71 @@ final class Stepper {
 
     private boolean accepts(Run run) {
         requireAssigned(run.state, spec.ownVariables, run.step);
-        for (Property constraint : constraints) {
-            run.step.evaluated = constraint.formula;
-            if (!constraint.holds(run)) {
-                return false;
-            }
+        if (violatedConstraint(run) != null) {
+            return false;
         }
+        noteTaken(run);
+        noteChanges(run, run.step.assigned);
+        return true;
+    }
+
+    void noteTaken(Run run) {
         run.step.calls.forEach(call -> takenActions.add(LoadedSpec.nameOf(call.node)));
         takenArms.addAll(run.step.arms);
         takenDisjuncts.put(run.disjunct, run.step.choices.size());
-        noteChanges(run, run.step.assigned);
-        return run.length == 0 || !run.changed.isEmpty();
+    }
+
+    /** A further conjunct of Spec that excludes the last step; null if there is none. */
+    @Nullable
+    Property violatedConstraint(Run run) {
+        for (Property constraint : constraints) {
+            run.step.evaluated = constraint.formula;
+            if (!constraint.holds(run)) {
+                return constraint;
+            }
+        }
+        return null;
+    }
+
+    /** The current solution as a run of one step, or as an initial state if {@code before} is null. It has no history yet. */
+    Run lastStep(@Nullable TLCState before, Constants.Setting setting, Enumerator solution) {
+        Run parent = before == null ? null : new Run(null, setting, before, Disjunct.WHOLE, solution);
+        return new Run(parent, setting, solution.target.copy(), Disjunct.WHOLE, solution);
+    }
+
+    /** Completes a {@link #lastStep} with its history, which must be the only one that it can have, and notes its changes. */
+    void recordOnlyHistory(Run run) {
+        Enumerator histories = new Enumerator(spec, run.length == 0 ? null : run.before(), run.state.copy());
+        List<TLCState> found = new ArrayList<>();
+        try {
+            histories.forEach(
+                    run.length == 0 ? history.init() : history.next(),
+                    spec.variables,
+                    () -> found.add(histories.target.copy()));
+            if (found.isEmpty() || !found.stream().skip(1).allMatch(found.get(0)::equals)) {
+                throw new NotEvaluated(
+                        "HistoryInit and HistoryNext must determine the history variables in every step");
+            }
+        } catch (NotEvaluated e) {
+            if (run.length == 0) {
+                throw e;
+            }
+            run.historyError = e.reason();
+        }
+        for (int k = 0; k < spec.variables.size(); k++) {
+            UniqueString variable = spec.variables.get(k);
+            if (!run.state.containsKey(variable)) {
+                run.state.bind(variable, (found.isEmpty() ? run.before() : found.get(0)).lookup(variable));
+            }
+            run.changed.set(k, !Values.same(Values.of(run.before(), variable), Values.of(run.state, variable)));
+        }
+    }
+
+    static void requireMessageSet(TLCState initial, LoadedSpec spec) {
+        if (!spec.ownVariables.contains(MessageUses.MESSAGES)
+                || !(initial.lookup(MessageUses.MESSAGES) instanceof SetEnumValue)) {
+            throw new NotEvaluated("Raft.tla: expected a variable `messages` that holds a set of records");
+        }
     }
 
     private void recordHistory(Run run) {
@@ -171,7 +237,7 @@ final class Stepper {
         }
     }
 
-    private static void requireAssigned(TLCState state, List<UniqueString> variables, Sampler sampler) {
+    static void requireAssigned(TLCState state, List<UniqueString> variables, Sampler sampler) {
         for (UniqueString variable : variables) {
             if (!state.containsKey(variable)) {
                 RunText.actions(sampler).forEach(call -> sampler.evaluated = call.node.getOperator());
@@ -181,7 +247,7 @@ final class Stepper {
         }
     }
 
-    private static String describe(Throwable error, Sampler sampler) {
+    static String describe(Throwable error, Sampler sampler) {
         SemanticNode at = sampler.evaluated;
         String reason = LoadedSpec.reason(error);
         boolean hasPlace = reason.matches("\\w+\\.tla:\\d.*");
@@ -196,7 +262,7 @@ final class Stepper {
             if (old == now) {
                 continue;
             }
-            if (networks.contains(variable) ? noteSent(old, now, run.sent) : differ(old, now)) {
+            if (networks.contains(variable) ? noteSent(old, now, run.sent) : !Values.same(old, now)) {
                 run.changed.set(spec.variables.indexOf(variable));
                 run.changesServers |= !networks.contains(variable);
             }
@@ -218,21 +284,13 @@ final class Stepper {
                 sent.add(Envelope.of(fields));
             }
         }
-        return (now instanceof SetEnumValue && same == before.size()) ? after.size() > same : differ(old, now);
+        return (now instanceof SetEnumValue && same == before.size()) ? after.size() > same : !Values.same(old, now);
     }
 
     private static List<Value> contents(Value network) {
         return network instanceof SetEnumValue
                 ? Draws.elements(network)
                 : network instanceof FcnRcdValue bag ? List.of(bag.getDomainAsValues()) : List.of();
-    }
-
-    private static boolean differ(Value old, Value now) {
-        try {
-            return !old.equals(now);
-        } catch (RuntimeException incomparable) {
-            return true;
-        }
     }
 
     /** Has TLC alone evaluate each step of a run, so that no verdict rests on {@link Sampler}. */

@@ -21,7 +21,6 @@ import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.TheoremNode;
 import util.UniqueString;
 
 /** The properties that the theorems state, with those of the paper and of the model even if no theorem does. */
@@ -52,10 +51,13 @@ final class Theorems {
         }
         List<ModuleNode> modules = Stream.of(
                         spec.tool.getSpecProcessor().getModuleTbl().getModuleNodes())
-                .filter(all::isAboutSpec)
+                .filter(module -> TheoremProperty.ownsTheorems(module) && all.isAboutSpec(module))
                 .toList();
         modules.stream().filter(module -> !LoadedSpec.isOfProof(module)).forEach(all::addTheorems);
         text.listed().forEach(all::addListed);
+        text.overrides()
+                .forEach(override ->
+                        all.unchecked.put(override, "the search takes Raft.tla as written: make the change there"));
         // These come last, so that the slow lemmas that a model lists are still only sampled.
         modules.stream().filter(LoadedSpec::isOfProof).forEach(all::addTheorems);
         if (!spec.hasMembership() && !spec.hasProof() && text.proofHasTheorem()) {
@@ -65,14 +67,16 @@ final class Theorems {
         }
         all.properties.sort(Comparator.comparing((Property property) -> property.isLemma)
                 .thenComparing(property -> ShippedNames.COROLLARIES.contains(property.name)));
+        return all;
+    }
+
+    /** Lets {@code \A n \in Nat} range over a few small numbers, which is enough for short runs. */
+    void boundQuantifiers() {
         TlcBounds.replaceNat(
-                all.properties.stream()
-                        .map(property -> (ExprNode) property.formula)
-                        .toList(),
+                properties.stream().map(property -> (ExprNode) property.formula).toList(),
                 Stream.concat(Stream.of(spec.behaviors()), spec.find("HistorySpec").stream())
                         .toList(),
                 spec.require("Numbers_"));
-        return all;
     }
 
     private boolean isAboutSpec(ModuleNode module) {
@@ -110,7 +114,9 @@ final class Theorems {
                     && Nodes.operator(conjunct).equals("=>")
                     && Nodes.operator(Nodes.arguments(conjunct)[0]).equals("ProofSpec")) {
                 addConclusion(Nodes.arguments(conjunct)[1], false, false);
-            } else if (!spec.hasMembership() || !Nodes.uses(conjunct, List.of("HistorySpec"))) {
+            } else if (!spec.hasMembership()
+                    || !Nodes.operator(conjunct).equals("=>")
+                    || !Nodes.operator(Nodes.arguments(conjunct)[1]).equals("HistorySpec")) {
                 // That leaves out HistoryMissesNoRun, which is about Raft.tla.
                 addConclusion(
                         conjunct,
@@ -118,12 +124,7 @@ final class Theorems {
                         false);
             }
         }
-        for (TheoremNode theorem : module.getTheorems()) {
-            if (module.getName().equals(theorem.getLocation().source())
-                    && !TlcFormulas.isTemporal(theorem.getTheorem())) {
-                addConclusion(theorem.getTheorem(), true, false);
-            }
-        }
+        TheoremProperty.others(module).forEach(statement -> addConclusion(statement, true, false));
     }
 
     private void addConclusion(SemanticNode conclusion, boolean isAlways, boolean isListed) {

@@ -3,9 +3,11 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.evaluation.TlcEvaluator;
 import dev.checkedraft.spec.variant.PropertiesModule;
 import dev.checkedraft.spec.variant.VariantCheck;
+import dev.checkedraft.spec.variant.VariantReplay;
 import dev.checkedraft.spec.variant.VariantText;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.IntConsumer;
 import tlc2.tool.impl.FastTool;
 
@@ -20,8 +22,18 @@ public final class VariantSearch implements VariantCheck.Search {
     @Override
     public VariantVerdict run(
             PropertiesModule properties, VariantText text, long seed, int steps, IntConsumer progress) {
-        Walks walks = new Walks(new LoadedSpec(tool, properties), text, seed);
+        Walks walks = new Walks(new LoadedSpec(tool, properties), text, seed, 2);
         walks.search(steps, progress);
-        return new Report(walks).verdict();
+        return new Report(walks, "No violation found. Random walks can miss one.", walks.describe()).verdict();
+    }
+
+    @Override
+    public VariantVerdict bounded(PropertiesModule properties, VariantText text, Duration limit, IntConsumer progress) {
+        return new BoundedSearch(new Walks(new LoadedSpec(tool, properties), text, 1, 1), limit, progress).run();
+    }
+
+    @Override
+    public VariantReplay replay(PropertiesModule properties, VariantText text) {
+        return new NextReplay(new LoadedSpec(tool, properties), text);
     }
 }

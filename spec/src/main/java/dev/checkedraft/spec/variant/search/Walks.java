@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import util.UniqueString;
 
@@ -55,13 +57,14 @@ final class Walks {
     private final Map<Integer, Archive> archives = new HashMap<>();
     private final Random random;
 
-    Walks(LoadedSpec spec, VariantText text, long seed) {
+    Walks(LoadedSpec spec, VariantText text, long seed, int clientValues) {
         this.spec = spec;
         this.text = text;
         this.seed = seed;
         random = new Random(new SplittableRandom(seed).nextLong());
         theorems = Theorems.of(spec, text);
-        constants = Constants.choose(spec, random);
+        theorems.boundQuantifiers();
+        constants = Constants.choose(spec, random, clientValues);
         stepper = new Stepper(spec, random, theorems.unchecked);
         findings = new Findings(theorems);
     }
@@ -101,7 +104,7 @@ final class Walks {
         return cpuTime() - started < allowed(NANOS_PER_STEP * Math.max(limit, VariantCheck.STEPS));
     }
 
-    private static long cpuTime() {
+    static long cpuTime() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
@@ -146,5 +149,21 @@ final class Walks {
                 archive.addFailure(lemma, findings.onset(run, lemma));
             }
         }
+    }
+
+    /** Says what was searched. */
+    List<String> describe() {
+        List<String> lines = new ArrayList<>();
+        lines.add(String.format(
+                Locale.ROOT,
+                "Searched %,d random steps of %s.tla with seed %d, in runs of up to %d steps and %d committed entries",
+                steps,
+                spec.protocol.getName(),
+                seed,
+                longestRun,
+                mostCommitted));
+        lines.add("  servers: " + sizes.stream().distinct().map(String::valueOf).collect(Collectors.joining(", ")));
+        constants.describe().forEach(line -> lines.add("  " + line));
+        return lines;
     }
 }

@@ -93,7 +93,9 @@ public final class TraceFormulas {
         if (report.kind() == Kind.UNREADABLE) {
             return report;
         }
-        List<Result> results = check(files);
+        List<Result> results = report.evidence().ofNext().isEmpty()
+                ? check(files)
+                : List.of(notChecked("for a variant, state it in a THEOREM of RaftProperties.tla"));
         Result worst = results.stream()
                 .reduce((a, b) -> ExitCode.worse(a.exit, b.exit) == a.exit ? a : b)
                 .orElseThrow();

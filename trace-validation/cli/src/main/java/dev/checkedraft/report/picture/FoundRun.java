@@ -2,12 +2,16 @@ package dev.checkedraft.report.picture;
 
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.tlc.TraceSpec;
+import dev.checkedraft.replay.tlc.Unreplayable;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.TraceValidator;
+import dev.checkedraft.validate.VariantValidator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -90,6 +94,14 @@ public record FoundRun(String title, List<String> findings, AtomicFile.Content t
                 verdict = TraceValidator.validate(reader, isOurs ? options : options.anyRaft());
             }
             new Page(new Picture(file, verdict, title, this)).writeTo(out);
+        } catch (Unreplayable | TraceFormatException e) {
+            if (!VariantValidator.takesOver(TraceSpec.BUILT_IN, e)) {
+                throw e;
+            }
+            String page = "<!DOCTYPE html><html lang=\"en\"><meta charset=\"utf-8\"><title>" + Html.escape(title)
+                    + "</title><p>A variant's events cannot be drawn.</p><pre>"
+                    + Html.escape(String.join("\n", findings)) + "</pre></html>\n";
+            out.write(page.getBytes(StandardCharsets.UTF_8));
         } finally {
             Files.delete(file);
         }

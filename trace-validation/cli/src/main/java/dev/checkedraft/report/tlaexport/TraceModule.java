@@ -74,16 +74,19 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
      * @throws IOException if the trace cannot be read, or TLC cannot be run
      * @throws IllegalArgumentException if the trace is too long
      */
-    public static TlcVerdict validate(Path file) throws IOException, InterruptedException {
+    public static TlcVerdict validate(Path file, TraceSpec spec) throws IOException, InterruptedException {
         TraceModule trace = read(file, Integer.MAX_VALUE);
         Path folder = Cleanup.temporaryDirectory("by-the-book");
         try {
-            trace.writeTo(folder);
+            trace.writeTo(folder, spec);
             Model model = Model.of(NAME, NAME + ".cfg", List.of(), Model.Expectation.ok());
             CheckOptions options = CheckOptions.defaults().withWorkers(1).forBriefRun();
             CheckResult result = new ModelChecker(SpecFiles.in(folder), options).check(model);
-            if (result.outcome() instanceof CheckOutcome.Violation) {
-                return new TlcVerdict.Explained(trace.events.size());
+            if (result.outcome() instanceof CheckOutcome.Violation violation) {
+                return violation.candidates().equals(List.of("IsUnfinished"))
+                        ? new TlcVerdict.Explained(trace.events.size())
+                        : new TlcVerdict.NoVerdict(
+                                "TLC stopped before the end of the trace, at a violation of " + violation.property());
             }
             if (result.outcome() instanceof CheckOutcome.Ok) {
                 return trace.noStep(result.depth());
@@ -102,7 +105,10 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
 
     /** Writes everything that TLC needs to a directory: the module, its configuration and the modules it extends. */
     public void writeTo(Path folder) throws IOException {
-        TraceSpec spec = TraceSpec.BUILT_IN;
+        writeTo(folder, TraceSpec.BUILT_IN);
+    }
+
+    private void writeTo(Path folder, TraceSpec spec) throws IOException {
         spec.requireTraceState();
         // EventStep restates Next, which takes far longer to evaluate.
         String text = text(spec.substitutes().isValid("event-actions") ? "EventStep" : "EventStep /\\ IsStepOfNext");

@@ -8,14 +8,18 @@ import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Append;
+import dev.checkedraft.schedule.RebasedTrace;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.validate.TraceValidator;
+import dev.checkedraft.validate.VariantValidator;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +82,34 @@ public record CheckedRun(
     /** Replays the events of a simulation against the spec while it runs. */
     private static CheckedRun of(Setup setup, Function<TraceSink, RunOutcome> simulation) {
         TraceHeader header = setup.traceHeader(Map.of());
+        try {
+            return replayed(header, simulation);
+        } catch (NotEvaluated | UncheckedIOException e) {
+            if (!VariantValidator.takesOver(TraceSpec.BUILT_IN, e)) {
+                throw e;
+            } else if (!RebasedTrace.startsEmpty(setup) || header.version() != TraceHeader.VERSION) {
+                throw VariantValidator.unsupported("runs with membership changes, optional features or an initial log");
+            }
+            return ofVariant(header, simulation);
+        }
+    }
+
+    private static CheckedRun ofVariant(TraceHeader header, Function<TraceSink, RunOutcome> simulation) {
+        List<TraceEvent> trace = new ArrayList<>();
+        RunOutcome outcome = simulation.apply(trace::add);
+        Verdict verdict = new VariantValidator(ValidatorOptions.DEFAULT).validate("trace", header, trace);
+        if (verdict instanceof Verdict.Rejected rejected) {
+            // The first wrong event says more than a violation that follows from it.
+            String kind =
+                    rejected.isUnsafe() ? rejected.reason().property() : "not allowed by the spec: " + rejected.event();
+            return new CheckedRun(outcome, verdict, new Failure(kind, rejected.headline()));
+        } else if (verdict instanceof Verdict.Undecided open && outcome.failure() == null) {
+            throw new NotEvaluated(open.limit());
+        }
+        return new CheckedRun(outcome, verdict, failureOf(outcome, verdict));
+    }
+
+    private static CheckedRun replayed(TraceHeader header, Function<TraceSink, RunOutcome> simulation) {
         TraceValidator validator =
                 TraceValidator.ofSteps(header, ValidatorOptions.DEFAULT, "trace", SpecEvaluator.of(header));
         AtomicBoolean isDecided = new AtomicBoolean();

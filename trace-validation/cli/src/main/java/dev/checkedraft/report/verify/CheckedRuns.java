@@ -29,7 +29,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param failed the failed runs by seed
  * @param evidence the evidence from all traces
  * @param reached the milestones reached; null if there were no runs
- * @param missing the milestones not reached often enough. Not checked after a failure, because failed runs end early
+ * @param missing the milestones not reached often enough. Not checked after a failure, because failed runs end early, or for a variant
  * @param slowest the traced run that took the longest; null if there were none
  * @param seconds the total duration
  */
@@ -70,8 +70,12 @@ public record CheckedRuns(
         });
         double seconds = (System.nanoTime() - start) / 1e9;
         Milestones reached = all.reached;
-        List<String> missing =
-                reached == null || !all.failed.isEmpty() || hasSteps ? List.of() : part.missing(reached, runs);
+        List<String> missing = reached == null
+                        || !all.failed.isEmpty()
+                        || hasSteps
+                        || !all.evidence.ofNext().isEmpty()
+                ? List.of()
+                : part.missing(reached, runs);
         return new CheckedRuns(
                 part, seed, runs, unvalidated.get(), all.failed, all.evidence, reached, missing, all.slowest, seconds);
     }
@@ -112,6 +116,14 @@ public record CheckedRuns(
                 ? Optional.empty()
                 : Optional.of("Trace validation of " + Plurals.of(unvalidated, "runs")
                         + " with a very long log, which is too slow with an edited spec");
+    }
+
+    /** Names the actions of a variant's Next that no run took, and which are therefore untested; empty if there are none. */
+    public static Optional<String> neverTaken(Evidence evidence) {
+        return evidence.ofNext().isEmpty() || evidence.actionsNeverTaken().isEmpty()
+                ? Optional.empty()
+                : Optional.of("no run took " + String.join(", ", evidence.actionsNeverTaken())
+                        + ": trigger each action from an input of RaftNode");
     }
 
     /** Repeats a run, and writes its trace. */

@@ -12,6 +12,8 @@ import dev.checkedraft.replay.Corruptions;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.tlaexport.TlcVerdict.Explained;
 import dev.checkedraft.report.tlaexport.TlcVerdict.NoStep;
 import dev.checkedraft.trace.TraceAction;
@@ -42,7 +44,7 @@ class TlcOnlyValidationTest {
         List<TraceEvent> events = new ArrayList<>(TestRuns.events(7, 3, 80));
         events.add(new TraceEvent(TraceAction.START_READ, "n1", null, null, "r1", Map.of()));
         Path trace = write(TestRuns.header(3), events);
-        assertEquals(new Explained(81), TraceModule.validate(trace));
+        assertEquals(new Explained(81), validate(trace));
         assertEquals(new Explained(81), new Behavior(TraceModule.read(trace, 81)).verdict());
     }
 
@@ -53,7 +55,7 @@ class TlcOnlyValidationTest {
         for (int seed = 1; seed <= 3; seed++) {
             Corruptions.Corrupted corrupted = new Corruptions(seed).corrupt(TestRuns.events(seed, 2, 60));
             Path trace = write(TestRuns.header(2), corrupted.events());
-            TlcVerdict verdict = TraceModule.validate(trace);
+            TlcVerdict verdict = validate(trace);
             assertEquals(verdict, new Behavior(TraceModule.read(trace, 60)).verdict(), corrupted.what());
             if (engine(trace) instanceof Verdict.Diverged found) {
                 NoStep missing = assertInstanceOf(NoStep.class, verdict, corrupted.what());
@@ -69,7 +71,7 @@ class TlcOnlyValidationTest {
 
     @Test
     void explainsTraceWithoutEvents() throws Exception {
-        assertEquals(new Explained(0), TraceModule.validate(write(TestRuns.header(1), List.of())));
+        assertEquals(new Explained(0), validate(write(TestRuns.header(1), List.of())));
     }
 
     /** Values may be JSON or text in any language. Different values must stay different. */
@@ -85,19 +87,18 @@ class TlcOnlyValidationTest {
             events.add(new TraceEvent(Action.PROPOSE, "n1", null, null, entry.value(), Map.of("log", log)));
         }
         TraceHeader header = new TraceHeader(List.of("n1"), Set.of(), Map.of());
-        assertEquals(new Explained(5), TraceModule.validate(write(header, events)));
+        assertEquals(new Explained(5), validate(write(header, events)));
         LogChange other = new LogChange(3, List.of(new Entry(1, values.get(2))));
         events.set(2, new TraceEvent(Action.PROPOSE, "n1", null, null, values.get(1), Map.of("log", other)));
         assertEquals(
                 3,
-                assertInstanceOf(NoStep.class, TraceModule.validate(write(header, events)))
-                        .number());
+                assertInstanceOf(NoStep.class, validate(write(header, events))).number());
     }
 
     @Test
     void rejectsLongTrace() throws IOException {
         Path trace = write(TestRuns.header(1), TestRuns.events(1, 1, TraceModule.MAX_EVENTS + 1));
-        String problem = assertThrows(IllegalArgumentException.class, () -> TraceModule.validate(trace))
+        String problem = assertThrows(IllegalArgumentException.class, () -> validate(trace))
                 .getMessage();
         assertTrue(problem.contains("expected at most 2000 events"), problem);
     }
@@ -115,5 +116,21 @@ class TlcOnlyValidationTest {
             events.forEach(writer::accept);
         }
         return trace;
+    }
+
+    @Test
+    @Tag("long") // starts TLC
+    void onlyTheEndOfTheTraceCountsAsAccepted() throws Exception {
+        String raft = SpecEvaluator.raft()
+                .replace("FiniteSets", "FiniteSets, TLC")
+                .replace("IN /\\ role[i] # Leader", "IN /\\ Assert(FALSE, \"no\")");
+        Path trace = write(
+                TestRuns.header(1), List.of(new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of())));
+        assertInstanceOf(
+                TlcVerdict.NoVerdict.class, TraceModule.validate(trace, TraceSpec.BUILT_IN.with("Raft", raft)));
+    }
+
+    private static TlcVerdict validate(Path trace) throws IOException, InterruptedException {
+        return TraceModule.validate(trace, TraceSpec.BUILT_IN);
     }
 }

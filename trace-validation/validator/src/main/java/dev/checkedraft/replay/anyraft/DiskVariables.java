@@ -43,12 +43,12 @@ public final class DiskVariables {
         }
         Value node = values.node;
         return switch (action) {
-            case SEND_APPEND_ENTRIES, HANDLE_REQUEST_VOTE, CHANGE_VOTERS -> after;
             case RESTART -> Variables.flush(after, node, Variables.log(after, node));
             case HANDLE_APPEND_ENTRIES -> withAcknowledgedFlush(spec, node, after, sent);
             case START_ELECTION, HANDLE_REQUEST_VOTE_RESPONSE ->
                 spec.hasMajorities() ? withCommitFlush(spec, values, before, after, message) : null;
             case PROPOSE, HANDLE_APPEND_ENTRIES_RESPONSE -> withCommitFlush(spec, values, before, after, message);
+            default -> after;
         };
     }
 

@@ -77,7 +77,7 @@ public final class MessagesBefore {
                         || !succeeds
                         || !isUnchanged(fields, to);
             }
-            case HEARTBEAT -> votedForItself && hadCommitted(fields, from, Long.MAX_VALUE);
+            default -> votedForItself && hadCommitted(fields, from, Long.MAX_VALUE);
         };
         return isPossible ? cluster.pattern(known.kind, fields) : null;
     }

@@ -45,7 +45,7 @@ final class EditedSteps {
     static NotEvaluated failure(String definition, Throwable cause) {
         String error =
                 String.valueOf(cause.getMessage()).replaceAll("\\s+", " ").strip();
-        return new NotEvaluated(
+        return new Unreplayable(
                 definition + " cannot be evaluated in the edited spec ("
                         + error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)) + "): " + TraceSpec.ADVICE,
                 cause);

@@ -111,7 +111,7 @@ final class ParsedSpec {
         if (states.size() != 1
                 || !states.elementAt(0).allAssigned()
                 || Variables.messages(states.elementAt(0)).size() > 0) {
-            throw new NotEvaluated(
+            throw new Unreplayable(
                     "Init in Raft.tla has changed, but the validator needs exactly one initial state, without messages: "
                             + TraceSpec.ADVICE);
         }

@@ -3,6 +3,7 @@ package dev.checkedraft.replay.tlc;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.TabAlignment;
 import dev.checkedraft.spec.proof.syntax.TlaText;
+import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,20 @@ public final class SpecLoader {
             }
         }
         return changed;
+    }
+
+    /** The plain text of each module in a spec folder, by its file's name. */
+    public static Map<String, String> modulesIn(Path folder) throws IOException {
+        if (!Files.isRegularFile(folder.resolve("Raft.tla"))) {
+            throw new IOException(folder + ": expected a copy of the spec folder, but it has no Raft.tla");
+        }
+        Substitutes.requireNoHiddenEdit(SpecFiles.in(folder));
+        Map<String, String> modules = new HashMap<>();
+        for (Path file : SpecFiles.in(folder).modules()) {
+            String name = String.valueOf(file.getFileName());
+            modules.putIfAbsent(name, plain(TextInput.read(file, MOST_BYTES), name));
+        }
+        return modules;
     }
 
     /** The plain text of a built-in module, configuration or plan; null if there is none with this name. */

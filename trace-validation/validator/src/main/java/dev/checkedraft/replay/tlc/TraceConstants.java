@@ -1,5 +1,6 @@
 package dev.checkedraft.replay.tlc;
 
+import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import java.util.Collections;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class TraceConstants {
             }
         }
         for (ModuleNode module : tool.getSpecProcessor().getModuleTbl().getModuleNodes()) {
-            for (OpDefNode definition : module.getOpDefs()) {
+            for (OpDefNode definition : Nodes.definitions(module)) {
                 if (definition.getArity() == 0
                         && definition.getLevel() == LevelConstants.ConstantLevel
                         && !Collections.disjoint(UsedVariables.of(definition), SETS.keySet())) {

@@ -49,7 +49,7 @@ class CompiledSpecTest {
                         ? SpecEvaluator.fixed(servers, Quorums.majorities(size))
                         : new Membership(Voters.of(servers.subList(size / 2, size)), size == 3, Map.of()),
                 isFixed);
-        String text = text(new ParsedSpec(tool, isFixed, TraceSpec.BUILT_IN, SpecEvaluator::text), isFixed);
+        String text = text(new ParsedSpec(tool, isFixed, TraceSpec.BUILT_IN, TraceSpec.BUILT_IN::text), isFixed);
         Path file = FOLDER.resolve(CompiledSpec.file(isFixed));
         if (Boolean.getBoolean("raft.rewrite")) {
             Files.writeString(file, text);

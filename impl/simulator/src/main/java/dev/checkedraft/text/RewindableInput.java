@@ -1,0 +1,70 @@
+package dev.checkedraft.text;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** A stream that can be read a second time: a file by opening it again, and a pipe by keeping what was read, up to a limit. */
+public final class RewindableInput extends InputStream {
+    private final InputStream in;
+    private final int limit;
+    private @Nullable ByteArrayOutputStream kept = new ByteArrayOutputStream();
+
+    /** Opens a source at its start. */
+    public interface Opener {
+        InputStream open() throws IOException;
+    }
+
+    private @Nullable Opener opener;
+
+    public RewindableInput(Opener opener) throws IOException {
+        this(opener.open(), 0);
+        this.opener = opener;
+    }
+
+    /** @param limit the most bytes to keep */
+    public RewindableInput(InputStream in, int limit) {
+        this.in = in;
+        this.limit = limit;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] bytes, int from, int length) throws IOException {
+        int count = in.read(bytes, from, length);
+        ByteArrayOutputStream copy = kept;
+        if (copy != null && count > limit - copy.size()) {
+            kept = null;
+        } else if (copy != null && count > 0) {
+            copy.write(bytes, from, count);
+        }
+        return count;
+    }
+
+    @Override
+    public int available() throws IOException {
+        return in.available();
+    }
+
+    /** The whole stream from its start, in place of this one; null if more than the limit has been read. */
+    public @Nullable InputStream rewind() throws IOException {
+        if (opener != null) {
+            return opener.open();
+        }
+        return kept == null ? null : new SequenceInputStream(new ByteArrayInputStream(kept.toByteArray()), in);
+    }
+
+    @Override
+    public void close() throws IOException {
+        kept = null;
+        in.close();
+    }
+}

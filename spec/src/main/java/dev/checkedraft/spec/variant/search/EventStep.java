@@ -1,0 +1,346 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.TlcFormulas;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.TLCState;
+import tlc2.util.Context;
+import tlc2.value.impl.LazyValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+
+/** Finds all steps of Next from one state that agree with an event. The event makes the choices that a walk leaves to chance. */
+final class EventStep extends Enumerator {
+    private final TracedCluster cluster;
+    private final JsonValues values;
+    private final ReportedStep reported;
+    private final Candidate from;
+    /** Collects the reasons for a rejection; null in the first attempt, which must be fast. */
+    private final @Nullable Mismatch mismatch;
+
+    // These describe the current alternative, and are restored when it is abandoned.
+    private boolean hasCalled;
+    private boolean hasNode;
+    private @Nullable List<Value> added;
+    private final Map<String, String> definitions = new LinkedHashMap<>();
+
+    EventStep(TracedCluster cluster, ReportedStep reported, Candidate from, @Nullable Mismatch mismatch) {
+        super(cluster.spec, from.state(), TLCState.Empty.createEmpty());
+        this.cluster = cluster;
+        this.reported = reported;
+        this.from = from;
+        this.mismatch = mismatch;
+        values = cluster.values;
+    }
+
+    @Override
+    boolean solve(SemanticNode node, Context context, BooleanSupplier rest) {
+        if (!hasCalled && reported.route.deadEnds().contains(node)) {
+            return false;
+        }
+        if (mismatch == null || !(node instanceof LetInNode let)) {
+            return super.solve(node, context, rest);
+        }
+        Set<String> outer = Set.copyOf(definitions.keySet());
+        Stream.of(let.getLets()).filter(one -> one.getArity() == 0).forEach(one -> noteDefinition(one, context));
+        boolean isSolved = super.solve(node, context, rest);
+        definitions.keySet().retainAll(outer);
+        return isSolved;
+    }
+
+    private void noteDefinition(OpDefNode definition, Context context) {
+        try {
+            Value value = value(definition.getBody(), context);
+            if (Values.sequence(value) == null) {
+                definitions.putIfAbsent(definition.getName().toString(), values.shown(value));
+            }
+        } catch (RuntimeException | StackOverflowError e) {
+            // The step may not need this definition.
+        }
+    }
+
+    /** TLC would evaluate a condition such as {@code \E k \in S : P} as a whole, with any witness. */
+    @Override
+    boolean isSearched(OpApplNode formula, Context context) {
+        return super.isSearched(formula, context) || bindsReported(formula);
+    }
+
+    private boolean bindsReported(SemanticNode node) {
+        List<FormalParamNode> names = Route.boundBy(node);
+        if (names.isEmpty() && !Nodes.isConjunction(node)) {
+            return false;
+        }
+        return names.stream().anyMatch(name -> given(name) != null || (reported.received != null && isReceiver(name)))
+                || Disjunct.parts(node).stream().anyMatch(this::bindsReported);
+    }
+
+    @Override
+    boolean guard(SemanticNode node, Context context) {
+        boolean holds = super.guard(node, context);
+        Mismatch reasons = mismatch;
+        if (!holds && reasons != null) {
+            reasons.falseConjunct(
+                    hasCalled,
+                    node,
+                    () -> new TlcFormulas(spec.tool, spec.sources, from.state(), target)
+                            .detailedFailure(node, context));
+        }
+        return holds;
+    }
+
+    @Override
+    boolean takeArm(SemanticNode arm, Context context, BooleanSupplier rest) {
+        if (mismatch != null && !hasCalled && reported.route.deadEnds().contains(arm)) {
+            mismatch.otherBranch(arm);
+        }
+        return super.takeArm(arm, context, rest);
+    }
+
+    // ------------------------------------------------------------------------------------------------------ witnesses
+
+    @Override
+    List<Value> witnesses(SemanticNode site, Value set) {
+        Object json = given(site);
+        List<Value> found;
+        if (isReceiver(site)
+                && (cluster.isIndexed || super.witnesses(site, set).stream().allMatch(EventStep::isMessage))) {
+            found = matchingMessages(set);
+        } else if (cluster.isIndexed && cluster.receivers.contains(site)) {
+            found = sentLike(Map.of(), set);
+        } else {
+            return json != null ? reportedElement(site, set, json) : ofNode(site, set);
+        }
+        return json == null
+                ? found
+                : found.stream()
+                        .filter(one -> Comparison.isValue(values, one, json))
+                        .toList();
+    }
+
+    /** What the event reports for a bound name. If an action binds a name several times, that is its first value. */
+    private @Nullable Object given(SemanticNode site) {
+        String key = reported.keyOf(site);
+        Object json = key == null ? null : reported.args.get(key);
+        return key == null || json == null || isChosen(key) ? null : json;
+    }
+
+    private boolean isChosen(String key) {
+        for (Choice choice : choices) {
+            if (key.equals(reported.keyOf(choice.site()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<Value> reportedElement(SemanticNode site, Value set, Object json) {
+        Value element = set instanceof SetEnumValue ? null : values.elementOf(set, json);
+        if (element != null && Comparison.isValue(values, element, json)) {
+            return List.of(element);
+        }
+        List<Value> found = JsonValues.isScalar(json) && !canList(set)
+                ? List.of()
+                : super.witnesses(site, set).stream()
+                        .filter(one -> Comparison.isValue(values, one, json))
+                        .toList();
+        if (found.isEmpty()) {
+            noteOutside(site, json, set);
+        }
+        return found;
+    }
+
+    /** All elements, except other servers in place of the event's. */
+    private List<Value> ofNode(SemanticNode site, Value set) {
+        Value node = reported.route.passed().getOrDefault(site, -1) == 0 ? cluster.node(reported.event) : null;
+        List<Value> found = new ArrayList<>(super.witnesses(site, set));
+        found.removeIf(one -> node != null && !Values.same(one, node) && values.isServer(one));
+        if (found.isEmpty()) {
+            noteOutside(site, node, set);
+        }
+        return found;
+    }
+
+    private void noteOutside(SemanticNode site, @Nullable Object value, Value set) {
+        if (mismatch != null && evaluated != null) {
+            mismatch.outside(hasCalled, site, value, evaluated, set);
+        }
+    }
+
+    @Override
+    String remedy(SemanticNode site) {
+        String key = reported.keyOf(site);
+        return key == null || reported.args.containsKey(key)
+                ? super.remedy(site)
+                : "report \"" + key + "\" in the event's \"args\"";
+    }
+
+    // ------------------------------------------------------------------------------------------------------- messages
+
+    private static boolean isMessage(Value value) {
+        return value.toRcd() instanceof RecordValue;
+    }
+
+    private boolean isReceiver(SemanticNode site) {
+        return cluster.receivers.contains(site) && received() == null;
+    }
+
+    /** The first message that the step has drawn. */
+    private @Nullable Value received() {
+        for (Choice choice : choices) {
+            if (cluster.receivers.contains(choice.site()) && isMessage(choice.value())) {
+                return choice.value();
+            }
+        }
+        return null;
+    }
+
+    private List<Value> matchingMessages(Value set) {
+        Map<String, Object> msg = Objects.requireNonNullElse(reported.received, Map.of());
+        List<Value> found = sentLike(msg, set);
+        found.removeIf(one ->
+                !Comparison.ofMessage(values, "msg", one, msg).differences.isEmpty());
+        Mismatch reasons = mismatch;
+        if (found.isEmpty() && reasons != null) {
+            reasons.noMessage(msg, sentLike(Map.of(), set), cluster.isIndexed ? null : evaluated);
+        }
+        return found;
+    }
+
+    private List<Value> sentLike(Map<String, Object> msg, Value set) {
+        List<Value> found = new ArrayList<>(cluster.isIndexed ? cluster.messages.like(msg) : Draws.elements(set));
+        from.sent().forEach(message -> found.add(message.value()));
+        return found;
+    }
+
+    @Override
+    boolean relate(OpApplNode node, Context context, BooleanSupplier rest) {
+        if (cluster.isIndexed || !MessageUses.isAssignment(node) || target.containsKey(MessageUses.MESSAGES)) {
+            return super.relate(node, context, rest);
+        }
+        added = addedBy(node.getArgs()[1], context);
+        boolean isSolved = super.relate(node, context, rest);
+        added = null;
+        return isSolved;
+    }
+
+    /** The X of {@code messages \cup X}. The new set alone would not show a message that is sent again. */
+    private List<Value> addedBy(SemanticNode set, Context context) {
+        OpDefNode definition = Nodes.ownDefinition(set);
+        List<SemanticNode> parts = Nodes.children(set);
+        if (MessageUses.isSet(set)) {
+            return List.of();
+        } else if (set instanceof LetInNode let) {
+            return addedBy(let.getBody(), context);
+        } else if (set instanceof OpApplNode name && context.lookup(name.getOperator()) instanceof LazyValue argument) {
+            return addedBy(argument.expr, argument.con);
+        } else if (definition != null) {
+            return addedBy(
+                    definition.getBody(),
+                    spec.tool.getOpContext(definition, ((OpApplNode) set).getArgs(), context, false));
+        }
+        return switch (Nodes.operator(set)) {
+            case "\\union" ->
+                parts.stream().flatMap(part -> addedBy(part, context).stream()).toList();
+            case "$IfThenElse" -> addedBy(parts.get(LoadedSpec.isTrue(value(parts.get(0), context)) ? 1 : 2), context);
+            case "$Case" -> addedBy(arm((OpApplNode) set, context), context);
+            case "\\", "\\intersect", "$SubsetOf" -> {
+                Value kept = value(set, context);
+                yield addedBy(parts.get(0), context).stream()
+                        .filter(one -> Move.isIn(one, kept))
+                        .toList();
+            }
+            default -> Values.elements(value(set, context));
+        };
+    }
+
+    /** The messages that the current solution sends. */
+    private List<Value> sent() {
+        if (added != null) {
+            return Values.elements(Draws.setOf(added));
+        }
+        Value old = Values.of(from.state(), MessageUses.MESSAGES);
+        Value now = Values.of(target, MessageUses.MESSAGES);
+        return Values.same(old, now)
+                ? List.of()
+                : Values.elements(now).stream().filter(one -> !old.member(one)).toList();
+    }
+
+    // ----------------------------------------------------------------------------------------------------- comparisons
+
+    @Override
+    boolean call(OpApplNode node, Context context, BooleanSupplier rest) {
+        if (hasCalled || !node.equals(reported.route.call())) {
+            return super.call(node, context, rest);
+        }
+        Comparison comparison = new Comparison(values);
+        Value first = node.getArgs().length > 0 && !Disjunct.isAction(node.getArgs()[0])
+                ? value(node.getArgs()[0], context)
+                : null;
+        hasNode = first != null && values.isServer(first);
+        if (first != null && hasNode) {
+            cluster.compareNode(reported.event, first, comparison);
+        }
+        for (int k = 0; k < reported.parameters.size(); k++) {
+            Object json = reported.args.get(reported.parameters.get(k));
+            if (json != null) {
+                comparison.value("args." + reported.parameters.get(k), value(node.getArgs()[k], context), json);
+            }
+        }
+        hasCalled = agrees(comparison);
+        boolean isSolved = hasCalled && super.call(node, context, rest);
+        hasCalled = false;
+        return isSolved;
+    }
+
+    /** Whether the current solution is a step of the event's action that agrees with all that it reports. */
+    boolean matchesEvent() {
+        if (!hasCalled) {
+            return false;
+        }
+        Comparison comparison = new Comparison(values);
+        Value message = received();
+        Value receiver = message == null || hasNode ? null : Outline.field(message.toRcd(), "to");
+        if (receiver != null && values.isServer(receiver)) {
+            cluster.compareNode(reported.event, receiver, comparison);
+        } else if (message == null && reported.received != null) {
+            comparison.absent("msg", reported.received);
+        }
+        reported.args.forEach((key, json) -> {
+            if (!reported.parameters.contains(key) && !isChosen(key) && !json.equals(JsonValues.NULL)) {
+                comparison.absent("args." + key, json);
+            }
+        });
+        cluster.compareState(reported.event, from.state(), target, comparison);
+        Object outgoing = reported.outgoing;
+        if (outgoing != null) {
+            comparison.sent("msg", sent(), outgoing);
+        }
+        Object sent = reported.event.sent();
+        if (sent != null) {
+            comparison.sent("sent", sent(), sent);
+        }
+        return agrees(comparison);
+    }
+
+    private boolean agrees(Comparison comparison) {
+        Mismatch reasons = mismatch;
+        if (reasons != null && !comparison.differences.isEmpty()) {
+            reasons.differs(hasCalled, comparison.differences, received(), definitions);
+        }
+        return comparison.differences.isEmpty();
+    }
+}

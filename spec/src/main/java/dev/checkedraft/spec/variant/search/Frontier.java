@@ -1,0 +1,176 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.variant.VariantReplay;
+import dev.checkedraft.spec.variant.VariantReplay.Event;
+import dev.checkedraft.spec.variant.VariantReplay.Rejection;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+
+/** All states of the spec that explain the events of one trace so far. */
+final class Frontier {
+    /** The calls in the last step. */
+    final Set<SemanticNode> calls = new HashSet<>();
+
+    final TraceProperties properties;
+
+    private final TracedCluster cluster;
+    private final LoadedSpec spec;
+    private final Stepper stepper;
+    private final Constants.Setting setting;
+    private final int limit;
+    private List<Candidate> candidates = List.of();
+
+    // The distinct steps that explain the current event, and the states after them.
+    private final List<Run> steps = new ArrayList<>();
+    private final Map<List<Object>, Candidate> successors = new LinkedHashMap<>();
+
+    Frontier(TracedCluster cluster, Stepper stepper, Constants.Setting setting, TraceProperties properties, int limit) {
+        this.cluster = cluster;
+        this.stepper = stepper;
+        this.setting = setting;
+        this.properties = properties;
+        this.limit = limit;
+        spec = cluster.spec;
+    }
+
+    @Nullable
+    Rejection start() {
+        Enumerator init = new Enumerator(spec, null, TLCState.Empty.createEmpty());
+        init.forEach(stepper.raft.init(), spec.ownVariables, () -> {
+            Stepper.requireMessageSet(init.target, spec);
+            add(null, init, null);
+        });
+        if (steps.isEmpty()) {
+            throw new NotEvaluated("Init allows no state for these servers and constants");
+        }
+        cluster.noteTypes(steps.get(0).state);
+        return advance();
+    }
+
+    @Nullable
+    Rejection feed(Event event, List<Route> routes) {
+        List<ReportedStep> readings =
+                routes.stream().map(route -> new ReportedStep(event, route)).toList();
+        if (readings.stream().allMatch(one -> one.received != null && !one.route.receives())) {
+            throw new VariantReplay.Malformed("expected no \"msg\" in " + event.name()
+                    + ", which handles no message: report what it sends in \"sent\"");
+        }
+        calls.clear();
+        search(readings, null);
+        if (!steps.isEmpty()) {
+            return advance();
+        }
+        Mismatch mismatch = new Mismatch(cluster, event, candidates.get(0).state());
+        search(readings, mismatch);
+        return mismatch.rejection(routes.get(0).action());
+    }
+
+    private void search(List<ReportedStep> readings, @Nullable Mismatch mismatch) {
+        for (Candidate from : candidates) {
+            if (mismatch != null) {
+                mismatch.tried = from.state();
+            }
+            for (ReportedStep reported : readings) {
+                EventStep step = new EventStep(cluster, reported, from, mismatch);
+                step.forEach(stepper.raft.next(), spec.ownVariables, () -> {
+                    if (step.matchesEvent()) {
+                        add(from, step, mismatch);
+                    }
+                });
+            }
+        }
+    }
+
+    private void add(@Nullable Candidate from, Enumerator solution, @Nullable Mismatch mismatch) {
+        Run step = stepper.lastStep(from == null ? null : from.state(), setting, solution);
+        Property constraint = stepper.violatedConstraint(step);
+        if (constraint != null) {
+            if (mismatch != null) {
+                mismatch.falseConjunct(true, constraint.formula, () -> constraint.failingPart(step));
+            }
+            return;
+        }
+        stepper.recordOnlyHistory(step);
+        Set<Values.Key> sent = new LinkedHashSet<>(from == null ? Set.of() : from.sent());
+        TLCState state = step.state;
+        if (cluster.isIndexed) {
+            boolean hasNew = false;
+            for (Value message : Draws.elements(Values.of(state, MessageUses.MESSAGES))) {
+                Values.Key key = new Values.Key(message);
+                hasNew |= !cluster.messages.contains(key) && sent.add(key);
+            }
+            step.changed.set(spec.variables.indexOf(MessageUses.MESSAGES), hasNew);
+            state = state.copy().bind(MessageUses.MESSAGES, SetEnumValue.EmptySet);
+        }
+        if (steps.isEmpty()) {
+            solution.calls.forEach(call -> calls.add(call.node));
+        }
+        if (addSuccessor(new Candidate(state, sent)) || candidates.size() > 1) {
+            steps.add(step);
+        }
+    }
+
+    /** Returns whether the state is new. Most events have one successor, so the first is hashed only if there is a second. */
+    private boolean addSuccessor(Candidate next) {
+        if (successors.isEmpty()) {
+            successors.put(List.of(), next);
+            return true;
+        }
+        Candidate first = successors.remove(List.of());
+        if (first != null) {
+            successors.put(key(first), first);
+        }
+        boolean isNew = successors.putIfAbsent(key(next), next) == null;
+        if (successors.size() > limit) {
+            throw new NotEvaluated("more than " + limit + " spec states explain the trace. They differ in "
+                    + differences(next) + ": report that, or raise --frontier");
+        }
+        return isNew;
+    }
+
+    private List<Object> key(Candidate candidate) {
+        List<Object> key = new ArrayList<>(List.of(candidate.sent()));
+        spec.variables.forEach(variable -> key.add(new Values.Key(Values.of(candidate.state(), variable))));
+        return key;
+    }
+
+    private String differences(Candidate one) {
+        String messages = "the messages (\"msg\" and \"sent\", with \"to\")";
+        Set<String> names = new TreeSet<>();
+        for (Candidate other : successors.values()) {
+            spec.variables.stream()
+                    .filter(variable ->
+                            !Values.same(Values.of(one.state(), variable), Values.of(other.state(), variable)))
+                    .forEach(variable ->
+                            names.add(variable.equals(MessageUses.MESSAGES) ? messages : variable.toString()));
+            if (!one.sent().equals(other.sent())) {
+                names.add(messages);
+            }
+        }
+        return String.join(", ", names);
+    }
+
+    private @Nullable Rejection advance() {
+        Rejection violation = properties.check(steps);
+        candidates = List.copyOf(successors.values());
+        steps.clear();
+        successors.clear();
+        Set<Values.Key> common = new LinkedHashSet<>(candidates.get(0).sent());
+        candidates.stream().skip(1).forEach(candidate -> common.retainAll(candidate.sent()));
+        common.forEach(cluster.messages::add);
+        candidates.forEach(candidate -> candidate.sent().removeAll(common));
+        return violation;
+    }
+}

@@ -1,0 +1,244 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.FailingPart;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.variant.VariantReplay;
+import dev.checkedraft.spec.variant.VariantReplay.Event;
+import dev.checkedraft.spec.variant.VariantReplay.Rejection;
+import dev.checkedraft.spec.variant.search.Comparison.Difference;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.IntervalValue;
+import tlc2.value.impl.ModelValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+
+/** Explains why an event is no step of Next, by the alternative that came closest. */
+final class Mismatch {
+    private static final int MAX_CONJUNCTS = 4;
+
+    /** How far an alternative got. */
+    private enum Stage {
+        NONE,
+        OTHER_BRANCH,
+        NO_MESSAGE,
+        OTHER_ARGUMENTS,
+        FALSE_IN_NEXT,
+        FALSE_IN_ACTION,
+        OTHER_RESULT
+    }
+
+    private record Conjunct(String text, String location, Map<String, String> values) {
+        String line() {
+            return text + " is false (" + location + ")" + (values.isEmpty() ? "" : ", where " + equations(values));
+        }
+    }
+
+    private final TracedCluster cluster;
+    private final JsonValues values;
+    private final Event event;
+    private final Map<SemanticNode, Conjunct> conjuncts = new LinkedHashMap<>();
+    private Stage stage = Stage.NONE;
+    private String summary = "Next has no such step in this state";
+    private List<Difference> differences = List.of();
+    private Map<String, String> definitions = Map.of();
+    private @Nullable Value message;
+
+    /** The state from which alternatives are being tried. */
+    TLCState tried;
+
+    private TLCState before;
+
+    Mismatch(TracedCluster cluster, Event event, TLCState first) {
+        this.cluster = cluster;
+        this.event = event;
+        values = cluster.values;
+        tried = first;
+        before = first;
+    }
+
+    /** Whether no alternative got further. */
+    private boolean reaches(Stage reached) {
+        if (reached.compareTo(stage) > 0) {
+            if (stage != Stage.FALSE_IN_ACTION) {
+                conjuncts.clear();
+            }
+            stage = reached;
+            before = tried;
+            differences = List.of();
+            message = null;
+        }
+        return reached == stage;
+    }
+
+    void otherBranch(SemanticNode arm) {
+        if (reaches(Stage.OTHER_BRANCH)) {
+            summary = "Next does not reach this action, but takes " + text(arm) + " (" + Nodes.place(arm) + ")";
+        }
+    }
+
+    /** @param set the expression from which the message is drawn; null if that has all messages ever sent */
+    void noMessage(Map<String, Object> msg, List<Value> sent, @Nullable SemanticNode set) {
+        if (!reaches(Stage.NO_MESSAGE)) {
+            return;
+        }
+        summary = set == null
+                ? "the message was never sent"
+                : "the message was never sent, or is not in " + text(set) + " (" + Nodes.place(set) + ")";
+        for (int k = sent.size() - 1; k >= 0; k--) {
+            List<Difference> found = Comparison.ofMessage(values, "msg", sent.get(k), msg).differences;
+            if (found.stream().noneMatch(one -> one.field().equals("msg.type") && !isMalformed(one))) {
+                keepIfCloser(found, sent.get(k), Map.of());
+            }
+        }
+    }
+
+    void falseConjunct(boolean isInAction, SemanticNode node, Supplier<@Nullable FailingPart> failure) {
+        FailingPart part = wants(isInAction, node) ? failure.get() : null;
+        if (part != null) {
+            Map<String, String> shown = new LinkedHashMap<>();
+            part.bound().forEach((name, value) -> shown.put(name, value.toString()));
+            part.operands().forEach((name, value) -> shown.put(name, value.toString()));
+            conjuncts.put(node, new Conjunct(part.text(), part.place().toString(), shown));
+        }
+    }
+
+    /** Notes that a quantifier's set is empty, or lacks the reported value. */
+    void outside(boolean isInAction, SemanticNode site, @Nullable Object value, SemanticNode bound, Value set) {
+        if (wants(isInAction, site) && site instanceof FormalParamNode name) {
+            Map<String, String> shown = new LinkedHashMap<>();
+            if (value != null) {
+                shown.put(name.getName().toString(), values.shown(value));
+            }
+            if (set instanceof IntervalValue || set instanceof SetEnumValue) {
+                shown.put(
+                        text(bound),
+                        set instanceof IntervalValue range ? range.low + ".." + range.high : values.shown(set));
+            }
+            conjuncts.put(
+                    site,
+                    new Conjunct(
+                            name.getName() + " \\in " + text(bound),
+                            Nodes.range(site).toString(),
+                            shown));
+        }
+    }
+
+    private boolean wants(boolean isInAction, SemanticNode node) {
+        return (reaches(isInAction ? Stage.FALSE_IN_ACTION : Stage.FALSE_IN_NEXT) || isInAction)
+                && conjuncts.size() < MAX_CONJUNCTS
+                && !conjuncts.containsKey(node);
+    }
+
+    void differs(boolean isResult, List<Difference> found, @Nullable Value handled, Map<String, String> defined) {
+        if (reaches(isResult ? Stage.OTHER_RESULT : Stage.OTHER_ARGUMENTS)) {
+            keepIfCloser(found, handled, defined);
+        }
+    }
+
+    private void keepIfCloser(List<Difference> found, @Nullable Value handled, Map<String, String> defined) {
+        if (differences.isEmpty() || found.size() < differences.size()) {
+            differences = found;
+            message = handled;
+            definitions = new LinkedHashMap<>(defined);
+            before = tried;
+        }
+    }
+
+    /** Whether the trace has a value of another type than the spec, or an unknown name. Nil fits any type. */
+    private boolean isMalformed(Difference difference) {
+        if (!(difference.spec() instanceof Value value)) {
+            return false;
+        }
+        Object json = difference.trace();
+        if (json instanceof String name) {
+            return !values.isKnown(name) && (values.isServer(value) || !(value instanceof ModelValue));
+        }
+        Object expected = values.json(value);
+        return !(value instanceof ModelValue)
+                && Stream.of(Integer.class, Boolean.class, List.class, Map.class)
+                        .anyMatch(type -> type.isInstance(json) && !type.isInstance(expected));
+    }
+
+    /** @throws VariantReplay.Malformed if the closest alternative shows that the event has a wrong type or name */
+    Rejection rejection(OpDefNode action) {
+        Map<String, Map<String, String>> differing = new LinkedHashMap<>();
+        for (Difference one : differences) {
+            String spec = values.shown(one.spec());
+            String trace = values.shown(one.trace()) + (one.isImplied() ? " (not reported, so unchanged)" : "");
+            if (isMalformed(one)) {
+                throw new VariantReplay.Malformed(
+                        "expected a value such as " + spec + " in " + one.field() + ", found " + trace);
+            }
+            differing.put(
+                    one.field() + ": spec " + spec + ", trace " + trace,
+                    new TreeMap<>(Map.of("field", one.field(), "spec", spec, "trace", trace)));
+        }
+        List<Conjunct> guards = new ArrayList<>(conjuncts.values());
+        Map<String, Object> reason = new LinkedHashMap<>();
+        String why = differing.isEmpty() ? summary : String.join("; ", differing.keySet());
+        if (stage == Stage.NO_MESSAGE) {
+            reason.put("neverSent", true);
+            why = differing.isEmpty() ? why : summary + "; the closest one differs in " + why;
+        } else if (differing.isEmpty() && !guards.isEmpty()) {
+            Conjunct first = guards.remove(0);
+            reason.put(
+                    "falseGuard",
+                    new TreeMap<>(Map.of("text", first.text, "location", first.location, "values", first.values)));
+            why = first.line();
+        }
+        reason.put("differences", List.copyOf(differing.values()));
+        reason.put("definitions", definitions);
+        Map<String, String> state = new LinkedHashMap<>();
+        cluster.spec.ownVariables.stream()
+                .filter(variable -> !variable.equals(MessageUses.MESSAGES))
+                .forEach(variable -> state.put(variable.toString(), brief(cluster.described(event, before, variable))));
+        return new Rejection(
+                "",
+                why,
+                details(action, guards, state),
+                new TreeMap<>(Map.of("reasons", List.of(reason), "before", state)));
+    }
+
+    private List<String> details(OpDefNode action, List<Conjunct> guards, Map<String, String> state) {
+        List<String> lines = new ArrayList<>();
+        lines.add("action:  " + action.getName() + " (" + Nodes.place(action) + ")"
+                + (definitions.isEmpty() ? "" : ", where " + equations(definitions)));
+        guards.forEach(guard -> lines.add("also:    in another alternative, " + guard.line()));
+        Object handled = message != null ? message : event.msg();
+        if (handled != null) {
+            lines.add(
+                    (stage == Stage.NO_MESSAGE && message != null ? "closest: " : "message: ") + values.shown(handled));
+        }
+        lines.add("before:  " + equations(state));
+        return lines;
+    }
+
+    private String brief(Value value) {
+        Value[] entries = Values.sequence(value);
+        return entries == null || entries.length <= 2
+                ? values.shown(value)
+                : "[" + (entries.length - 1) + " more, " + values.shown(entries[entries.length - 1]) + "]";
+    }
+
+    private String text(SemanticNode node) {
+        return cluster.spec.sources.line(Nodes.range(node));
+    }
+
+    private static String equations(Map<String, String> values) {
+        StringJoiner text = new StringJoiner(", ");
+        values.forEach((name, value) -> text.add(name + " = " + value));
+        return text.toString();
+    }
+}

@@ -1,0 +1,153 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+
+/**
+ * A way from Next to the call that an event names. Events name the calls from Next down to the first definition with
+ * parameters that itself contains {@code '} or UNCHANGED. Anything below that is a helper.
+ *
+ * @param deadEnds the branches that lead elsewhere
+ * @param passed for each name that is bound on the way and passed to the action, the parameter's position
+ * @param inner the names that {@code \E} binds within the action
+ * @param receives whether a message may be drawn from {@code messages}
+ */
+record Route(
+        OpApplNode call,
+        OpDefNode action,
+        Set<SemanticNode> deadEnds,
+        Map<SemanticNode, Integer> passed,
+        Set<FormalParamNode> inner,
+        boolean receives) {
+    private static final Set<String> BRANCHES = Set.of("$DisjList", "\\lor", "$IfThenElse", "$Case");
+
+    /** All routes by their event, in the order of the text. */
+    static Map<String, List<Route>> of(List<SemanticNode> next) {
+        Map<String, List<Route>> routes = new LinkedHashMap<>();
+        next.forEach(conjunct -> find(conjunct, new ArrayList<>(), routes));
+        return routes;
+    }
+
+    private static void find(SemanticNode node, List<SemanticNode> path, Map<String, List<Route>> routes) {
+        if (!Disjunct.isAction(node) || path.contains(node) || eventOf(node).equals("Send")) {
+            return;
+        }
+        path.add(node);
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
+            routes.computeIfAbsent(eventOf(node), first -> new ArrayList<>()).add(along(path, definition));
+            // Receive only dispatches, even if one of its arms ignores a message.
+            if (definition.getArity() == 0 || eventOf(node).equals("Receive") || !assigns(definition.getBody())) {
+                find(definition.getBody(), path, routes);
+            }
+        }
+        (definition == null ? Disjunct.parts(node) : Nodes.children(node)).forEach(part -> find(part, path, routes));
+        path.remove(path.size() - 1);
+    }
+
+    /** The name of a call, without the prefix of an instance. */
+    static String eventOf(SemanticNode call) {
+        String name = Nodes.operator(call);
+        return name.substring(name.lastIndexOf('!') + 1);
+    }
+
+    private static boolean assigns(SemanticNode node) {
+        return Set.of("'", "UNCHANGED").contains(Nodes.operator(node))
+                || Nodes.children(node).stream().anyMatch(Route::assigns);
+    }
+
+    private static Route along(List<SemanticNode> path, OpDefNode action) {
+        Set<SemanticNode> deadEnds = new HashSet<>();
+        Map<SemanticNode, SemanticNode> origins = new HashMap<>();
+        for (SemanticNode node : path) {
+            if (BRANCHES.contains(Nodes.operator(node))) {
+                Disjunct.parts(node).stream()
+                        .filter(branch -> !path.contains(branch))
+                        .forEach(branch -> deadEnds.add(
+                                Nodes.operator(branch).equals("$Pair") ? Nodes.arguments(branch)[1] : branch));
+            }
+            boundBy(node).forEach(name -> origins.put(name, name));
+            OpDefNode definition = Nodes.ownDefinition(node);
+            for (int k = 0; definition != null && k < definition.getArity(); k++) {
+                SemanticNode origin =
+                        Nodes.arguments(node)[k] instanceof OpApplNode name ? origins.get(name.getOperator()) : null;
+                if (origin != null) {
+                    origins.put(definition.getParams()[k], origin);
+                }
+            }
+        }
+        Map<SemanticNode, Integer> passed = new HashMap<>();
+        for (int k = 0; k < action.getArity(); k++) {
+            SemanticNode origin = origins.get(action.getParams()[k]);
+            if (origin != null) {
+                passed.putIfAbsent(origin, k);
+            }
+        }
+        Set<SemanticNode> within = new HashSet<>();
+        addParts(action.getBody(), within);
+        return new Route(
+                (OpApplNode) path.get(path.size() - 1),
+                action,
+                deadEnds,
+                passed,
+                within.stream().flatMap(node -> boundBy(node).stream()).collect(Collectors.toSet()),
+                Stream.concat(path.stream(), within.stream())
+                        .anyMatch(node -> !MessageUses.drawnBy(node).isEmpty()));
+    }
+
+    /** Adds the subformulas of an action, down to its conditions. */
+    static void addParts(SemanticNode node, Set<SemanticNode> parts) {
+        if (parts.add(node)
+                && (Disjunct.isAction(node)
+                        || Nodes.isConjunction(node)
+                        || !boundBy(node).isEmpty())) {
+            OpDefNode definition = Nodes.ownDefinition(node);
+            if (definition != null) {
+                addParts(definition.getBody(), parts);
+            }
+            (definition == null ? Disjunct.parts(node) : Nodes.children(node)).forEach(part -> addParts(part, parts));
+        }
+    }
+
+    /** The names that a node binds with {@code \E}, except as parts of a tuple. */
+    static List<FormalParamNode> boundBy(SemanticNode node) {
+        return boundBy(node, set -> true);
+    }
+
+    static List<FormalParamNode> boundBy(SemanticNode node, Predicate<SemanticNode> isOfSet) {
+        if (!(node instanceof OpApplNode exists) || !Nodes.operator(node).equals("$BoundedExists")) {
+            return List.of();
+        }
+        return IntStream.range(0, exists.getBdedQuantBounds().length)
+                .filter(group -> !exists.isBdedQuantATuple()[group] && isOfSet.test(exists.getBdedQuantBounds()[group]))
+                .boxed()
+                .flatMap(group -> Stream.of(exists.getBdedQuantSymbolLists()[group]))
+                .toList();
+    }
+
+    List<String> parameters() {
+        return Stream.of(action.getParams())
+                .map(name -> name.getName().toString())
+                .toList();
+    }
+
+    /** The names that an event's {@code args} may have. */
+    Stream<String> arguments() {
+        return Stream.concat(
+                parameters().stream(), inner.stream().map(name -> name.getName().toString()));
+    }
+}

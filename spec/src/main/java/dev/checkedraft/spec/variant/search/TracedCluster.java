@@ -1,0 +1,107 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.variant.VariantReplay.Event;
+import dev.checkedraft.spec.variant.VariantReplay.Malformed;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.ModelValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** What all events of one trace share: its servers and values, the observed variables, and the messages sent so far. */
+final class TracedCluster {
+    final LoadedSpec spec;
+    final JsonValues values;
+    final MessageIndex messages;
+    /** The names that Next binds to messages. */
+    final Set<SemanticNode> receivers;
+    /** Whether the messages are kept outside the states, in which {@code messages} is then empty. */
+    final boolean isIndexed;
+
+    private final Set<String> observes;
+    /** The variables that start as functions on Server. */
+    private final Set<UniqueString> perServer = new HashSet<>();
+    /** The variables that start as a number, flag or string. For them, null is a missing key. */
+    private final Set<UniqueString> plain = new HashSet<>();
+
+    TracedCluster(
+            LoadedSpec spec, JsonValues values, Set<SemanticNode> receivers, boolean isIndexed, Set<String> observes) {
+        this.spec = spec;
+        this.values = values;
+        this.receivers = receivers;
+        this.isIndexed = isIndexed;
+        this.observes = observes;
+        messages = new MessageIndex(values);
+    }
+
+    void noteTypes(TLCState initial) {
+        Value servers = Draws.setOf(List.copyOf(values.servers.values()));
+        for (UniqueString variable : spec.ownVariables) {
+            Value value = Values.of(initial, variable);
+            if (value.toFcnRcd() instanceof FcnRcdValue function && Values.same(servers, function.getDomain())) {
+                perServer.add(variable);
+                value = function.values[0];
+            }
+            if (values.scalar(value) != null && !(value instanceof ModelValue)) {
+                plain.add(variable);
+            }
+        }
+    }
+
+    @Nullable
+    Value node(Event event) {
+        String name = event.node();
+        return name == null ? null : values.servers.get(name);
+    }
+
+    /** The part of a variable that an event describes: its server's value, or else all of it. */
+    Value described(Event event, TLCState state, UniqueString variable) {
+        Value node = node(event);
+        return node != null && perServer.contains(variable)
+                ? Values.at(Values.of(state, variable), node)
+                : Values.of(state, variable);
+    }
+
+    void compareState(Event event, TLCState before, TLCState after, Comparison comparison) {
+        for (UniqueString variable : spec.ownVariables) {
+            String name = variable.toString();
+            Object json = event.state().get(name);
+            boolean isObserved = observes.contains(name) && !event.unknown().contains(name);
+            if (json == null && (!isObserved || Values.same(Values.of(before, variable), Values.of(after, variable)))) {
+                continue;
+            }
+            Value old = described(event, before, variable);
+            Value now = described(event, after, variable);
+            if (json != null
+                    && !(json.equals(JsonValues.NULL) && plain.contains(variable) && !(now instanceof ModelValue))) {
+                comparison.change(name, old, now, json, isObserved);
+            } else if (isObserved) {
+                comparison.unchanged(name, old, now);
+            }
+            if (isObserved && event.node() != null && perServer.contains(variable)) {
+                values.servers.forEach((other, server) -> {
+                    if (!other.equals(event.node())) {
+                        comparison.unchanged(
+                                name + "[" + other + "]",
+                                Values.at(Values.of(before, variable), server),
+                                Values.at(Values.of(after, variable), server));
+                    }
+                });
+            }
+        }
+    }
+
+    /** Compares the server that takes a step with the event's. */
+    void compareNode(Event event, Value server, Comparison comparison) {
+        String node = event.node();
+        if (node == null) {
+            throw new Malformed("expected a \"node\" in " + event.name());
+        }
+        comparison.value("node", server, node);
+    }
+}

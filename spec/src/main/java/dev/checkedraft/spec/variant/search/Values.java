@@ -1,0 +1,137 @@
+package dev.checkedraft.spec.variant.search;
+
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.EvalControl;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.Applicable;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.ModelValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/** Compares and hashes TLC's values, without TLC's errors for values of different types. */
+final class Values {
+    /** A value as a key of a hash table. */
+    record Key(Value value) {
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key && same(value, key.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(hash(value, UnaryOperator.identity(), 2));
+        }
+    }
+
+    private Values() {}
+
+    static Value of(TLCState state, UniqueString variable) {
+        return (Value) state.lookup(variable);
+    }
+
+    /** Equality that skips shared parts, so that it is fast for the logs of successive states. */
+    @SuppressWarnings("ReferenceEquality") // that is the shortcut
+    static boolean same(Value a, Value b) {
+        if (a == b) {
+            return true;
+        } else if (a instanceof TupleValue x && b instanceof TupleValue y) {
+            return x.elems.length == y.elems.length && commonPrefix(x.elems, y.elems) == x.elems.length;
+        } else if (a instanceof FcnRcdValue x
+                && b instanceof FcnRcdValue y
+                && x.domain == y.domain
+                && x.intv == y.intv) {
+            return commonPrefix(x.values, y.values) == x.values.length;
+        }
+        try {
+            return a.equals(b);
+        } catch (RuntimeException incomparable) {
+            return false;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // as above
+    static int commonPrefix(Value[] a, Value[] b) {
+        int length = Math.min(a.length, b.length);
+        int k = a == b ? length : 0;
+        while (k < length && (a[k] == b[k] || same(a[k], b[k]))) {
+            k++;
+        }
+        return k;
+    }
+
+    /** The elements of a finite set, without duplicates. */
+    static List<Value> elements(Value set) {
+        return Draws.elements(set.toSetEnum().normalize());
+    }
+
+    /** The elements of a sequence; null for any other value. */
+    static Value @Nullable [] sequence(Value value) {
+        return asTuple(value) instanceof TupleValue tuple ? tuple.elems : null;
+    }
+
+    /** TLC would also take a string for a sequence of characters. */
+    static @Nullable Value asTuple(Value value) {
+        return value instanceof StringValue ? null : value.toTuple();
+    }
+
+    static Value at(Value function, Value argument) {
+        return ((Applicable) function).apply(argument, EvalControl.Clear);
+    }
+
+    /**
+     * A 64-bit hash that is equal for equal values, however TLC represents them.
+     *
+     * @param renaming replaces model values first
+     * @param tail how many elements at the end of a sequence count
+     */
+    static long hash(Value value, UnaryOperator<Value> renaming, int tail) {
+        long sum = 0;
+        if (value instanceof IntValue number) {
+            return mix(1, number.val);
+        } else if (value instanceof BoolValue flag) {
+            return mix(2, flag.val ? 1 : 0);
+        } else if (value instanceof StringValue text) {
+            return mix(3, text.val.getTok());
+        } else if (value instanceof ModelValue) {
+            return mix(4, ((ModelValue) renaming.apply(value)).val.getTok());
+        } else if (value instanceof RecordValue fields) {
+            for (int k = 0; k < fields.names.length; k++) {
+                sum += mix(mix(3, fields.names[k].getTok()), hash(fields.values[k], renaming, tail));
+            }
+        } else if (value instanceof Enumerable) {
+            for (Value element : elements(value)) {
+                sum += hash(element, renaming, tail);
+            }
+            return mix(5, sum);
+        } else if (value.toTuple() instanceof TupleValue tuple) {
+            for (int k = Math.max(0, tuple.elems.length - tail); k < tuple.elems.length; k++) {
+                sum += mix(mix(1, k + 1L), hash(tuple.elems[k], renaming, tail));
+            }
+        } else if (value.toFcnRcd() instanceof FcnRcdValue function) {
+            Value[] domain = function.getDomainAsValues();
+            for (int k = 0; k < domain.length; k++) {
+                sum += mix(hash(domain[k], renaming, tail), hash(function.values[k], renaming, tail));
+            }
+        } else {
+            return mix(6, value.toString().hashCode());
+        }
+        return mix(7, sum);
+    }
+
+    /** Combines two numbers with the finalizer of SplitMix64. */
+    static long mix(long first, long second) {
+        long z = first * 0x9e3779b97f4a7c15L + second;
+        z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
+        z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
+        return z ^ (z >>> 31);
+    }
+}
