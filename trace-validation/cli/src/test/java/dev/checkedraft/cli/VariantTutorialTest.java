@@ -9,42 +9,69 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Matcher;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Does what docs/VARIANTS.md says. */
-@Tag("long") // walks and proves the variant
+@Tag("long") // searches, validates, fuzzes and proves variants
 class VariantTutorialTest {
-    private static String quoted(String pattern) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "VARIANTS.md"));
-        Matcher found = Pattern.compile("(?s)" + pattern).matcher(page);
-        assertTrue(found.find(), pattern);
-        return String.valueOf(found.group(1));
-    }
-
-    private static String output(int exit, String... arguments) {
-        CommandRun run = raft(arguments);
-        assertEquals(exit, run.exit(), run.out() + run.err());
-        return run.out();
+    private static List<String> blocks(String language) throws IOException {
+        return Pattern.compile("(?s)```" + language + "\n(.*?)```")
+                .matcher(Files.readString(Path.of("..", "docs", "VARIANTS.md")))
+                .results()
+                .map(found -> String.valueOf(found.group(1)))
+                .toList();
     }
 
     @Test
-    void firstAttemptIsRefutedAndTheFixIsProved() throws IOException {
-        Path spec = EditedSpecs.with("\nNext ==\n", "\n" + quoted("```tla\n(.*?)```"));
-        String refuted = output(1, "check", "hunt", "--spec=" + spec);
-        for (String part : quoted("```text\n(.*?)```").split("\\.\\.\\.\n", -1)) {
-            assertTrue(refuted.contains(part), refuted);
+    void everyCommandPrintsWhatThePageShows(@TempDir Path checkout) throws IOException, InterruptedException {
+        Shell shell = Shell.in(checkout);
+        shell.copyCheckout();
+        for (String step : String.join("", blocks("text")).substring(2).split("\n\\$ ", -1)) {
+            String command = step.lines().findFirst().orElseThrow();
+            String output = step.substring(command.length()).strip();
+            if (command.startsWith("./raft fuzz")) {
+                shell.build();
+            }
+            shell.expect(
+                    command,
+                    output.matches("(?s).*(is violated|diverged|FAILED).*") ? 1 : 0,
+                    output.split("\\.\\.\\.", -1));
         }
+        assertTrue(Files.readString(checkout.resolve("variant/Raft.tla"))
+                .contains(blocks("tla").get(0)));
+    }
 
-        EditedSpecs.edit(spec.resolve("Raft.tla"), quoted("(log' = .*?)\n"), quoted("conjunct with `(.*?)`"));
-        assertTrue(output(0, "check", "hunt", "--steps=20000", "--spec=" + spec).contains(quoted("reports `(.*?)`")));
+    @Test
+    void aForkNeedsNoOtherEditAndHearsOfUntakenActions(@TempDir Path checkout)
+            throws IOException, InterruptedException {
+        Shell shell = Shell.in(checkout);
+        shell.copyCheckout();
+        shell.expect("git apply --stat --apply docs/commit-notice.patch", 0, "9 files changed");
+        EditedSpecs.edit(
+                checkout.resolve("impl/core/src/main/java/dev/checkedraft/core/RaftNode.java"),
+                "raft.hasUnannouncedCommit()",
+                "false");
+        shell.build();
+        shell.compile("impl \"$CHECKOUT\"/trace-validation/{validator,tester,cli}/src/main");
+        shell.expect(
+                "./raft verify --part faults --runs 10",
+                3,
+                "no run took AnnounceCommit, HandleCommitNotice",
+                "ElectionInTime");
+    }
 
+    @Test
+    void steppingDownIsProved() throws IOException {
+        Path spec = EditedSpecs.withStepDown();
         Path file = spec.resolve("proof/RaftInduction.json");
         ObjectNode plan = (ObjectNode) new ObjectMapper().readTree(file.toFile());
         plan.remove("refinements");
         Files.writeString(file, plan.toPrettyString());
-        output(0, "prove", "--module=Raft", "--spec=" + spec);
+        CommandRun run = raft("prove", "--module=Raft", "--spec=" + spec);
+        assertEquals(0, run.exit(), run.out() + run.err());
     }
 }
