@@ -4,12 +4,17 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
+import dev.checkedraft.port.PortJson;
+import dev.checkedraft.port.PortLines;
 import dev.checkedraft.port.PortProcess;
+import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.schedule.NodeIds;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Manages one node's process: launches it on demand, reuses it if possible, and records its input and output. */
@@ -26,6 +31,26 @@ public final class DrivenProcess implements AutoCloseable {
     private boolean awaitsFirstInput = true;
     private long launches = 0;
     private final List<Conversation> conversations = new ArrayList<>();
+
+    /** The two sides of the latest conversation. */
+    private Lines inputs = new Lines();
+
+    private Lines answers = new Lines();
+
+    /** Lines that are formatted only if a report shows them. */
+    private static final class Lines extends AbstractList<String> {
+        final List<Supplier<String>> texts = new ArrayList<>();
+
+        @Override
+        public String get(int index) {
+            return texts.get(index).get();
+        }
+
+        @Override
+        public int size() {
+            return texts.size();
+        }
+    }
 
     private DrivenProcess(String node, Pipe.Launcher launcher, Duration patience) {
         this.node = node;
@@ -62,7 +87,9 @@ public final class DrivenProcess implements AutoCloseable {
             awaitsFirstInput = true;
         }
         if (isNew || conversations.isEmpty()) {
-            conversations.add(new Conversation(node, new ArrayList<>(), new ArrayList<>()));
+            inputs = new Lines();
+            answers = new Lines();
+            conversations.add(new Conversation(node, inputs, answers));
         }
         return isNew;
     }
@@ -80,11 +107,10 @@ public final class DrivenProcess implements AutoCloseable {
         }
         Duration timeout = awaitsFirstInput && patience.compareTo(STARTUP_TIMEOUT) < 0 ? STARTUP_TIMEOUT : patience;
         awaitsFirstInput = false;
-        Conversation latest = conversations.get(conversations.size() - 1);
-        latest.inputs().add(line);
+        inputs.texts.add(() -> line);
         try {
             String answer = current.ask(line, timeout);
-            latest.answers().add(answer);
+            answers.texts.add(() -> answer);
             return answer;
         } catch (PortException e) {
             // An earlier process answered in this run, so the command works and the server failed to restart.
@@ -96,6 +122,26 @@ public final class DrivenProcess implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new RunAborted(Failure.Kind.DIED, "was interrupted");
         }
+    }
+
+    /** Like {@link #ask}, with the values of {@link PortJson}. */
+    public @Nullable Object exchange(@Nullable Object input) throws ProtocolException {
+        if (!(pipe instanceof PortLines.InProcess port)) {
+            return PortJson.read(ask(PortJson.write(input)));
+        }
+        inputs.texts.add(() -> PortJson.write(input));
+        try {
+            Object answer = port.exchange(input);
+            answers.texts.add(() -> PortJson.write(answer));
+            return answer;
+        } catch (PortException e) {
+            throw new RunAborted(e.kind(), e.getMessage(), e.getCause());
+        }
+    }
+
+    /** The last line that the process answered in this run; empty if there is none. */
+    public String lastAnswer() {
+        return answers.isEmpty() ? "" : answers.get(answers.size() - 1);
     }
 
     /** The input and output of each process since the run began. */

@@ -69,8 +69,12 @@ public final class JsonFields {
 
     /** Rejects any field that is not listed. */
     public JsonFields only(List<String> names) throws ProtocolException {
+        int position = 0;
         for (Object name : object.keySet()) {
-            if (!names.contains(String.valueOf(name))) {
+            // Fields are usually in the listed order, which saves the search.
+            boolean isInPlace = position < names.size() && names.get(position).equals(name);
+            position++;
+            if (!isInPlace && !names.contains(String.valueOf(name))) {
                 throw new ProtocolException("unknown field " + path(shorten(String.valueOf(name)))
                         + "; expected one of " + String.join(", ", names));
             }
@@ -79,12 +83,16 @@ public final class JsonFields {
     }
 
     public List<String> names() {
-        return object.keySet().stream().map(String::valueOf).toList();
+        List<String> names = new ArrayList<>(object.size());
+        for (Object name : object.keySet()) {
+            names.add(String.valueOf(name));
+        }
+        return names;
     }
 
     /** Whether the field is present. Null counts as absent, except in nullable fields. */
     public boolean has(String name) {
-        return object.get(name) != null || (NULLABLE_FIELDS.contains(name) && object.containsKey(name));
+        return object.get(name) != null || (object.containsKey(name) && NULLABLE_FIELDS.contains(name));
     }
 
     public JsonFields object(String name) throws ProtocolException {

@@ -31,21 +31,13 @@ public final class NodeNames {
         }
     }
 
-    public String inputForPort(String input) {
-        try {
-            return isIdentity ? input : PortJson.write(translate("", PortJson.read(input), toPort));
-        } catch (ProtocolException e) {
-            throw new IllegalArgumentException(input, e);
-        }
+    public @Nullable Object inputForPort(@Nullable Object input) {
+        return isIdentity ? input : translate("", input, toPort);
     }
 
-    /** Translates an answer to the tester's names. Invalid JSON is returned unchanged. */
-    public String answerFromPort(String answer) {
-        try {
-            return isIdentity ? answer : PortJson.write(translate("", PortJson.read(answer), fromPort));
-        } catch (ProtocolException e) {
-            return answer;
-        }
+    /** Like {@link Answer#read(String, long, List)}, for a parsed line that has the port's names. */
+    public Answer answerFromPort(@Nullable Object line, long number, List<String> servers) throws ProtocolException {
+        return Answer.read(JsonFields.of(isIdentity ? line : translate("", line, fromPort), ""), number, servers);
     }
 
     /** Translates the names in a field's value, but not the values that clients have proposed. */

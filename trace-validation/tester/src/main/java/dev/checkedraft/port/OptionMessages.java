@@ -2,6 +2,9 @@ package dev.checkedraft.port;
 
 import dev.checkedraft.core.NamedFields;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The message types of optional features. The specs omit them, since no safety argument depends on them. */
@@ -16,6 +19,9 @@ public enum OptionMessages {
     CONFIRM(Extra.READS, "Confirm", "round"),
     /** Confirms the leader's term. A node in a newer term does not respond. */
     CONFIRM_RESPONSE(Extra.READS, "ConfirmResponse", "round");
+
+    private static final Map<Object, OptionMessages> BY_LABEL =
+            Stream.of(values()).collect(Collectors.toMap(OptionMessages::label, type -> type));
 
     private final Extra extra;
     private final String label;
@@ -46,11 +52,6 @@ public enum OptionMessages {
 
     /** The message type with this name; null if there is none. */
     public static @Nullable OptionMessages named(@Nullable Object label) {
-        for (OptionMessages type : values()) {
-            if (type.label.equals(label)) {
-                return type;
-            }
-        }
-        return null;
+        return label == null ? null : BY_LABEL.get(label);
     }
 }

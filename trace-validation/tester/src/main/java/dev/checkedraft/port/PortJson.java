@@ -8,14 +8,18 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.SerializedString;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.text.JacksonVersion;
 import dev.checkedraft.text.JsonWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -150,6 +154,41 @@ public final class PortJson {
             return parser.getLongValue();
         }
         return new SerializedString(parser.getText());
+    }
+
+    /** Returns what {@link #read} would make of a value's text. For the common types, it skips the text. */
+    public static @Nullable Object copy(@Nullable Object value) throws ProtocolException {
+        if (value == null || value instanceof String || value instanceof Long || value instanceof Boolean) {
+            return value;
+        } else if (value instanceof Integer number) {
+            return number.longValue();
+        } else if (value instanceof Optional<?> optional) {
+            return optional.isPresent() ? copy(optional.get()) : null;
+        } else if (value instanceof Entry entry && entry.voters() == null) {
+            return object("term", entry.term(), "value", entry.value());
+        } else if (value instanceof LogChange log) {
+            return object("from", log.from(), "entries", copy(log.entries()));
+        } else if (value instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> object = new LinkedHashMap<>();
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                object.put(String.valueOf(field.getKey()), copy(field.getValue()));
+            }
+            return object;
+        } else if (value instanceof Collection<?> elements) {
+            List<@Nullable Object> array = new ArrayList<>(elements.size());
+            for (Object element : elements) {
+                array.add(copy(element));
+            }
+            return array;
+        }
+        return read(write(value));
+    }
+
+    private static Object object(String first, long number, String second, @Nullable Object value) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>(4);
+        object.put(first, number);
+        object.put(second, value);
+        return object;
     }
 
     /** Formats a value on one line: what {@link #read} returns, or anything else that {@link JsonWriter} accepts. */

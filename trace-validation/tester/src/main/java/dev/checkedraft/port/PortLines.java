@@ -12,6 +12,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +52,17 @@ public final class PortLines {
     }
 
     public String answer(String line) {
+        try {
+            return PortJson.write(answerValue(PortJson.read(line)));
+        } catch (ProtocolException e) {
+            return PortJson.write(Map.of("error", String.valueOf(e.getMessage())));
+        }
+    }
+
+    private Object answerValue(@Nullable Object value) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         try {
-            JsonFields input = JsonFields.of(PortJson.read(line), "");
+            JsonFields input = JsonFields.of(value, "");
             if (input.has("number")) {
                 answer.put("number", input.integer("number"));
             }
@@ -61,12 +70,12 @@ public final class PortLines {
         } catch (ProtocolException e) {
             answer.put("error", String.valueOf(e.getMessage()));
         }
-        return PortJson.write(answer);
+        return answer;
     }
 
     private Answer answer(JsonFields input) throws ProtocolException {
-        List<String> kinds =
-                input.names().stream().filter(name -> !name.equals("number")).toList();
+        List<String> kinds = new ArrayList<>(input.names());
+        kinds.remove("number");
         String kind = kinds.size() == 1 ? kinds.get(0) : "";
         if (kind.equals("start")) {
             Port started = factory.get();
@@ -150,7 +159,7 @@ public final class PortLines {
     }
 
     /** A pipe that calls the port directly. Whatever the port throws counts as its crash. */
-    private static final class InProcess implements Pipe {
+    public static final class InProcess implements Pipe {
         private final PortLines portLines;
 
         InProcess(PortLines portLines) {
@@ -160,14 +169,23 @@ public final class PortLines {
         @Override
         public String ask(String input, Duration patience) throws PortException {
             try {
-                return Watchdog.call(() -> portLines.answer(input));
+                return PortJson.write(exchange(PortJson.read(input)));
+            } catch (ProtocolException e) {
+                return portLines.answer(input);
+            }
+        }
+
+        /** Like {@link #ask}, with the values of {@link PortJson}. Their text would take a third of a test's time. */
+        public @Nullable Object exchange(@Nullable Object input) throws PortException {
+            try {
+                return PortJson.copy(Watchdog.call(() -> portLines.answerValue(input)));
             } catch (OutOfMemoryError e) {
                 throw e; // anything in this JVM may have used the memory
             } catch (Throwable e) {
                 PortException crash = new PortException(
                         Failure.Kind.DIED,
                         "threw " + JsonFields.shorten(e.toString(), 200) + " instead of responding to "
-                                + JsonFields.shorten(input));
+                                + JsonFields.shorten(PortJson.write(input)));
                 crash.initCause(e);
                 throw crash;
             }

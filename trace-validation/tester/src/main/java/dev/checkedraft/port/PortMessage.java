@@ -6,6 +6,7 @@ import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.ReportedMessage;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,11 @@ public record PortMessage(Map<String, Object> fields) {
     public static final PortMessage NONE = new PortMessage(Map.of());
 
     public static List<PortMessage> all(List<Map<String, Object>> messages) {
-        return messages.stream().map(PortMessage::new).toList();
+        List<PortMessage> all = new ArrayList<>(messages.size());
+        for (Map<String, Object> message : messages) {
+            all.add(new PortMessage(message));
+        }
+        return all;
     }
 
     public boolean isNone() {
