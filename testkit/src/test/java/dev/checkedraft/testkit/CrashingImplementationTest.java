@@ -19,6 +19,7 @@ import java.io.EOFException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,30 @@ class CrashingImplementationTest {
     @Test
     void runningOutOfMemoryIsNoFinding() {
         Supplier<Port> port = onMessage(() -> raise(new OutOfMemoryError()));
-        assertThrows(OutOfMemoryError.class, () -> Conformance.check(port, OPTIONS.withWorkers(1)));
+        Error error = assertThrows(OutOfMemoryError.class, () -> Conformance.check(port, OPTIONS.withWorkers(1)));
+        assertTrue(error.getSuppressed()[0].getMessage().contains("\nnodes 3"));
+    }
+
+    @Test
+    void interruptDoesNotHideACrash() {
+        Error thrown = new Error("interrupted");
+        Supplier<Port> port = onMessage(() -> {
+            Thread.currentThread().interrupt();
+            throw thrown;
+        });
+        assertSame(thrown, failure(Conformance.check(port, OPTIONS)).getCause());
+    }
+
+    @Test
+    void interruptedWorkerIsNoPass() {
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        Supplier<Port> port = onMessage(() -> {
+            if (Thread.currentThread().getName().equals("conform-1")) {
+                Thread.currentThread().interrupt();
+                interrupted.complete(null);
+            }
+            interrupted.join();
+        });
+        assertThrows(IllegalStateException.class, () -> Conformance.check(port, OPTIONS.withWorkers(2)));
     }
 }

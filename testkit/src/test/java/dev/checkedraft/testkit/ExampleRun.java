@@ -106,6 +106,9 @@ final class ExampleRun implements TestExecutionListener {
     /** The shrunk sample, as our build prints it. */
     String sample() {
         String message = failure.getMessage();
+        if (!message.contains("]:\n")) {
+            throw new AssertionError("the test failed without a sample", failure);
+        }
         return message.substring(message.indexOf('[') + 1, message.indexOf("]:\n"));
     }
 

@@ -130,6 +130,21 @@ class InjectedBugsTest {
         assertTrue(sizes.get(sizes.size() / 2) <= 12, sizes::toString);
     }
 
+    @Test
+    @Tag("real-time") // waits for the watchdog
+    void coreThatHangsFailsWithItsSchedule() throws IOException, ClassNotFoundException {
+        String source = EditedClasses.replaceOnce(
+                "Raft.java",
+                Files.readString(CORE.resolve("Raft.java")),
+                "votedFor = m.from();",
+                "while (!Thread.currentThread().isInterrupted()) java.util.concurrent.locks.LockSupport.park();");
+        ExampleRun run = ExampleRun.of(
+                "MessageOrderingsTest#followsTheSpec", List.of(), 1, scratch, Map.of("Raft.java", source));
+        assertTrue(
+                run.message().matches("(?s).*has not returned.*Raft.java:.*\ndeliver .* RequestVote \\d+\n"),
+                run.message());
+    }
+
     /** The files of the core that a bug of {@code bugs.json} edits. */
     private static Map<String, String> coreWith(String id) throws IOException {
         Map<String, String> sources = new HashMap<>();

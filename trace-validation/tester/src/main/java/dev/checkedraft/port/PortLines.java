@@ -182,6 +182,7 @@ public final class PortLines {
             } catch (OutOfMemoryError e) {
                 throw e; // anything in this JVM may have used the memory
             } catch (Throwable e) {
+                Thread.interrupted(); // an interrupt that comes with a throwable is part of the crash
                 PortException crash = new PortException(
                         Failure.Kind.DIED,
                         "threw " + JsonFields.shorten(e.toString(), 200) + " instead of responding to "

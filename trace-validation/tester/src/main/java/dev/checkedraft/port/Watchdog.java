@@ -52,16 +52,35 @@ public final class Watchdog {
         this.situation = situation;
     }
 
+    /** Work that {@linkplain #call calls} an implementation. */
+    public interface Task<T, E extends Exception> {
+        T run() throws E;
+    }
+
     /**
-     * Watches this thread's {@linkplain #call calls} until it is closed.
+     * Runs a task on this thread, and watches its calls.
      *
-     * @param situation describes the call that is stuck, and how to reproduce it
+     * @param situation describes the call in progress, and how to reproduce it
+     * @throws AssertionError if a call was stuck
      */
-    public static Watchdog open(Duration patience, Supplier<String> situation) {
+    public static <T, E extends Exception> T watch(Duration patience, Supplier<String> situation, Task<T, E> task)
+            throws E {
         Watchdog watchdog = new Watchdog(patience, situation);
         CURRENT.set(watchdog);
         OPEN.add(watchdog);
-        return watchdog;
+        try {
+            return task.run();
+        } catch (OutOfMemoryError e) {
+            // The JVM's own instances accept neither a cause nor a suppressed exception.
+            OutOfMemoryError located = new OutOfMemoryError(e.getMessage());
+            located.initCause(e);
+            located.addSuppressed(new AssertionError(situation.get()));
+            throw located;
+        } finally {
+            OPEN.remove(watchdog);
+            CURRENT.remove();
+            watchdog.leave();
+        }
     }
 
     /** Calls the implementation. Throws if the call was stuck, however it ended. */
@@ -110,6 +129,9 @@ public final class Watchdog {
     }
 
     private synchronized void enter() {
+        if (hang != null) {
+            throw hang; // stopping the servers would probably hang, too
+        }
         isInCall = true;
         secondsInCall = 0;
     }
@@ -121,13 +143,6 @@ public final class Watchdog {
             Thread.interrupted(); // clears this class's interrupt
             throw failure;
         }
-    }
-
-    /** Ends the watch, and throws an {@link AssertionError} if a call was stuck. */
-    public void close() {
-        OPEN.remove(this);
-        CURRENT.remove();
-        leave();
     }
 
     /** Lets one second pass. */
