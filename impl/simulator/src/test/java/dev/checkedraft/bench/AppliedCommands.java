@@ -15,7 +15,7 @@ final class AppliedCommands {
     }
 
     /** Applies the next command. */
-    void apply(Object command) {
+    void apply(String command) {
         String expected = Commands.number(applied);
         if (!expected.equals(command)) {
             throw new IllegalStateException(
@@ -26,7 +26,7 @@ final class AppliedCommands {
 
     /** Applies the next command of a Raft that takes bytes. */
     void apply(byte[] command) {
-        if (!Arrays.equals(command, Commands.bytes(applied))) {
+        if (!Commands.hasNumber(command, applied)) {
             throw new IllegalStateException(node + " applies " + Arrays.toString(command) + " as command " + applied);
         }
         applied++;

@@ -14,6 +14,9 @@ interface BenchmarkCluster {
     /** Sends one of the {@link Commands} to the leader. The future completes when the leader has applied it. */
     CompletableFuture<?> replicate(long number);
 
+    /** How many messages the nodes have sent. */
+    long messages();
+
     /** The state machine of each node. */
     List<AppliedCommands> appliedCommands();
 }

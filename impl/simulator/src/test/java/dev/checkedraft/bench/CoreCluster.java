@@ -33,6 +33,7 @@ final class CoreCluster implements BenchmarkCluster {
     private final Loop loop;
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final List<AppliedCommands> appliedCommands;
+    private long messages = 0;
 
     /** Starts the nodes. {@code sinks} provides the sink for each node's trace; null for no traces. */
     CoreCluster(Loop loop, @Nullable Function<String, TraceSink> sinks) {
@@ -66,6 +67,11 @@ final class CoreCluster implements BenchmarkCluster {
             }
         }
         throw new IllegalStateException("no node leads");
+    }
+
+    @Override
+    public long messages() {
+        return messages;
     }
 
     @Override
@@ -187,6 +193,7 @@ final class CoreCluster implements BenchmarkCluster {
         if (to == null) {
             throw new IllegalStateException("no node is called " + message.to());
         }
+        messages++;
         to.receive(message);
     }
 }

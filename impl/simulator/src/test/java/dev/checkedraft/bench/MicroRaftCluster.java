@@ -19,7 +19,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A cluster of MicroRaft nodes, whose tasks run on the loop and whose messages are passed by reference. */
 final class MicroRaftCluster implements BenchmarkCluster {
@@ -30,6 +29,8 @@ final class MicroRaftCluster implements BenchmarkCluster {
     private final Map<RaftEndpoint, RaftNode> nodes = new LinkedHashMap<>();
     private final List<AppliedCommands> appliedCommands =
             NODES.stream().map(AppliedCommands::new).toList();
+    private RaftNode leader;
+    private long messages = 0;
 
     private record Endpoint(String id) implements RaftEndpoint {
         @Override
@@ -66,18 +67,22 @@ final class MicroRaftCluster implements BenchmarkCluster {
 
     @Override
     public boolean hasLeader() {
-        return leader() != null
-                && nodes.values().stream()
-                        .allMatch(node -> leader().equals(node.getTerm().getLeaderEndpoint()));
-    }
-
-    private @Nullable RaftEndpoint leader() {
-        return nodes.values().iterator().next().getTerm().getLeaderEndpoint();
+        List<RaftEndpoint> leaders = nodes.values().stream()
+                .map(node -> node.getTerm().getLeaderEndpoint())
+                .distinct()
+                .toList();
+        leader = leaders.size() == 1 ? nodes.get(leaders.get(0)) : null;
+        return leader != null;
     }
 
     @Override
     public CompletableFuture<?> replicate(long number) {
-        return nodes.get(leader()).replicate(Commands.number(number));
+        return leader.replicate(Commands.bytes(number));
+    }
+
+    @Override
+    public long messages() {
+        return messages;
     }
 
     @Override
@@ -108,6 +113,7 @@ final class MicroRaftCluster implements BenchmarkCluster {
         return new Transport() {
             @Override
             public void send(RaftEndpoint target, RaftMessage message) {
+                messages++;
                 nodes.get(target).handle(message);
             }
 
@@ -122,8 +128,8 @@ final class MicroRaftCluster implements BenchmarkCluster {
         return new StateMachine() {
             @Override
             public Object runOperation(long commitIndex, Object operation) {
-                if (!operation.equals(NEW_TERM)) {
-                    commands.apply(operation);
+                if (operation instanceof byte[] command) {
+                    commands.apply(command);
                 }
                 return operation;
             }
