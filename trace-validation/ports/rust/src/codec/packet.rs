@@ -67,8 +67,8 @@ fn encode_body(out: &mut Encoder, body: &Body) {
         Body::TimeoutNow => out.number(TIMEOUT_NOW),
         Body::Confirm(m) => out.number(CONFIRM).number(m.round).number(m.stamp).number(m.promise),
         Body::ConfirmResponse(m) => out.number(CONFIRM_RESPONSE).number(m.round).number(m.stamp).number(m.promise),
-        Body::Rejoin { start, barrier } => out.number(REJOIN).name(start).number(*barrier),
-        Body::Admit { start, barrier } => out.number(ADMIT).name(start).number(*barrier),
+        Body::Rejoin { rejoin_id, barrier } => out.number(REJOIN).name(rejoin_id).number(*barrier),
+        Body::Admit { rejoin_id, barrier } => out.number(ADMIT).name(rejoin_id).number(*barrier),
         Body::HasSnapshot { index } => out.number(HAS_SNAPSHOT).number(*index),
         Body::UseSnapshot { snapshot, leader_commit } => {
             out.number(USE_SNAPSHOT).snapshot(snapshot).number(*leader_commit)
@@ -103,8 +103,8 @@ fn decode_body(input: &mut Decoder, term: u64) -> Result<Body> {
         TIMEOUT_NOW => Body::TimeoutNow,
         CONFIRM => Body::Confirm(confirm(input)?),
         CONFIRM_RESPONSE => Body::ConfirmResponse(confirm(input)?),
-        REJOIN => Body::Rejoin { start: input.name()?, barrier: input.number()? },
-        ADMIT => Body::Admit { start: input.name()?, barrier: input.number()? },
+        REJOIN => Body::Rejoin { rejoin_id: input.name()?, barrier: input.number()? },
+        ADMIT => Body::Admit { rejoin_id: input.name()?, barrier: input.number()? },
         HAS_SNAPSHOT => Body::HasSnapshot { index: input.number()? },
         USE_SNAPSHOT => Body::UseSnapshot { snapshot: snapshot(input, term)?, leader_commit: input.number()? },
         _ => return Err(Error::Invalid("expected a kind of packet that this version knows")),

@@ -124,10 +124,7 @@ fn decode_header(input: &mut Decoder) -> Result<Save> {
         from: input.number()? + 1,
         entries: Vec::new(),
     };
-    let snapshot = &save.snapshot;
     require(save.term > 0 || save.voted_for.is_none(), "no vote is given in term 0")?;
-    require((save.prefix.index()..save.from).contains(&snapshot.index), "expected a snapshot within the log")?;
-    require(snapshot.last_command <= snapshot.index, "a snapshot's last command lies after it")?;
-    require(snapshot.index > 0 || snapshot.name.is_none(), "a snapshot of index 0 has no name")?;
+    require(save.clone().into_write().is_readable(), "expected a snapshot within the log")?;
     Ok(save)
 }

@@ -22,7 +22,7 @@ impl Context {
         cx
     }
 
-    pub fn core(&self) -> &Node {
+    pub fn node(&self) -> &Node {
         self.kernel.node()
     }
 
@@ -32,7 +32,7 @@ impl Context {
 
     /// Refuses a request, and names this server as the leader.
     pub fn refuse_as_leader(&mut self, request: u64, reason: Reason) {
-        let leader = Some(self.core().id().clone());
+        let leader = Some(self.node().id().clone());
         Requests::refuse(&mut self.kernel, request, reason, leader);
     }
 

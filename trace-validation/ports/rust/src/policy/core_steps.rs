@@ -75,7 +75,7 @@ impl Context {
 
     pub fn trim_memory(&mut self) {
         SnapshotStore::trim_memory(&mut self.kernel);
-        self.configurations.compact_to(self.core().base_index());
-        self.sizes.compact_to(self.core().base_index());
+        self.configurations.compact_to(self.node().base_index());
+        self.sizes.compact_to(self.node().base_index());
     }
 }

@@ -29,14 +29,14 @@ pub struct Elections {
 impl Elections {
     /// Returns all voters and learners except this server.
     pub fn peers(&self, cx: &Context) -> Names {
-        self.learners.iter().chain(cx.core().voters().all()).filter(|peer| *peer != cx.core().id()).cloned().collect()
+        self.learners.iter().chain(cx.node().voters().all()).filter(|peer| *peer != cx.node().id()).cloned().collect()
     }
 
     /// The current leader, unless it is unknown or has not been heard from within the minimum election timeout.
     pub fn leader(&self, cx: &Context) -> Option<Name> {
-        cx.core()
+        cx.node()
             .leader()
-            .filter(|_| cx.core().is_leader() || self.ticks_since_leader < cx.settings.min_election_timeout)
+            .filter(|_| cx.node().is_leader() || self.ticks_since_leader < cx.settings.min_election_timeout)
             .cloned()
     }
 
@@ -57,7 +57,7 @@ impl Elections {
     pub fn tick(&mut self, cx: &mut Context) -> Result<()> {
         self.election_elapsed += 1;
         self.ticks_since_leader += 1;
-        if self.election_elapsed >= self.retry_at.unwrap_or_else(|| cx.settings.election_timeout(cx.core().term())) {
+        if self.election_elapsed >= self.retry_at.unwrap_or_else(|| cx.settings.election_timeout(cx.node().term())) {
             self.start_pre_vote(cx)?;
         }
         Ok(())
@@ -67,21 +67,21 @@ impl Elections {
 
     pub fn start_pre_vote(&mut self, cx: &mut Context) -> Result<()> {
         self.retry_at = Some(self.election_elapsed + cx.settings.min_election_timeout);
-        self.pre_vote_term = cx.core().term() + 1;
+        self.pre_vote_term = cx.node().term() + 1;
         self.granted = Some(Names::new());
-        let last = cx.core().last_entry();
+        let last = cx.node().last_entry();
         for peer in self.peers(cx) {
             Outbox::send_hint(&mut cx.kernel, self.pre_vote_term, &peer, Body::PreVote(last));
         }
         if self.leader(cx).is_none() {
-            self.record_pre_vote(cx, cx.core().id().clone())?;
+            self.record_pre_vote(cx, cx.node().id().clone())?;
         }
         Ok(())
     }
 
     pub fn handle_pre_vote(&mut self, cx: &mut Context, packet: &Received, last: LastEntry) -> Result<()> {
         let granted = !Votes::has_active_promise(&mut cx.kernel)?
-            && last >= cx.core().last_entry()
+            && last >= cx.node().last_entry()
             && (self.leader(cx).is_none() || self.is_leader_overdue(cx, &packet.from));
         Outbox::send_hint(&mut cx.kernel, packet.term, &packet.from, Body::PreVoteResponse { granted });
         Ok(())
@@ -90,7 +90,7 @@ impl Elections {
     /// Whether the leader has missed three heartbeats since the given server first requested a PreVote. If so, the
     /// PreVote may be granted early, so that one server with a long election timeout cannot delay failover.
     fn is_leader_overdue(&mut self, cx: &Context, server: &Name) -> bool {
-        if cx.core().is_leader() {
+        if cx.node().is_leader() {
             return false;
         }
         let first = *self.first_pre_vote_at.entry(server.clone()).or_insert(self.ticks_since_leader);
@@ -98,7 +98,7 @@ impl Elections {
     }
 
     pub fn handle_pre_vote_response(&mut self, cx: &mut Context, packet: &Received, granted: bool) -> Result<()> {
-        if granted && packet.term == self.pre_vote_term && self.pre_vote_term == cx.core().term() + 1 {
+        if granted && packet.term == self.pre_vote_term && self.pre_vote_term == cx.node().term() + 1 {
             self.record_pre_vote(cx, packet.from.clone())?;
         }
         Ok(())
@@ -106,13 +106,13 @@ impl Elections {
 
     fn record_pre_vote(&mut self, cx: &mut Context, server: Name) -> Result<()> {
         let Some(granted) = &mut self.granted else { return Ok(()) };
-        if !granted.insert(server) || !cx.core().voters().is_quorum(granted) {
+        if !granted.insert(server) || !cx.node().voters().is_quorum(granted) {
             return Ok(());
         }
         self.granted = None;
         let waited = self.pre_vote_wins * cx.settings.min_election_timeout;
         self.pre_vote_wins += 1;
-        if cx.core().is_voter() || waited >= LEARNER_DELAY * cx.settings.max_election_timeout {
+        if cx.node().is_voter() || waited >= LEARNER_DELAY * cx.settings.max_election_timeout {
             self.campaign(cx, None)?;
         }
         Ok(())
@@ -121,7 +121,7 @@ impl Elections {
     // Votes
 
     pub fn handle_timeout_now(&mut self, cx: &mut Context, packet: &Received) -> Result<()> {
-        if packet.term == cx.core().term() && cx.core().leader() == Some(&packet.from) && cx.core().is_voter() {
+        if packet.term == cx.node().term() && cx.node().leader() == Some(&packet.from) && cx.node().is_voter() {
             self.campaign(cx, Some(packet))?;
         }
         Ok(())
@@ -139,11 +139,11 @@ impl Elections {
         let Some(granted) = cx.vote(packet)? else { return Ok(()) };
         let is_from_transfer_target = released
             && packet.term == cx.kernel.leading().released_term() + 1
-            && packet.term == cx.core().term()
-            && cx.core().leader().is_none();
+            && packet.term == cx.node().term()
+            && cx.node().leader().is_none();
         if granted {
             self.reset_timer();
-        } else if is_from_transfer_target && last < cx.core().last_entry() && cx.core().is_voter() {
+        } else if is_from_transfer_target && last < cx.node().last_entry() && cx.node().is_voter() {
             // The transfer target has deposed this leader, but is unlikely to win with its stale log. Campaign now
             // instead of waiting for the election timeout.
             self.campaign(cx, None)?;

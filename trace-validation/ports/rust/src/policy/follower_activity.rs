@@ -28,7 +28,7 @@ impl FollowerActivity {
             has_responded: false,
             has_confirmed: false,
             vote_blocked_until: 0,
-            round_target_index: cx.core().last_index(),
+            round_target_index: cx.node().last_index(),
             round_started_at: tick,
             was_last_round_fast: false,
         }
@@ -40,7 +40,7 @@ impl FollowerActivity {
         self.has_responded = true;
         if match_index >= self.round_target_index {
             self.was_last_round_fast = tick - self.round_started_at <= cx.settings.min_election_timeout;
-            self.round_target_index = cx.core().last_index();
+            self.round_target_index = cx.node().last_index();
             self.round_started_at = tick;
         }
     }

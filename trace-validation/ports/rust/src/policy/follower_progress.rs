@@ -48,7 +48,7 @@ pub struct FollowerProgress {
 }
 
 fn committed_bytes(cx: &Context) -> u64 {
-    cx.sizes.bytes_up_to(cx.core().durable_commit_index().max(cx.disk().snapshot().index))
+    cx.sizes.bytes_up_to(cx.node().durable_commit_index().max(cx.disk().snapshot().index))
 }
 
 impl FollowerProgress {
@@ -57,13 +57,13 @@ impl FollowerProgress {
             name: name.clone(),
             window: InflightWindow::new(&cx.settings),
             activity: FollowerActivity::new(cx, tick),
-            match_index: cx.core().match_index(name),
+            match_index: cx.node().match_index(name),
             is_heartbeat_due: true,
             remove_at: None,
             state: State::Replicating,
             attempt: 1,
             // Optimistically start with the last entry, which for a new leader is its no-op.
-            prev_log_index: cx.core().last_index() - 1,
+            prev_log_index: cx.node().last_index() - 1,
             sent_commit: 0,
             is_snapshot_due: false,
             pending_snapshot: 0,
@@ -77,7 +77,7 @@ impl FollowerProgress {
     pub fn is_keeping_up(&self, cx: &Context, tick: u64) -> bool {
         self.state == State::Replicating
             && self.match_index > 0
-            && (self.match_index >= cx.core().durable_commit_index() || self.activity.are_rounds_fast(cx, tick))
+            && (self.match_index >= cx.node().durable_commit_index() || self.activity.are_rounds_fast(cx, tick))
     }
 
     pub fn public_state(&self, cx: &Context, tick: u64) -> FollowerState {
@@ -96,7 +96,7 @@ impl FollowerProgress {
     pub fn on_append_response(&mut self, cx: &Context, m: AppendResponse, attempt: u64, tick: u64) {
         if m.success {
             self.on_ack(cx, m.match_index);
-        } else if attempt == self.attempt && self.match_index < m.match_index && m.match_index <= cx.core().last_index()
+        } else if attempt == self.attempt && self.match_index < m.match_index && m.match_index <= cx.node().last_index()
         {
             self.on_reject(cx, m.match_index);
         }
@@ -106,7 +106,7 @@ impl FollowerProgress {
     fn on_ack(&mut self, cx: &Context, index: u64) {
         self.match_index = self.match_index.max(index);
         self.window.on_ack(self.match_index);
-        if self.match_index >= cx.core().durable_commit_index() {
+        if self.match_index >= cx.node().durable_commit_index() {
             self.pending_snapshot = 0;
         }
         if self.state == State::Replicating {
@@ -132,7 +132,7 @@ impl FollowerProgress {
         } else {
             // Double the distance from the end of the log. If the follower lacks n entries, this finds a match in O(log
             // n) round trips and sends at most 2n entries.
-            let probe_index = index.saturating_sub(cx.core().last_index().saturating_sub(index).max(1));
+            let probe_index = index.saturating_sub(cx.node().last_index().saturating_sub(index).max(1));
             self.rewind(State::Probing, probe_index.max(compacted_index));
         }
         self.is_heartbeat_due = true;
@@ -146,7 +146,7 @@ impl FollowerProgress {
     }
 
     /// Handles a request to rejoin after disk loss, and sends an Admit once it is granted.
-    pub fn on_rejoin(&mut self, cx: &mut Context, packet: &Received, start: &Name, barrier: u64, tick: u64) {
+    pub fn on_rejoin(&mut self, cx: &mut Context, packet: &Received, rejoin_id: &Name, barrier: u64, tick: u64) {
         if barrier > 0 && barrier <= self.match_index {
             return; // Stale request: the follower has already rejoined.
         }
@@ -159,7 +159,7 @@ impl FollowerProgress {
         if barrier > 0 {
             return;
         }
-        if self.admission.as_ref().is_none_or(|admission| admission.rejoin_id != *start) {
+        if self.admission.as_ref().is_none_or(|admission| admission.rejoin_id != *rejoin_id) {
             self.admission = Some(Admissions::begin(&mut cx.kernel, packet));
         }
         Admissions::try_admit(&mut cx.kernel, &self.name);
@@ -168,7 +168,7 @@ impl FollowerProgress {
     /// Whether the leader must append a new entry before this follower can safely rejoin after disk loss. See
     /// `Admission`.
     pub fn needs_barrier(&self, cx: &Context) -> bool {
-        self.admission.as_ref().is_some_and(|admission| admission.barrier > cx.core().last_index())
+        self.admission.as_ref().is_some_and(|admission| admission.barrier > cx.node().last_index())
     }
 
     // Snapshots and log retention
@@ -221,11 +221,11 @@ impl FollowerProgress {
     /// Schedules a heartbeat if it would advance the follower's commit index.
     pub fn schedule_commit_update(&mut self, cx: &Context) {
         self.is_heartbeat_due |= self.state == State::Replicating
-            && cx.core().durable_commit_index().min(self.prev_log_index) > self.sent_commit;
+            && cx.node().durable_commit_index().min(self.prev_log_index) > self.sent_commit;
     }
 
     fn has_entries_to_send(&self, cx: &Context) -> bool {
-        self.state == State::Replicating && self.prev_log_index < cx.core().last_index() && self.window.available() > 0
+        self.state == State::Replicating && self.prev_log_index < cx.node().last_index() && self.window.available() > 0
     }
 
     pub fn has_output(&self, cx: &Context) -> bool {
@@ -254,7 +254,7 @@ impl FollowerProgress {
     fn send_up_to(&mut self, cx: &mut Context, last: u64) {
         Leading::send_entries(&mut cx.kernel, &self.name, self.prev_log_index, last, self.attempt, self.match_index);
         self.prev_log_index = last;
-        self.sent_commit = cx.core().durable_commit_index().min(last);
+        self.sent_commit = cx.node().durable_commit_index().min(last);
     }
 
     /// Adds the next batch to the in-flight window and returns its last index. The batch is limited by the packet size

@@ -26,7 +26,7 @@ impl FollowerSide {
     pub fn handle_append(&mut self, cx: &mut Context, elections: &mut Elections, packet: &Received) -> Result<()> {
         // Only the leader of a later term can truncate acknowledged entries. Otherwise, a shorter log means data loss.
         let has_acknowledged =
-            packet.term < cx.core().term() || packet.as_append().acknowledged <= cx.core().last_index();
+            packet.term < cx.node().term() || packet.as_append().acknowledged <= cx.node().last_index();
         trust(has_acknowledged, "this server has lost entries that it has acknowledged")?;
         if !self.reorder_buffer.hold(cx, packet) {
             self.step(cx, Some(packet.clone()))?;
@@ -39,7 +39,7 @@ impl FollowerSide {
     fn step(&mut self, cx: &mut Context, mut next: Option<Received>) -> Result<()> {
         while let Some(packet) = next.take() {
             let m = &packet.as_append().message;
-            for (index, entry) in (m.prev_log_index + 1..=cx.core().durable_commit_index()).zip(&m.entries) {
+            for (index, entry) in (m.prev_log_index + 1..=cx.node().durable_commit_index()).zip(&m.entries) {
                 check_against_committed(cx, packet.term, index, entry.term)?;
             }
             if cx.append(&packet)?.success {
@@ -67,8 +67,8 @@ impl FollowerSide {
         name: &Name,
     ) -> Result<()> {
         install(cx, elections, packet, prefix, name)?;
-        let is_stale_term = packet.term < cx.core().term();
-        if is_stale_term && prefix.index() > cx.core().durable_commit_index().max(self.orphan_index().unwrap_or(0)) {
+        let is_stale_term = packet.term < cx.node().term();
+        if is_stale_term && prefix.index() > cx.node().durable_commit_index().max(self.orphan_index().unwrap_or(0)) {
             self.set_orphan(cx, Some(OrphanedSnapshot { prefix: prefix.clone(), name: name.clone() }));
             self.report_orphan(cx);
         }
@@ -105,16 +105,16 @@ impl FollowerSide {
     }
 
     fn report_orphan(&self, cx: &mut Context) {
-        let leader = cx.core().leader().filter(|_| !cx.core().is_leader()).cloned();
+        let leader = cx.node().leader().filter(|_| !cx.node().is_leader()).cloned();
         if let (Some(index), Some(leader)) = (self.orphan_index(), leader) {
-            let term = cx.core().term();
+            let term = cx.node().term();
             Outbox::send_hint(&mut cx.kernel, term, &leader, Body::HasSnapshot { index });
         }
     }
 
     /// Releases the snapshot from a deposed leader once the commit index has reached it.
     pub fn release_obsolete_orphan(&mut self, cx: &mut Context) {
-        if self.orphan_index().is_some_and(|index| index <= cx.core().durable_commit_index()) {
+        if self.orphan_index().is_some_and(|index| index <= cx.node().durable_commit_index()) {
             self.set_orphan(cx, None);
         }
     }
@@ -142,7 +142,7 @@ fn install(
 }
 
 fn record_leader_contact(cx: &Context, elections: &mut Elections, term: u64) {
-    if term == cx.core().term() {
+    if term == cx.node().term() {
         elections.on_leader_contact();
     }
 }
@@ -150,8 +150,8 @@ fn record_leader_contact(cx: &Context, elections: &mut Elections, term: u64) {
 /// Fails if a leader's entry conflicts with a committed one. The core makes the same check, but only up to its own
 /// commit index, which resets to 0 on restart and when CheckQuorum fails.
 fn check_against_committed(cx: &Context, term: u64, index: u64, entry_term: u64) -> Result<()> {
-    let core = cx.core();
-    let is_committed = core.base_index() < index && index <= core.durable_commit_index().min(core.last_index());
-    let may_differ = term < core.term() || !is_committed;
-    trust(may_differ || core.term_at(index) == entry_term, "a leader contradicts a committed entry")
+    let node = cx.node();
+    let is_committed = node.base_index() < index && index <= node.durable_commit_index().min(node.last_index());
+    let may_differ = term < node.term() || !is_committed;
+    trust(may_differ || node.term_at(index) == entry_term, "a leader contradicts a committed entry")
 }

@@ -98,7 +98,7 @@ impl LeaderSide {
                 elections.reset_timer();
             }
         }
-        if self.leadership.is_none() && cx.core().is_leader() {
+        if self.leadership.is_none() && cx.node().is_leader() {
             self.leadership = Some(Leadership::new(cx));
             elections.reset_timer();
             self.update_followers(cx, elections);
@@ -116,9 +116,9 @@ impl LeaderSide {
         if leadership.is_being_removed || self.transfer.as_ref().is_some_and(is_refused) {
             return reject(cx, elections, request, Reason::Transferring);
         }
-        let committed = cx.core().durable_commit_index();
+        let committed = cx.node().durable_commit_index();
         leadership.writes.add(cx, request, size, self.now);
-        if cx.core().durable_commit_index() > committed {
+        if cx.node().durable_commit_index() > committed {
             self.after_input(cx, elections)?;
         }
         Ok(())
@@ -162,10 +162,10 @@ impl LeaderSide {
         let Some(leadership) = &mut self.leadership else { return reject(cx, elections, request, Reason::NotLeader) };
         if !may_append {
             return reject(cx, elections, request, Reason::Transferring);
-        } else if successor == *cx.core().id() {
+        } else if successor == *cx.node().id() {
             self.replace_transfer(cx, None);
             return self.read(cx, elections, request);
-        } else if leadership.followers.get(&successor).is_none() || !cx.core().voters().include(&successor) {
+        } else if leadership.followers.get(&successor).is_none() || !cx.node().voters().include(&successor) {
             return reject(cx, elections, request, Reason::NotAVoter);
         }
         leadership.recheck_followers(cx);

@@ -29,7 +29,7 @@ pub struct Leadership {
 impl Leadership {
     pub fn new(cx: &mut Context) -> Leadership {
         let mut leadership = Leadership {
-            term: cx.core().term(),
+            term: cx.node().term(),
             writes: PendingWrites::new(cx),
             is_confirm_due: cx.kernel.clock().has_leases(),
             ..Leadership::default()
@@ -56,7 +56,7 @@ impl Leadership {
         let is_heard = |follower: &FollowerProgress| {
             follower.activity.ticks_since_response(tick) <= cx.settings.max_election_timeout
         };
-        cx.core().voters().is_quorum(&self.followers.leader_and_matching(cx, is_heard))
+        cx.node().voters().is_quorum(&self.followers.leader_and_matching(cx, is_heard))
     }
 
     pub fn tick(
@@ -108,7 +108,7 @@ impl Leadership {
 
     /// Updates a follower's progress from one of its packets, after the core has processed it.
     pub fn handle(&mut self, cx: &mut Context, snapshot_sender: &mut SnapshotSender, packet: &Received, tick: u64) {
-        let is_of_term = packet.term == self.term && cx.core().term() == self.term;
+        let is_of_term = packet.term == self.term && cx.node().term() == self.term;
         let from = self.followers.all.iter_mut().find(|follower| follower.name == packet.from);
         let Some(follower) = from.filter(|_| is_of_term) else { return };
         match &packet.body {
@@ -118,7 +118,7 @@ impl Leadership {
             }
             Body::ConfirmResponse(m) => follower.activity.on_confirm_response(cx, m.promise),
             Body::HasSnapshot { index } => snapshot_sender.on_has_snapshot(cx, follower, *index, tick),
-            Body::Rejoin { start, barrier } => follower.on_rejoin(cx, packet, start, *barrier, tick),
+            Body::Rejoin { rejoin_id, barrier } => follower.on_rejoin(cx, packet, rejoin_id, *barrier, tick),
             _ => {}
         }
     }
@@ -142,7 +142,7 @@ impl Leadership {
 
     /// Completes finished requests and advances any membership change. Returns whether this server is still the leader.
     pub fn after_input(&mut self, cx: &mut Context, tick: u64, may_append: bool) -> Result<bool> {
-        if cx.core().term() != self.term {
+        if cx.node().term() != self.term {
             return Ok(false);
         }
         // Run at least once: a leader that has just committed its own removal has stepped down, but can still complete
@@ -153,15 +153,15 @@ impl Leadership {
             if let Some(request) = self.membership.complete_if_committed(cx) {
                 self.reads.add(cx, request, tick)?;
             }
-            if !(cx.core().is_leader() && may_append && self.membership.advance(cx, &self.followers, tick)) {
-                return Ok(cx.core().is_leader());
+            if !(cx.node().is_leader() && may_append && self.membership.advance(cx, &self.followers, tick)) {
+                return Ok(cx.node().is_leader());
             }
             self.check_own_removal(cx);
         }
     }
 
     fn check_own_removal(&mut self, cx: &mut Context) {
-        self.is_being_removed = !cx.core().is_voter();
+        self.is_being_removed = !cx.node().is_voter();
         if self.is_being_removed {
             Leading::release_lease(&mut cx.kernel);
         }
@@ -171,11 +171,11 @@ impl Leadership {
     /// that the cluster need not wait for an election timeout.
     pub fn on_step_down(mut self, cx: &mut Context, leader: Option<Name>) {
         if self.is_being_removed
-            && cx.core().term() == self.term
-            && cx.core().durable_commit_index() == cx.core().last_index()
+            && cx.node().term() == self.term
+            && cx.node().durable_commit_index() == cx.node().last_index()
         {
             let could_win = |follower: &&FollowerProgress| {
-                cx.core().voters().include(&follower.name) && follower.match_index == cx.core().last_index()
+                cx.node().voters().include(&follower.name) && follower.match_index == cx.node().last_index()
             };
             let candidates = self.followers.all.iter().filter(could_win);
             if let Some(successor) = candidates.min_by_key(|follower| follower.activity.is_vote_blocked(cx)) {
@@ -201,7 +201,7 @@ impl Leadership {
             if follower.take_snapshot_due() && follower.remove_at.is_none() {
                 snapshot_sender.send_latest(cx, follower, tick);
             }
-            if sends_confirm && cx.core().voters().include(&follower.name) {
+            if sends_confirm && cx.node().voters().include(&follower.name) {
                 Reads::send_confirm(&mut cx.kernel, &follower.name);
             }
         }

@@ -20,7 +20,7 @@ pub struct LeadershipTransfer {
 impl LeadershipTransfer {
     pub fn new(cx: &Context, successor: Name, request: u64, tick: u64) -> LeadershipTransfer {
         let deadline = tick + cx.settings.max_election_timeout;
-        LeadershipTransfer { successor, request, term: cx.core().term(), deadline, timeout_now_sent_at: None }
+        LeadershipTransfer { successor, request, term: cx.node().term(), deadline, timeout_now_sent_at: None }
     }
 
     /// Whether TimeoutNow has been sent. The leader must then stop appending, or the successor could lose the election.
@@ -29,7 +29,7 @@ impl LeadershipTransfer {
     }
 
     fn is_still_leader(&self, cx: &Context) -> bool {
-        cx.core().is_leader() && cx.core().term() == self.term
+        cx.node().is_leader() && cx.node().term() == self.term
     }
 
     fn successor_matches(&self, followers: &ProgressTracker, condition: impl Fn(&FollowerProgress) -> bool) -> bool {
@@ -43,7 +43,7 @@ impl LeadershipTransfer {
         condition: impl Fn(&FollowerActivity) -> bool,
     ) -> bool {
         let holders = followers.leader_and_matching(cx, |follower| condition(&follower.activity));
-        holders.contains(&self.successor) && cx.core().voters().is_quorum(&holders)
+        holders.contains(&self.successor) && cx.node().voters().is_quorum(&holders)
     }
 
     /// Whether the leader should reject new writes. It keeps accepting them while the successor could not win anyway,
@@ -62,8 +62,8 @@ impl LeadershipTransfer {
     /// reason for the transfer.
     pub fn tick(&mut self, cx: &Context, followers: &ProgressTracker, tick: u64) {
         if self.is_still_leader(cx)
-            && cx.disk().durable_index() < cx.core().last_index()
-            && self.successor_matches(followers, |successor| successor.match_index == cx.core().last_index())
+            && cx.disk().durable_index() < cx.node().last_index()
+            && self.successor_matches(followers, |successor| successor.match_index == cx.node().last_index())
             && self.blocks_writes(cx, followers, tick)
         {
             self.deadline += 1;
@@ -72,8 +72,8 @@ impl LeadershipTransfer {
 
     /// Advances the transfer after an input. Returns true once it has succeeded or failed.
     pub fn after_input(&mut self, cx: &mut Context, followers: Option<&ProgressTracker>, tick: u64) -> bool {
-        let leader = cx.core().leader().cloned();
-        if cx.core().term() > self.term && leader.as_ref() == Some(&self.successor) {
+        let leader = cx.node().leader().cloned();
+        if cx.node().term() > self.term && leader.as_ref() == Some(&self.successor) {
             Requests::complete_admin(&mut cx.kernel, self.request, leader);
             return true;
         }
@@ -97,9 +97,9 @@ impl LeadershipTransfer {
             successor.activity.ticks_since_response(tick) > cx.settings.min_election_timeout
         };
         match followers {
-            None if !self.has_sent_timeout_now() || cx.core().leader().is_some() => Some(Reason::NotLeader),
+            None if !self.has_sent_timeout_now() || cx.node().leader().is_some() => Some(Reason::NotLeader),
             _ if tick >= self.deadline => Some(Reason::Timeout),
-            Some(_) if !cx.core().voters().include(&self.successor) => Some(Reason::NotAVoter),
+            Some(_) if !cx.node().voters().include(&self.successor) => Some(Reason::NotAVoter),
             Some(followers) if !self.has_sent_timeout_now() && self.successor_matches(followers, is_silent) => {
                 Some(Reason::Unavailable)
             }
@@ -109,11 +109,11 @@ impl LeadershipTransfer {
 
     fn can_win(&self, cx: &Context, followers: &ProgressTracker, tick: u64) -> bool {
         let is_ready = |successor: &FollowerProgress| {
-            successor.match_index == cx.core().last_index()
+            successor.match_index == cx.node().last_index()
                 && successor.is_keeping_up(cx, tick)
                 && successor.activity.is_recently_active(cx, tick)
         };
-        cx.core().durable_commit_index() == cx.core().last_index()
+        cx.node().durable_commit_index() == cx.node().last_index()
             && self.successor_matches(followers, is_ready)
             && self.successor_and_quorum_match(cx, followers, |voter| {
                 voter.is_lease_state_known(cx) && !voter.is_vote_blocked(cx)
@@ -121,7 +121,7 @@ impl LeadershipTransfer {
     }
 
     pub fn fail(&self, cx: &mut Context, reason: Reason) {
-        let leader = cx.core().leader().cloned();
+        let leader = cx.node().leader().cloned();
         if self.has_sent_timeout_now() {
             Requests::abandon(&mut cx.kernel, self.request, reason, leader);
         } else {

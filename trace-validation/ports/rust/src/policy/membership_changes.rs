@@ -20,7 +20,7 @@ pub struct MembershipChanges {
 }
 
 fn is_configuration_committed(cx: &Context) -> bool {
-    cx.core().voters_index() <= cx.core().durable_commit_index()
+    cx.node().voters_index() <= cx.node().durable_commit_index()
 }
 
 fn is_reached(cx: &Context, target: &Names) -> bool {
@@ -33,9 +33,9 @@ fn not_ready(cx: &Context, followers: &ProgressTracker, target: &Names, tick: u6
     let ready = followers.leader_and_matching(cx, |follower| {
         follower.activity.is_recently_active(cx, tick) && follower.is_keeping_up(cx, tick)
     });
-    let next = cx.core().voters().next(target);
+    let next = cx.node().voters().next(target);
     let has_quorum = next.is_quorum(&ready);
-    let is_needed = |voter: &Name| !has_quorum || !cx.core().voters().include(voter);
+    let is_needed = |voter: &Name| !has_quorum || !cx.node().voters().include(voter);
     next.all().filter(|voter| !ready.contains(voter) && is_needed(voter)).cloned().collect()
 }
 
@@ -53,7 +53,7 @@ impl MembershipChanges {
         } else if expected.is_some_and(|expected| current != expected && *current != target) {
             Reason::OtherVoters
         } else {
-            self.fail(cx, Reason::Replaced, Some(cx.core().id().clone()));
+            self.fail(cx, Reason::Replaced, Some(cx.node().id().clone()));
             self.request = Some(Request { id, target, received_at: tick, has_appended: false });
             return true;
         };
@@ -64,13 +64,13 @@ impl MembershipChanges {
     /// Completes the request if its target configuration is committed. A request that appended nothing is returned
     /// instead, so that leadership can be confirmed as for a read.
     pub fn complete_if_committed(&mut self, cx: &mut Context) -> Option<u64> {
-        let leads = cx.core().is_leader();
+        let leads = cx.node().is_leader();
         let reached =
             self.request.take_if(|request| is_reached(cx, &request.target) && (request.has_appended || leads))?;
         if !reached.has_appended {
             return Some(reached.id);
         }
-        let leader = leads.then(|| cx.core().id().clone());
+        let leader = leads.then(|| cx.node().id().clone());
         Requests::complete_admin(&mut cx.kernel, reached.id, leader);
         None
     }
@@ -86,15 +86,15 @@ impl MembershipChanges {
         if let Some(request) = &mut self.request {
             request.has_appended |= request.target == target;
         }
-        cx.change_voters(cx.core().voters().next(&target));
+        cx.change_voters(cx.node().voters().next(&target));
         true
     }
 
     /// Appends the current configuration again, if allowed, because rejoining after disk loss requires a new entry.
     /// Every server version can decode this entry, and the state machine never sees it.
     pub fn reappend_configuration(cx: &mut Context) {
-        if Leading::may_change_voters(&cx.kernel) && !cx.configurations.is_joint() && cx.core().is_voter() {
-            cx.change_voters(cx.core().voters().clone());
+        if Leading::may_change_voters(&cx.kernel) && !cx.configurations.is_joint() && cx.node().is_voter() {
+            cx.change_voters(cx.node().voters().clone());
         }
     }
 
@@ -103,8 +103,8 @@ impl MembershipChanges {
         if is_configuration_committed(cx) {
             return self.target().map(|target| not_ready(cx, followers, target, tick)).unwrap_or_default();
         }
-        let replicated = followers.leader_and_matching(cx, |follower| follower.match_index >= cx.core().voters_index());
-        cx.core().voters().all().filter(|voter| !replicated.contains(voter)).cloned().collect()
+        let replicated = followers.leader_and_matching(cx, |follower| follower.match_index >= cx.node().voters_index());
+        cx.node().voters().all().filter(|voter| !replicated.contains(voter)).cloned().collect()
     }
 
     pub fn tick(&mut self, cx: &mut Context, tick: u64) {
@@ -112,7 +112,7 @@ impl MembershipChanges {
             self.request.as_ref().filter(|request| tick - request.received_at >= cx.settings.request_ticks())
         {
             let reason = if request.has_appended { Reason::Timeout } else { Reason::Unavailable };
-            self.fail(cx, reason, Some(cx.core().id().clone()));
+            self.fail(cx, reason, Some(cx.node().id().clone()));
         }
     }
 

@@ -55,12 +55,12 @@ impl Policy {
 
     pub fn tick(&mut self, cx: &mut Context) -> Result<()> {
         LeaseClock::read(&mut cx.kernel)?;
-        if cx.core().is_rejoining() {
+        if cx.node().is_rejoining() {
             return Ok(());
         }
         let is_disk_stalled = self.watchdog.tick(cx);
         self.follower_side.tick(cx)?;
-        let was_leader = cx.core().is_leader();
+        let was_leader = cx.node().is_leader();
         self.leader_side.tick(cx, &self.elections);
         if !was_leader {
             self.elections.tick(cx)?;
@@ -83,7 +83,7 @@ impl Policy {
     pub fn receive(&mut self, cx: &mut Context, packet: &Received) -> Result<()> {
         let Policy { elections, follower_side, leader_side, .. } = self;
         match &packet.body {
-            _ if cx.core().is_rejoining() => FollowerSide::handle_while_rejoining(cx, packet),
+            _ if cx.node().is_rejoining() => FollowerSide::handle_while_rejoining(cx, packet),
             Body::Append(_) => follower_side.handle_append(cx, elections, packet)?,
             Body::Confirm(_) => Following::confirm(&mut cx.kernel, packet)?,
             Body::UseSnapshot { snapshot, .. } => follower_side.handle_use_snapshot(cx, elections, packet, snapshot)?,
@@ -134,7 +134,7 @@ impl Policy {
 
     pub fn campaign(&mut self, cx: &mut Context) -> Result<()> {
         LeaseClock::read(&mut cx.kernel)?;
-        if !cx.core().is_leader() && !cx.core().is_rejoining() {
+        if !cx.node().is_leader() && !cx.node().is_rejoining() {
             self.elections.start_pre_vote(cx)?;
             self.after_input(cx)?;
         }
@@ -180,7 +180,7 @@ impl Policy {
     // Outputs
 
     pub fn has_output(&self, cx: &Context) -> bool {
-        let may_send = cx.disk().is_open();
+        let may_send = cx.disk().is_gate_open();
         cx.kernel.outbox().has_output(may_send)
             || cx.disk().has_output()
             || self.leader_side.snapshot_sender.wants_snapshot
@@ -191,7 +191,7 @@ impl Policy {
 
     /// Sends what is due.
     pub fn send(&mut self, cx: &mut Context) {
-        if cx.disk().is_open() {
+        if cx.disk().is_gate_open() {
             self.follower_side.responses.send(&mut cx.kernel);
             self.leader_side.send(cx);
         }

@@ -28,7 +28,7 @@ impl PendingReads {
     }
 
     pub fn can_begin_round(&self, cx: &Context) -> bool {
-        cx.kernel.reads().has_queued() && cx.core().has_committed_in_term()
+        cx.kernel.reads().has_queued() && cx.node().has_committed_in_term()
     }
 
     /// Starts a ReadIndex round if reads are queued and the leader has committed an entry in its term. Returns whether
@@ -46,7 +46,7 @@ impl PendingReads {
     }
 
     pub fn tick(&self, cx: &mut Context, tick: u64) {
-        self.reject_up_to(cx, tick, Reason::Timeout, Some(cx.core().id().clone()));
+        self.reject_up_to(cx, tick, Reason::Timeout, Some(cx.node().id().clone()));
     }
 
     pub fn fail_all(self, cx: &mut Context, leader: Option<Name>) {

@@ -12,7 +12,7 @@ pub struct PendingWrites {
 
 impl PendingWrites {
     pub fn new(cx: &Context) -> PendingWrites {
-        PendingWrites { no_op_index: cx.core().last_index() }
+        PendingWrites { no_op_index: cx.node().last_index() }
     }
 
     pub fn add(&self, cx: &mut Context, request: u64, size: u64, tick: u64) {
@@ -27,16 +27,16 @@ impl PendingWrites {
     /// The size of this term's writes above the durable commit index, including those that have timed out. The only
     /// other entry that can be among them is the latest configuration.
     fn uncommitted_bytes(&self, cx: &Context) -> u64 {
-        let after = self.no_op_index.max(cx.core().durable_commit_index());
-        if after >= cx.core().last_index() {
+        let after = self.no_op_index.max(cx.node().durable_commit_index());
+        if after >= cx.node().last_index() {
             return 0;
         }
-        let configuration = if cx.core().voters_index() > after { ENTRY_OVERHEAD } else { 0 };
-        cx.sizes.bytes_up_to(cx.core().last_index()) - cx.sizes.bytes_up_to(after) - configuration
+        let configuration = if cx.node().voters_index() > after { ENTRY_OVERHEAD } else { 0 };
+        cx.sizes.bytes_up_to(cx.node().last_index()) - cx.sizes.bytes_up_to(after) - configuration
     }
 
     pub fn tick(&self, cx: &mut Context, tick: u64) {
-        let leader = Some(cx.core().id().clone());
+        let leader = Some(cx.node().id().clone());
         Writes::abandon_up_to(&mut cx.kernel, tick, Reason::Timeout, leader);
     }
 

@@ -22,7 +22,7 @@ impl ProgressTracker {
     /// because a membership change that timed out during the transfer may be retried.
     pub fn set_targets(&mut self, cx: &Context, snapshot_sender: &SnapshotSender, targets: &Names, tick: u64) {
         for name in targets {
-            if name != cx.core().id() && self.get(name).is_none() {
+            if name != cx.node().id() && self.get(name).is_none() {
                 self.all.push(FollowerProgress::new(name, cx, tick));
             }
         }
@@ -59,7 +59,7 @@ impl ProgressTracker {
     /// Returns the names of the leader and of all followers that satisfy the condition, for quorum checks.
     pub fn leader_and_matching(&self, cx: &Context, condition: impl Fn(&FollowerProgress) -> bool) -> Names {
         let followers = self.all.iter().filter(|follower| condition(follower)).map(|follower| &follower.name);
-        followers.chain([cx.core().id()]).cloned().collect()
+        followers.chain([cx.node().id()]).cloned().collect()
     }
 
     pub fn by_name<T>(&self, value: impl Fn(&FollowerProgress) -> T) -> BTreeMap<Name, T> {

@@ -26,7 +26,7 @@ impl ReorderBuffer {
     /// Buffers an out-of-order AppendEntries if there is space. Returns whether to delay its rejection.
     pub fn hold(&mut self, cx: &Context, m: &Received) -> bool {
         let after = m.as_append().message.prev_log_index;
-        let is_out_of_order = after > cx.core().last_index() && m.term == self.term && self.term == cx.core().term();
+        let is_out_of_order = after > cx.node().last_index() && m.term == self.term && self.term == cx.node().term();
         if !is_out_of_order || m.as_append().attempt < self.attempt {
             return false;
         }
@@ -50,7 +50,7 @@ impl ReorderBuffer {
             self.term = m.term;
             self.begin_attempt(m.as_append().attempt);
         }
-        if *self.buffered.first_key_value()?.0 > cx.core().last_index() {
+        if *self.buffered.first_key_value()?.0 > cx.node().last_index() {
             return None;
         }
         self.has_seen_reordering = true;
@@ -68,7 +68,7 @@ impl ReorderBuffer {
     /// Advances the timer. On timeout, returns the first buffered request so that it can be rejected.
     pub fn tick(&mut self, cx: &Context) -> Option<Received> {
         self.gap_ticks = if self.buffered.is_empty() { 0 } else { self.gap_ticks + 1 };
-        if self.has_seen_reordering && self.term == cx.core().term() && self.gap_ticks >= cx.settings.reorder_ticks() {
+        if self.has_seen_reordering && self.term == cx.node().term() && self.gap_ticks >= cx.settings.reorder_ticks() {
             return self.take_first();
         }
         None

@@ -92,7 +92,7 @@ impl SnapshotSender {
     pub fn on_has_snapshot(&mut self, cx: &mut Context, follower: &mut FollowerProgress, index: u64, tick: u64) {
         if index <= follower.match_index
             || index < follower.min_snapshot_index(cx)
-            || index > cx.core().durable_commit_index()
+            || index > cx.node().durable_commit_index()
         {
             return;
         }

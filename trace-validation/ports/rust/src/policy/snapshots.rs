@@ -47,7 +47,7 @@ impl Snapshots {
         let index = retain_after.min(cx.sizes.first_within(cx.disk().snapshot().index, retained_bytes));
         if index > cx.disk().compacted_index() {
             Disk::trim(&mut cx.kernel, index);
-            if cx.sizes.uncompacted_bytes_up_to(index) >= BYTES_PER_COPIED_ENTRY * (cx.core().last_index() - index) {
+            if cx.sizes.uncompacted_bytes_up_to(index) >= BYTES_PER_COPIED_ENTRY * (cx.node().last_index() - index) {
                 cx.trim_memory();
             }
         }

@@ -52,13 +52,13 @@ impl Policy {
         let joint_target = cx.configurations.is_joint().then(|| cx.configurations.target());
         Status {
             role: Self::role(cx),
-            term: cx.core().term(),
+            term: cx.node().term(),
             leader: self.elections.leader(cx),
             voters: cx.configurations.outgoing().clone(),
             next_voters: joint_target.or_else(|| leadership?.membership.target()).cloned(),
-            commit_index: cx.core().durable_commit_index(),
+            commit_index: cx.node().durable_commit_index(),
             applied_index: cx.kernel.outbox().applied_index(),
-            last_index: cx.core().last_index(),
+            last_index: cx.node().last_index(),
             snapshot_index: cx.disk().snapshot().index,
             snapshot: cx.disk().snapshot().name.clone(),
             match_indexes: leadership.map(|it| it.followers.by_name(|each| each.match_index)).unwrap_or_default(),
@@ -72,11 +72,11 @@ impl Policy {
     }
 
     fn role(cx: &Context) -> Role {
-        if cx.core().is_rejoining() {
+        if cx.node().is_rejoining() {
             Role::Rejoining
-        } else if cx.core().is_leader() {
+        } else if cx.node().is_leader() {
             Role::Leader
-        } else if cx.core().is_candidate() {
+        } else if cx.node().is_candidate() {
             Role::Candidate
         } else {
             Role::Follower

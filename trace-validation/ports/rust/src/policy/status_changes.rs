@@ -25,10 +25,10 @@ impl StatusChanges {
 
     pub fn has_output(&self, cx: &Context, elections: &Elections) -> bool {
         self.have_followers_changed
-            || self.term != cx.core().term()
+            || self.term != cx.node().term()
             || self.leader != elections.leader(cx)
-            || (self.was_candidate && !cx.core().is_candidate())
-            || self.voters.as_ref() != Some(cx.core().voters())
+            || (self.was_candidate && !cx.node().is_candidate())
+            || self.voters.as_ref() != Some(cx.node().voters())
     }
 
     /// Returns whether the status has changed, and marks it as reported.
@@ -36,10 +36,10 @@ impl StatusChanges {
         if !self.has_output(cx, elections) {
             return false;
         }
-        self.term = cx.core().term();
-        self.was_candidate = cx.core().is_candidate();
+        self.term = cx.node().term();
+        self.was_candidate = cx.node().is_candidate();
         self.leader = elections.leader(cx);
-        self.voters = Some(cx.core().voters().clone());
+        self.voters = Some(cx.node().voters().clone());
         self.have_followers_changed = false;
         true
     }

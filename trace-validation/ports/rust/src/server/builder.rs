@@ -76,9 +76,9 @@ impl Builder {
     }
 
     /// Starts a server after disk loss. Pass a fresh UUID on each call.
-    pub fn rejoin(&self, start: Name) -> Result<Server> {
+    pub fn rejoin(&self, rejoin_id: Name) -> Result<Server> {
         let promise = self.leases.as_ref().map_or(0, |leases| leases.duration);
-        self.new_server(&Save { number: 0, has_rejoined: true, promise, ..self.create()? }, 0, Some(start))
+        self.new_server(&Save { number: 0, has_rejoined: true, promise, ..self.create()? }, 0, Some(rejoin_id))
     }
 
     pub(super) fn owner(&self) -> ServerIdentity {

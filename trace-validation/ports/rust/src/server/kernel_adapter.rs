@@ -18,15 +18,13 @@ impl KernelAdapter {
     }
 
     pub fn start(settings: &Builder, state: Save, applied_index: u64, rejoin_id: Option<Name>) -> Kernel {
-        let Save { number, owner, has_rejoined, prefix, snapshot, term, voted_for, promise, from, entries } = state;
-        let change = Change { term, voted_for, prefix: prefix.snapshot, log: LogChange { from, entries } };
-        let state = DiskWrite { number, change, promise, snapshot, has_rejoined };
+        let (id, state) = (state.owner.id.clone(), state.into_write());
         let Some(leases) = settings.leases.clone() else {
-            return Kernel::new(owner.id, state, applied_index, rejoin_id, || 0, 0, 0);
+            return Kernel::new(id, state, applied_index, rejoin_id, || 0, 0, 0);
         };
         let origin = (leases.clock)();
         let nano_clock = move || (leases.clock)().wrapping_sub(origin);
-        Kernel::new(owner.id, state, applied_index, rejoin_id, nano_clock, leases.duration, leases.drift)
+        Kernel::new(id, state, applied_index, rejoin_id, nano_clock, leases.duration, leases.drift)
     }
 
     /// Checks the address of a packet that has arrived.

@@ -1,6 +1,6 @@
-use super::kernel::{CompactedPrefix, StoredSnapshot};
+use super::kernel::{CompactedPrefix, DiskWrite, StoredSnapshot};
 use crate::codec::Encoder;
-use crate::core::Entry;
+use crate::core::{Change, Entry, LogChange};
 use crate::{require, Error, Name, Names, Result};
 
 /// Identifies a server and its cluster. It never changes, and is persisted with the server's state.
@@ -44,6 +44,12 @@ impl Save {
         sum.entries.drain(..(first_index - sum.from) as usize);
         sum.from = first_index;
         Ok(sum)
+    }
+
+    pub(crate) fn into_write(self) -> DiskWrite {
+        let Save { number, has_rejoined, prefix, snapshot, term, voted_for, promise, from, entries, .. } = self;
+        let change = Change { term, voted_for, prefix: prefix.snapshot, log: LogChange { from, entries } };
+        DiskWrite { number, change, promise, snapshot, has_rejoined }
     }
 
     /// Replays the next record. Gaps are allowed if the records after the last one contain the complete state.

@@ -32,17 +32,17 @@ impl Admissions {
     /// Asks a leader for admission or, once admitted, for a snapshot.
     pub fn ask(kernel: &mut Kernel, term: u64, leader: &Name) {
         let Kernel { node, admissions, .. } = kernel;
-        if let Some(start) = node.rejoin_id.clone() {
-            node.send_in_term(term, leader, Body::Rejoin { start, barrier: admissions.barrier });
+        if let Some(rejoin_id) = node.rejoin_id.clone() {
+            node.send_in_term(term, leader, Body::Rejoin { rejoin_id, barrier: admissions.barrier });
         }
     }
 
     /// Accepts the first admission for this process. Returns whether it did.
     pub fn accept(kernel: &mut Kernel, packet: &Received) -> bool {
         let Kernel { node, admissions, .. } = kernel;
-        let Body::Admit { start, barrier } = &packet.body else { wrong_packet() };
+        let Body::Admit { rejoin_id, barrier } = &packet.body else { wrong_packet() };
         node.require_recipient(&packet.to);
-        if admissions.barrier != 0 || node.rejoin_id.as_ref() != Some(start) {
+        if admissions.barrier != 0 || node.rejoin_id.as_ref() != Some(rejoin_id) {
             return false;
         }
         admissions.barrier = *barrier;
@@ -59,12 +59,12 @@ impl Admissions {
     /// Sets the conditions under which the sender may rejoin. Spec: NoteBarrier.
     pub fn begin(kernel: &mut Kernel, packet: &Received) -> Admission {
         let Kernel { node, clock, admissions, .. } = kernel;
-        let Body::Rejoin { start, .. } = &packet.body else { wrong_packet() };
+        let Body::Rejoin { rejoin_id, .. } = &packet.body else { wrong_packet() };
         node.require_recipient(&packet.to);
         require(node.is_leader(), "only a leader can admit a server");
         let admission = Admission {
             term: node.term(),
-            rejoin_id: start.clone(),
+            rejoin_id: rejoin_id.clone(),
             barrier: add_exact(node.last_index(), 1),
             promise_expiry: clock.promise_expiry(),
         };
@@ -81,7 +81,7 @@ impl Admissions {
             && admission.barrier <= node.durable_commit_index()
             && clock.has_passed(admission.promise_expiry)
         {
-            node.send(server, Body::Admit { start: admission.rejoin_id.clone(), barrier: admission.barrier });
+            node.send(server, Body::Admit { rejoin_id: admission.rejoin_id.clone(), barrier: admission.barrier });
         }
     }
 }

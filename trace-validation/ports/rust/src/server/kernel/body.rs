@@ -52,8 +52,8 @@ pub enum Body {
     TimeoutNow,
     Confirm(Confirm),
     ConfirmResponse(Confirm),
-    Rejoin { start: Name, barrier: u64 },
-    Admit { start: Name, barrier: u64 },
+    Rejoin { rejoin_id: Name, barrier: u64 },
+    Admit { rejoin_id: Name, barrier: u64 },
     HasSnapshot { index: u64 },
     UseSnapshot { snapshot: Snapshot, leader_commit: u64 },
 }

@@ -95,7 +95,7 @@ impl Disk {
         };
         self.issued = Summary::of(&write);
         self.is_dirty = false;
-        write
+        write.checked()
     }
 
     pub(super) fn on_durable(&mut self) {
@@ -126,7 +126,7 @@ impl Disk {
         disk.compacted_index = index;
     }
 
-    pub fn is_open(&self) -> bool {
+    pub fn is_gate_open(&self) -> bool {
         self.is_durable(self.fence_number) && !self.is_stalled
     }
 
@@ -147,7 +147,7 @@ impl Disk {
         add_exact(self.issued.number, self.is_dirty.into())
     }
 
-    /// The index of the last entry on disk. The disk is only guaranteed to match memory while [`Disk::is_open`].
+    /// The index of the last entry on disk. The disk is only guaranteed to match memory while [`Disk::is_gate_open`].
     pub fn durable_index(&self) -> u64 {
         self.durable.index
     }

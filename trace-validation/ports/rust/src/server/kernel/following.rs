@@ -128,7 +128,7 @@ impl Following {
     /// Sends the pending acknowledgement, if any, capped at the durable index. Returns its index. Spec: Respond.
     pub fn acknowledge(kernel: &mut Kernel) -> Option<u64> {
         let Kernel { node, following, .. } = kernel;
-        require(node.disk.is_open(), "an acknowledgement must wait for the pending fence");
+        require(node.disk.is_gate_open(), "an acknowledgement must wait for the pending fence");
         following.drop_if_term_changed(node);
         let ack = following.pending_ack.as_ref()?;
         let index = ack.index.min(node.disk.durable_index());

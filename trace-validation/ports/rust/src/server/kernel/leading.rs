@@ -21,7 +21,7 @@ impl Leading {
         match_index: u64,
     ) {
         let node = &mut kernel.node;
-        require(node.disk.is_open(), "an AppendEntries must wait for the pending fence");
+        require(node.disk.is_gate_open(), "an AppendEntries must wait for the pending fence");
         let message = node.core.raft.append_entries(prev_log_index, last, node.durable_commit_index());
         node.send(peer, Body::Append(Append { message, attempt, acknowledged: match_index }));
     }

@@ -171,6 +171,6 @@ impl Kernel {
     }
 
     pub(super) fn take_effects(&mut self) -> Effects {
-        self.node.outbox.take(self.node.disk.is_open())
+        self.node.outbox.take(self.node.disk.is_gate_open())
     }
 }

@@ -42,7 +42,7 @@ impl Node {
 
     /// Releases the entries that are committed and also durable on this server. Spec: Apply.
     pub(super) fn advance_durable_commit(&mut self) {
-        if self.disk.is_open() {
+        if self.disk.is_gate_open() {
             self.outbox.release_restore();
             let index = self.core.handed_out().min(self.disk.durable_index());
             if index > self.durable_commit_index() {

@@ -53,7 +53,7 @@ impl Reads {
 
     fn holds_lease(kernel: &Kernel, now: u64) -> bool {
         let Kernel { node, clock, .. } = kernel;
-        node.disk.is_open()
+        node.disk.is_gate_open()
             && node.core.guard.holds_lease(&node.core.raft, clock.drift, now)
             && node.has_committed_in_term()
     }
@@ -69,7 +69,7 @@ impl Reads {
     /// The deadline is for [`Reads::refuse_rounds_up_to`], in any unit. Spec: BeginRound.
     pub fn begin_round(kernel: &mut Kernel, deadline: u64) -> bool {
         let Kernel { node, reads, .. } = kernel;
-        require(node.disk.is_open(), "a ReadIndex round must wait for the pending fence");
+        require(node.disk.is_gate_open(), "a ReadIndex round must wait for the pending fence");
         if !node.has_committed_in_term() {
             return false;
         }
@@ -82,7 +82,7 @@ impl Reads {
     /// timestamp only shortens the lease. Spec: Ask.
     pub fn send_confirm(kernel: &mut Kernel, peer: &Name) {
         let Kernel { node, clock, .. } = kernel;
-        require(node.disk.is_open(), "a ReadIndex heartbeat must wait for the pending fence");
+        require(node.disk.is_gate_open(), "a ReadIndex heartbeat must wait for the pending fence");
         if let Some(m) = node.core.guard.ask(&node.core.raft, clock.duration, clock.last_read()) {
             node.send(peer, Body::Confirm(m));
         }
@@ -100,7 +100,7 @@ impl Reads {
     pub fn complete_oldest(kernel: &mut Kernel) -> bool {
         let Kernel { node, reads, .. } = kernel;
         let Some(batch) = reads.rounds.front() else { return false };
-        if !node.disk.is_open() || !node.core.guard.is_confirmed(&node.core.raft, &batch.round) {
+        if !node.disk.is_gate_open() || !node.core.guard.is_confirmed(&node.core.raft, &batch.round) {
             return false;
         }
         reads.pending_count = subtract_exact(reads.pending_count, batch.reads.len() as u64);

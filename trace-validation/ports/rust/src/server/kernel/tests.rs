@@ -101,3 +101,10 @@ fn an_overflow_cannot_extend_a_lease() {
     kernel.clock.drift = u64::MAX;
     assert_rejected("an addition has overflowed", || Reads::peek_lease(&kernel));
 }
+
+#[test]
+fn a_write_that_recovery_would_reject_is_not_issued() {
+    let mut kernel = leader();
+    kernel.node.disk.set_snapshot(StoredSnapshot { index: 2, last_command: 3, name: None });
+    assert_rejected("recovery's validation", || kernel.take_write());
+}

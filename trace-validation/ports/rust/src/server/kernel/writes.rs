@@ -44,7 +44,7 @@ impl Writes {
     fn is_delivered_next(node: &Node, write: &Appended) -> bool {
         node.outbox.applied_index() < write.index
             && write.index <= node.durable_commit_index()
-            && node.disk.is_open()
+            && node.disk.is_gate_open()
             && node.core.raft.is_committed(write.term, write.index)
     }
 
