@@ -16,6 +16,7 @@ scoped instance setup : Setup where
   initial := ⟨[[a, b, c]]⟩
   valid := by decide
   clocks := ⟨fun t _ => 100 * t, by intros; omega⟩
+  maxLease := 100
   contents _ name := if name = x then [x] else [x, z]
   lossOf _ _ := 1
 

@@ -16,6 +16,7 @@ def Installed (me : Str) (time : Int) (k : Local) (index : Int) (data : List Str
     rejoining := false, handedOut := max k.handedOut index, snapshot := ⟨index, index, data⟩
     pendingRestore := some ⟨index, data⟩ }
 
+/-- A snapshot acts as an empty AppendEntries, after replacing a log that lacks its last entry. -/
 theorem Compaction_install.rules (S : KernelInv e h k) {m data} (offered : Offered k.known m)
     (state : k.known (.state ⟨m.snapshot.index, data⟩))
     (admitted : ¬ h.Node.rejoinId = none → 0 < h.Admissions.barrier ∧
@@ -56,6 +57,7 @@ theorem Compaction_install.rules (S : KernelInv e h k) {m data} (offered : Offer
       omega
     execute
     exact ⟨k, h.Log, stepped, .inl ⟨rfl, rfl⟩⟩
+  -- The snapshot replaces the log by a prefix of the leader's.
   rename ∀ log', SnapshotOf log' _ → _ => installed
   rename ¬ HasTerm .. => lacks
   rename _ → ¬ HasTerm .. → _ => later
@@ -71,6 +73,7 @@ theorem Compaction_install.rules (S : KernelInv e h k) {m data} (offered : Offer
   have fenced : k.latest.number < k.latest.number + 1 := by omega
   have run := (Rules.refl (i := idOf e.me) (time := time) (first := k)).fenced.election
     (.stepDown k.commit (.inl rfl) fun _ => .inl (Int.le_refl _))
+  -- The rule `install` applies to an admitted server, or to a member that has adopted the term.
   obtain ⟨matched, _, run⟩ : ∃ matched, (m.term = k.term → k.matched ≤ matched) ∧
     Rules (idOf e.me) time k { k with
       term := m.term, vote := (if h.Raft.currentTerm < m.term then none else h.Raft.votedFor).map idOf
@@ -97,6 +100,7 @@ theorem Compaction_install.rules (S : KernelInv e h k) {m data} (offered : Offer
           (.inl ⟨S.member is, by dsimp only; omega, S.vote.symm⟩)⟩
   rw [len] at run
   have done : Installed e.me time k m.snapshot.index data _ := ⟨run, _, _, _, _, ⟨by omega, ‹_›⟩, rfl⟩
+  -- The empty AppendEntries that follows only produces the response.
   generalize is : Local.mk .. = k' at done
   refine (Raft_handleAppendEntries.rulesFrom (e := e) (time := time) (k := k') (log := log')
     (by exact rep') slice (by exact S.id) (by exact S.idle) (is ▸ Int.le_max_right ..)

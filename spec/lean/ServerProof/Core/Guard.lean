@@ -24,12 +24,13 @@ theorem Guard_heardFrom.safe {Q x}
     Safe (Guard_heardFrom self x) E Q h := by
   execute <;> grind [heardIn]
 
+/-- The promise `n` is no longer than either side allows, and does not replace one of another term. -/
 theorem Guard_confirm.safe {Q longest now} {m : Confirm} (other : Q none h)
-    (post : ∀ n term time, m.term = h.Raft.currentTerm ∧
+    (post : ∀ n term time, (facts : m.term = h.Raft.currentTerm ∧
       (n ≤ 0 ∨ n ≤ m.promise ∧ n ≤ longest ∧
         (now < h.Guard.promisedUntil → h.Guard.promisedTerm = m.term)) ∧
       term = (if 0 < n then m.term else h.Guard.promisedTerm) ∧
-      time = (if 0 < n then max h.Guard.promisedUntil (now + n) else h.Guard.promisedUntil) →
+      time = (if 0 < n then max h.Guard.promisedUntil (now + n) else h.Guard.promisedUntil)) →
       Q (some ⟨m.term, h.RaftNode.config.id, m.from, m.round, m.stamp, n⟩)
         { h with Guard.promisedTerm := term, Guard.promisedUntil := time }) :
     Safe (Guard_confirm self m longest now) E Q h := by
@@ -125,6 +126,7 @@ theorem Guard_knowsCommitted.safe {Q} (S : KernelInv e h k)
     exact ⟨S.isOpen isOpen, by heap, by heap, by omega⟩
   · exact no
 
+/-- A lease is a quorum of promises in this term that outlast the present by more than the drift. -/
 theorem Guard_holdsLease.safe {Q drift now} (S : KernelInv e h k)
     (yes : (IsOpen h.Disk → k.Current) → k.releasedTerm ≠ k.term →
       k.HasQuorum (fun j => j = idOf e.me ∨ now + drift + 2 ≤ 0 ∨
@@ -147,6 +149,7 @@ theorem Guard_holdsLease.safe {Q drift now} (S : KernelInv e h k)
   · exact .inl (congrArg idOf (Eq.trans ‹_› S.nodeId))
   · exact .inr ((S.heardInv x).2.imp (by omega) (.imp fun _ => .imp fun _ => .imp_right (by omega)))
 
+/-- A round is confirmed once a quorum has answered it, or a later one of the same term. -/
 theorem Guard_isConfirmed.safe {Q} {r : Round} (S : KernelInv e h k)
     (yes : k.Leads → r.term = k.term → k.HasQuorum (fun j => j = idOf e.me ∨ r.number ≤ 0 ∨
         ∃ c p, k.known (.confirmed j c p) ∧ c.term = k.term ∧ r.number ≤ c.round) → Q true h)

@@ -6,6 +6,7 @@ open Jdk Tla Tla.Cluster
 variable {E : Heap → Prop} {h : Heap} {self : Unit}
 variable [Setup] {log : Log} {leader : Leader}
 
+/-- The commit index moves only to an entry of this term that a quorum has. -/
 theorem Raft_advanceCommitIndex.safe {Q} (rep : HasLog% h log)
     (post : ∀ commit,
       MayCommit h.Raft.config.id h.Raft.currentTerm (h.mapsProgress.cells leader.progress) log
@@ -40,16 +41,18 @@ theorem Raft_sendMissingEntries.safe {Q} (rep : HasLog% h log)
   · exact ⟨_, rfl, trivial⟩
   · exact post _
 
+/-- Given a quorum of votes, this is the rule `win`. The new leader has counted no acknowledgement. -/
 theorem Raft_becomeLeader.safe {Q} (rep : HasLog% h log)
     (post : ∀ (maps : Store _) ref log' entries config commit outbox,
       Represents log' h.Log.snapshot entries config →
-      (∀ {me time k role K matched U}, h.Raft.config.id = me →
+      (wins : ∀ {me time k role K matched U}, h.Raft.config.id = me →
         CoreSteps me time k h.Raft.currentTerm h.Raft.votedFor role log h.Raft.commitIndex 0 K matched U →
         role = "Candidate" → Quorum (RaftMembership!Config log) (fun j => ∃ q,
           K (.vote j ⟨h.Raft.currentTerm, idOf me, q⟩) ∧ (k.lostDisks = 0 ∨ q = endOf log)) →
         CoreSteps me time k h.Raft.currentTerm h.Raft.votedFor "Leader" log' commit
           (Len log') K matched U) →
-      (∀ {K me lost sets}, Counted K me lost h.Raft.currentTerm log' (.ofLeader ⟨ref⟩) sets maps) →
+      (counted : ∀ {K me lost sets},
+        Counted K me lost h.Raft.currentTerm log' (.ofLeader ⟨ref⟩) sets maps) →
       Q () { h with
         mapsProgress := maps, Log.entries := entries, Log.configuration := config
         Raft.role := .ofLeader ⟨ref⟩, Raft.commitIndex := commit, Raft.outbox := outbox
@@ -59,7 +62,7 @@ theorem Raft_becomeLeader.safe {Q} (rep : HasLog% h log)
   · nofun
   rename ∀ x, matchOf _ = 0 => zero
   refine post _ _ _ _ _ _ _ ‹_› ?_ ⟨by simp, fun _ => ⟨by omega, by simp [zero]⟩⟩
-  rintro _ _ _ _ _ _ _ rfl T stands quorum
+  rintro me time k role K matched U rfl T stands quorum
   exact (T.win ‹_› stands quorum).advance ‹_› rfl ⟨by omega, by simp [zero]⟩
 
 theorem Raft_isUpToDate.safe {Q} {m : RequestVote} (rep : HasLog% h log)
@@ -122,6 +125,7 @@ theorem Raft_storeMissing.safe {Q m source} (rep : HasLog% h log) (slice : Slice
   have := size_nonneg m.entries
   obtain ⟨segment, prevTerm, _, _⟩ := slice
   execute
+  -- The loop skips the entries that the log already has.
   refine wp_loop (fun (_, n) => n ≤ size m.entries ∧
     HasTerm log h.Log.snapshot.index (m.prevLogIndex + n) (termOf source (m.prevLogIndex + n)))
     ⟨this, by simpa [prevTerm] using fits⟩ ?_
@@ -134,7 +138,10 @@ theorem Raft_storeMissing.safe {Q m source} (rep : HasLog% h log) (slice : Slice
     rwa [← Int.add_assoc, ← next, ← segment.termAt _ n]
   · exact fun k low high =>
       ((segment.part : Segment source (m.prevLogIndex + n) (part _ n (size _))) k low high).2
-  next log' _ _ positive spliced rep' =>
+  · -- Entry `n` is the first that the log lacks. It and the rest replace the end of the log.
+    rename Log => log'
+    rename Spliced .. => spliced
+    rename Represents .. => rep'
     rename ¬ HasTerm .. => lacks
     rw [segment.termAt (m.prevLogIndex + n + 1) n, next] at lacks
     have := spliced.len

@@ -52,7 +52,7 @@ theorem RaftNode_after.summary {Q action handler log} (rep : HasLog% h log)
   rintro _ h' ⟨log', rep', post⟩
   execute
   all_goals
-    rename_i journaled
+    rename Journaled .. => journaled
     rw [is_leader] at journaled
     refine post _ _ _ _ _ _ _ _ ‹_› journaled ‹_› ‹_› rfl ?_ ?_
     · first | exact fun _ => ⟨‹_›, ‹_›⟩ | exact fun is => by cases is
@@ -62,6 +62,10 @@ theorem RaftNode_after.safe {Q action handler}
     (later : Pause (Safe (RaftNode_after self action handler) E Q h)) :
     Safe (RaftNode_after self action handler) E Q h := later.1
 
+/--
+The core's invariant holds again after a handler, and the journal has noticed each write and fence
+that its rules need. `base` is the server after any snapshot, and `k'` the one after the handler.
+-/
 theorem CoreInv.after {Q action handler U R P} (S : CoreInv e h k)
     (handed : k.handedOut = h.RaftNode.handedOut)
     (handles : Runs handler (fun _ => Handled e.me time k U R P h) h)
@@ -104,6 +108,7 @@ theorem CoreInv.after {Q action handler U R P} (S : CoreInv e h k)
     exact { O.mono (K := K) more with
       wiped := fun is => by cases member.symm.trans is
       ack := fun a is => (O.ack a is).imp_right (by dsimp only; omega) }
+  -- The journal's two goals remain, each without a snapshot (`inl`) and with one (`inr`).
   all_goals obtain ⟨rfl, rfl⟩ | ⟨-, moved, latest, fenced, _⟩ := how
   case journal.inr => exact reset (moved ∘ installed.1) ▸ .empty
   case journal.inl =>
@@ -155,9 +160,11 @@ theorem CoreInv.step {Q action U R} {handler : Unit → M Unit} (S : CoreInv e h
   refine S.after (time := time) (U := U) (R := R) (P := fun _ => False) handed ?_ ?_
   · execute
     exact handles.mono (fun _ _ stepped => ⟨k, h.Log, stepped, .inl ⟨rfl, rfl⟩⟩) fun _ _ => trivial
-  rintro r _ _ _ _ _ _ _ k' (⟨-, rfl⟩ | ⟨-, ⟨⟩⟩) - more known core keeps noted result
+  rintro r raft log sets maps node journal base k' (⟨-, rfl⟩ | ⟨-, ⟨⟩⟩)
+    - more known core keeps noted result
   exact post _ _ _ _ _ _ _ ⟨run.trans more, { core with }, keeps _ others, noted, gated, result, known⟩
 
+/-- What the kernel's lemmas use at a call of the core. `handles` is the handler's `rules` lemma. -/
 theorem KernelInv.step {Q action R} {handler : Unit → M Unit} (S : KernelInv e h k)
     (run : Rules (idOf e.me) time first k)
     (handles : Runs (handler ()) (fun _ => Stepped e.me time k k.undecided R h) h)

@@ -28,8 +28,8 @@ def Genuine (K : Fact → Prop) : Body → Prop
   | .ofBodyAppendResponse ⟨m, _⟩ => m.success = true → K (.ack (idOf m.from) m.term m.matchIndex)
   | .ofBodyInstall ⟨m, _, name⟩ => Offered K m ∧ K (.state ⟨m.snapshot.index, contents m.from name⟩)
   | .ofBodyUseSnapshot ⟨m⟩ => Offered K m
-  | .ofBodyRejoin m => K (.rejoins (idOf m.from) (lossOf m.from m.start))
-  | .ofBodyAdmit m => Admitted K m.to m.start m.barrier
+  | .ofBodyRejoin m => K (.rejoins (idOf m.from) (lossOf m.from m.rejoinId))
+  | .ofBodyAdmit m => Admitted K m.to m.rejoinId m.barrier
   | .ofBodyTimeoutNow m => K (.released m.term)
   | .ofBodyConfirm ⟨m⟩ => ∃ i j, K (.asked ⟨i, j, m.term, m.round, m.stamp, m.promise⟩)
   | .ofBodyConfirmResponse ⟨m⟩ =>

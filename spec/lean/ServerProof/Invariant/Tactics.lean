@@ -1,8 +1,16 @@
+import Lean.Meta.Tactic.Rename
 import ServerProof.Invariant.Updates
 /-!
 # Notation and tactics for the kernel's methods
 
-The tactics call the invariant `S`, and the rules that have been taken so far `run`.
+The tactics call the invariant `S`, and the rules that have been taken so far `run`. Most proofs of a
+public method have the same steps:
+
+1. `begin_method` executes it, and leaves a goal for each path that changes something.
+2. `expose` names what the lemmas of its callees have guaranteed. `rename` and `‹_›` find the path's
+   conditions by their type. Neither depends on the order of the Java statements.
+3. `⟨_, run.leader rule, { S with field := proof }⟩` takes a rule, and proves the changed fields of
+   the invariant again. `heap` derives the rule's premises from the path's conditions.
 -/
 namespace Java
 open Jdk Tla Tla.Cluster
@@ -12,6 +20,17 @@ scoped notation "Runs " m:max Q:max h:max => wp Pass.safety m (fun _ => True) Q 
 
 /-- Makes `execute` stop at a call. It also marks a hypothesis, so that `rename` finds it. -/
 structure Pause (p : Prop) : Prop where resume : p
+
+open Lean Elab Tactic in
+/-- Makes hypotheses from `execute` accessible, under the names that they have in a callee's lemma. -/
+elab "expose" names:(ppSpace colGt ident)+ : tactic => do
+  for name in names do
+    let goal ← getMainGoal
+    let isNamed (decl : LocalDecl) : Bool :=
+      decl.userName.hasMacroScopes && decl.userName.eraseMacroScopes == name.getId
+    let some found := (← goal.getDecl).lctx.findDeclRev? (Option.guard isNamed)
+      | throwError "no call on this path guarantees `{name}`"
+    replaceMainGoal [← goal.rename found.fvarId name.getId]
 
 /-- Method `m` keeps the invariant, and changes the server only by rules. -/
 scoped notation "Keeps% " e:max time:max first:max m:max h:max =>

@@ -9,14 +9,15 @@ theorem Disk_requiredNumber.safe {Q}
     Safe (Disk_requiredNumber self) E Q h := by
   execute <;> simp_all
 
-theorem Disk_isOpen.safe {Q} (yes : IsOpen h.Disk → Q true h) (no : ¬ IsOpen h.Disk → Q false h) :
-    Safe (Disk_isOpen self) E Q h := by
+theorem Disk_isGateOpen.safe {Q} (yes : IsOpen h.Disk → Q true h) (no : ¬ IsOpen h.Disk → Q false h) :
+    Safe (Disk_isGateOpen self) E Q h := by
   execute <;> cases _ : h.Disk.isStalled <;> grind
 
+/-- A new lease duration is a fence. -/
 theorem Disk_setPromise.safe {Q promise}
-    (post : ∀ isDirty fenceNumber, promise = h.Disk.promise ∧ isDirty = h.Disk.isDirty ∧
+    (post : ∀ isDirty fenceNumber, (how : promise = h.Disk.promise ∧ isDirty = h.Disk.isDirty ∧
       fenceNumber = h.Disk.fenceNumber ∨
-      isDirty = true ∧ fenceNumber = h.Disk.issuedNumber + 1 →
+      isDirty = true ∧ fenceNumber = h.Disk.issuedNumber + 1) →
       Q () { h with Disk := { h.Disk with promise, isDirty, fenceNumber } }) :
     Safe (Disk_setPromise self promise) E Q h := by
   execute
@@ -24,6 +25,7 @@ theorem Disk_setPromise.safe {Q promise}
   · subst promise
     exact post _ _ (.inl ⟨rfl, rfl, rfl⟩)
 
+/-- A snapshot is unneeded only if none of the durable, issued and next writes names it. -/
 theorem Disk_needsSnapshot.safe {Q name} (async : h.Disk.asyncWrites = true) (yes : Q true h)
     (no : h.Disk.snapshot.name ≠ some name ∧ h.Disk.issuedSnapshot.name ≠ some name ∧
       h.Disk.durableSnapshot.name ≠ some name → Q false h) :

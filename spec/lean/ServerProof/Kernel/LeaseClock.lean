@@ -4,18 +4,22 @@ namespace Java
 open Jdk Tla Tla.Cluster
 variable {E : Heap → Prop} {h : Heap} {self : Unit}
 
-theorem LeaseClock_maxPromise.safe {Q} (post : ∀ p, h.LeaseClock.duration ≤ p ∧
+/-- The duration to persist covers new promises, and those from before the restart until they expire. -/
+theorem LeaseClock_maxPromise.safe {Q} (post : ∀ p, (long : h.LeaseClock.duration ≤ p ∧
+      p ≤ max h.LeaseClock.duration h.LeaseClock.promiseBeforeRestart ∧
       (h.LeaseClock.lastRead < h.LeaseClock.promiseBeforeRestart →
-        h.LeaseClock.promiseBeforeRestart ≤ p) → Q p h) :
+        h.LeaseClock.promiseBeforeRestart ≤ p)) → Q p h) :
     Safe (LeaseClock_maxPromise self) E Q h := by
   execute <;> exact post _ (by omega)
 
 variable [Setup] {e : Caller} {k first : Local} {time : Int}
 
+/-- The rule `clock`: time passes, and the persisted duration changes only behind a fence. -/
 theorem WeakInv.clock (S : WeakInv e h k)
     (run : Rules (idOf e.me) time first k) {now promise isDirty fenceNumber}
     (past : h.LeaseClock.lastRead ≤ now ∧ e.origin + now ≤ time) (clock)
     (long : h.LeaseClock.duration ≤ promise ∧
+      promise ≤ max h.LeaseClock.duration h.LeaseClock.promiseBeforeRestart ∧
       (now < h.LeaseClock.promiseBeforeRestart → h.LeaseClock.promiseBeforeRestart ≤ promise))
     (how : promise = h.Disk.promise ∧ isDirty = h.Disk.isDirty ∧ fenceNumber = h.Disk.fenceNumber ∨
       isDirty = true ∧ fenceNumber = h.Disk.issuedNumber + 1) :
@@ -26,17 +30,20 @@ theorem WeakInv.clock (S : WeakInv e h k)
   have := S.lease
   have := S.now
   have := S.promise
-  have := S.caller.2.2.2.1
+  have := S.sameOrigin
+  have maxLease := S.maxLease
+  replace maxLease := maxLease.imp_left fun _ => show promise ≤ Setup.maxLease by omega
   obtain ⟨_, rfl, rfl⟩ | ⟨rfl, rfl⟩ := how
   · exact ⟨_, _, run.read (.clock now promise (by unfold Local.Fenced; omega)),
-      { S with now := rfl, promise := rfl }⟩
+      { S with maxLease, now := rfl, promise := rfl }⟩
   · exact ⟨_, _, run.fenced.read (.clock now promise (by dsimp only [Local.Fenced]; omega)),
-      { S with now := rfl, promise := rfl, gated := by simp [GateInv, S.gate] }⟩
+      { S with maxLease, now := rfl, promise := rfl, gated := by simp [GateInv, S.gate] }⟩
 
 /-- The reading that the next call gets is true, or at least not ahead if there are no leases. -/
 def ClockInv (e : Caller) (time : Int) (clock : Option Int) : Prop :=
   ∃ now, clock = some now ∧ e.origin + now ≤ time ∧ (0 < e.duration → e.origin + now = time)
 
+/-- Afterwards, a server with leases knows the true time. A call can read the clock only once. -/
 theorem LeaseClock_read.safe {Q} (run : Rules (idOf e.me) time first k) (S : KernelInv e h k)
     (reading : ClockInv e time h.clock)
     (post : ∀ now disk k', Rules (idOf e.me) time first k' →
@@ -48,11 +55,13 @@ theorem LeaseClock_read.safe {Q} (run : Rules (idOf e.me) time first k) (S : Ker
     Safe (LeaseClock_read self) E Q h := by
   obtain ⟨now, is, past, exact⟩ := reading
   execute
-  rename_i long _ _ how
+  expose long how
   obtain ⟨_, _, run, L⟩ := S.toWeakInv.clock run ⟨by omega, past⟩ none long how
   have := S.lease
-  have := S.caller.2.2.2
+  have := S.sameOrigin
+  have := S.sameDuration
   refine post _ _ _ run ⟨L, fun isOpen => S.caughtUp ⟨?_, isOpen.2⟩⟩ S.rep ⟨rfl, by dsimp only; omega⟩
+  -- A new fence can only close the gate.
   have := S.gated.2.2
   have := isOpen.1
   dsimp only at this

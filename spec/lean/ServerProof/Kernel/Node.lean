@@ -12,8 +12,10 @@ theorem Node_lastEntry.safe {Q log} (rep : HasLog% h log)
     Safe (Node_lastEntry self) E Q h := by
   have := rep.bounds
   execute
-  next term _ _ => rwa [show term = termOf log (Len log) by omega]
+  rename Int => term
+  rwa [show term = termOf log (Len log) by omega]
 
+/-- Restores the full invariant: with an open gate, all that is committed and durable is released. -/
 theorem Node_advanceDurableCommit.keeps {Q} (S : WeakInv e h k) (run : Rules (idOf e.me) time first k)
     (post : ∀ outbox k', Rules (idOf e.me) time first k' → KernelInv e { h with Outbox := outbox } k' →
       (k'.term, k'.log, k'.known, k'.matched) = (k.term, k.log, k.known, k.matched) →
@@ -24,13 +26,16 @@ theorem Node_advanceDurableCommit.keeps {Q} (S : WeakInv e h k) (run : Rules (id
   constructor
   execute
   rotate_right
-  · exact post _ _ run ⟨S, (absurd · ‹_›)⟩ rfl
+  · -- The gate is closed.
+    exact post _ _ run ⟨S, (absurd · ‹_›)⟩ rfl
   all_goals
     rename WeakInv .. => S
     rename Rules .. => run
     obtain rfl : _ = Outbox_Fields.durableCommitIndex _ := S.durableCommit
   rotate_left
-  · exact post _ _ run ⟨S, fun _ => by dsimp only; omega⟩ rfl
+  · -- Nothing new is both committed and durable.
+    exact post _ _ run ⟨S, fun _ => by dsimp only; omega⟩ rfl
+  -- The released entries are the next part of the log.
   rename List Entry => new
   rename Segment .. => segment
   refine post _ _ (run.output (.advance (_ + size new) (new.map (·.command))
@@ -42,10 +47,12 @@ theorem Node_advanceDurableCommit.keeps {Q} (S : WeakInv e h k) (run : Rules (id
   rw [List.getElem_map, ← nth_eq lt]
   exact (segment.shift n (by omega) (Int.ofNat_lt.2 lt)).command.symm
 
+/-- Stops `execute`, so that the caller can supply the weak invariant to the lemma above. -/
 theorem Node_advanceDurableCommit.safe {Q}
     (later : Pause (Safe (Node_advanceDurableCommit self) E Q h)) :
     Safe (Node_advanceDurableCommit self) E Q h := later.1
 
+/-- Ends a step of the core, by raising the fences that the rules raised before it. -/
 theorem Node_afterStep.safe {Q R r sent} (mid : MidStep e time first R sent h)
     (post : ∀ disk outbox k, Rules (idOf e.me) time first k →
       KernelInv e { h with Disk := disk, Outbox := outbox } k →
@@ -53,12 +60,13 @@ theorem Node_afterStep.safe {Q R r sent} (mid : MidStep e time first R sent h)
       Q r { h with Disk := disk, Outbox := outbox }) :
     Safe (Node_afterStep self r) E Q h := by
   obtain @⟨old, k, run, core, others, noted, gated, result⟩ := mid
+  -- Only the gate is missing from the invariant. Each path marks the disk as the journal says.
   have weak (isDirty fenceNumber)
       (gated : GateInv { h.Disk with isDirty, fenceNumber } k.dirty k.fence) :
       WeakInv e { h with Disk := { h.Disk with isDirty, fenceNumber } }
         { k with handedOut := max k.handedOut k.commit } :=
     ⟨{ core with }, { others with }, gated, noted.2.1.symm, Int.le_max_right ..⟩
-  have := others.gate.1
+  have := others.issuedNumber
   execute
   all_goals
     refine Node_advanceDurableCommit.keeps
@@ -73,6 +81,7 @@ theorem Node_afterStep.safe {Q R r sent} (mid : MidStep e time first R sent h)
 variable (S : KernelInv e h k) (run : Rules (idOf e.me) time first k)
 include S run
 
+/-- No rule is needed, because a new peer has acknowledged nothing. -/
 theorem Node_addServer.keeps {larger} : Keeps% e time first (Node_addServer self larger) h := by
   begin_method <;> have id := Eq.trans ‹larger.id = _› S.nodeId
   · refine ⟨_, run, { S with

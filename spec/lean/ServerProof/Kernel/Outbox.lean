@@ -29,10 +29,12 @@ theorem Outbox_copyReplies.safe {Q}
     Safe (Outbox_copyReplies self) E Q h := by
   execute <;> apply post <;> simp [nth_mem, *]
 
+/-- The effects have all queued entries, and no packet or reply that was not queued. -/
 theorem Outbox_take.safe {Q maySend}
-    (post : ∀ sent rest entries replies, sent ⊆ h.Outbox.packets ∧ (maySend = false → sent = []) ∧
+    (post : ∀ sent rest entries replies,
+      (facts : sent ⊆ h.Outbox.packets ∧ (maySend = false → sent = []) ∧
         rest ⊆ h.Outbox.packets ∧ entries = h.Outbox.entries ∧
-        replies ⊆ h.Outbox.replies ++ h.Outbox.writeReplies →
+        replies ⊆ h.Outbox.replies ++ h.Outbox.writeReplies) →
       Q ⟨sent, h.Outbox.restore, entries, h.Outbox.durableCommitIndex, replies⟩ { h with
         Outbox := { h.Outbox with
           packets := rest, entries := [], replies := [], writeReplies := [], restore := none
@@ -50,6 +52,7 @@ theorem Outbox_needsSnapshot.safe {Q name} (yes : Q true h)
 
 variable [Setup] {e : Caller} {k first : Local} {time : Int}
 
+/-- Behind an open gate, a pending snapshot is durable, and replaces the queued entries. -/
 theorem Outbox_releaseRestore.safe {Q} (run : Rules (idOf e.me) time first k) (S : WeakInv e h k)
     (isOpen : IsOpen h.Disk)
     (post : ∀ outbox restore commit entries,
@@ -64,7 +67,9 @@ theorem Outbox_releaseRestore.safe {Q} (run : Rules (idOf e.me) time first k) (S
   · replace pending : k.pendingRestore = none := by rwa [‹h.Outbox.pendingRestore = none›] at pending
     rw [← pending] at post
     exact post _ _ _ _ run S
-  rename_i next is
+  -- A restore is pending. The loop turns the replies to writes into `UNKNOWN`, which says nothing.
+  rename Restore => next
+  rename _ = some next => is
   rw [is] at pending ⊢
   refine wp_each_writing (fun replies => { h with Outbox := { h.Outbox with
       replies, restore := next, pendingRestore := none, entries := []

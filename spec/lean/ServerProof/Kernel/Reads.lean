@@ -7,6 +7,7 @@ open Jdk Tla Tla.Cluster
 variable {E : Heap → Prop} {h : Heap} {self : Unit}
 variable [Setup] {e : Caller} {k first : Local} {time : Int}
 
+/-- Refusing a read is always safe. -/
 theorem Reads_refuse.safe {Q reads reason leader} (S : KernelInv e h k)
     (areReads : ∀ q ∈ reads, About e.requests h.Requests.lastId (Request.id q) (·.command = none))
     (post : ∀ replies count,
@@ -27,6 +28,7 @@ theorem Reads_refuse.safe {Q reads reason leader} (S : KernelInv e h k)
 variable (S : KernelInv e h k) (run : Rules (idOf e.me) time first k)
 include S run
 
+/-- The read is done by `IsDone.lease`, at a clock reading that this call has taken. -/
 theorem Reads_tryLease.keeps {n} (reading : ClockInv e time h.clock) :
     Keeps% e time first (Reads_tryLease self n) h := by
   begin_method
@@ -46,6 +48,7 @@ theorem Reads_enqueue.keeps {n} : Keeps% e time first (Reads_enqueue self n) h :
   exact ⟨_, run, { S.erase q with
     queued := forall_mem_snoc S.queued ((S.undecided q ‹_›).imp fun _ is => is.2 ‹_›) }⟩
 
+/-- The round serves only reads that were invoked before it began. -/
 theorem Reads_beginRound.keeps {n} : Keeps% e time first (Reads_beginRound self n) h := by
   begin_method
   exact ⟨_, run.read (.beginRound (‹IsOpen _ → _› ‹_›)), { S with
@@ -58,6 +61,7 @@ theorem Reads_sendConfirm.keeps {peer} : Keeps% e time first (Reads_sendConfirm 
   begin_method
   exact ⟨_, run.read (.ask (idOf peer) (by heap)), (S.learn _).send ⟨idOf e.me, idOf peer, by heap⟩⟩
 
+/-- The highest round and the latest promise of each peer come from its responses in this term. -/
 theorem Reads_count.keeps {m} (sent : Genuine k.known (.ofBodyConfirmResponse m)) :
     Keeps% e time first (Reads_count self m) h := by
   obtain ⟨_, _, _, sent⟩ := sent
@@ -68,11 +72,13 @@ theorem Reads_count.keeps {m} (sent : Genuine k.known (.ofBodyConfirmResponse m)
     rw [Int.max_def] <;> split
   all_goals first | exact old.1 | exact old.2 | exact .inr ⟨_, _, sent, rfl, Int.le_refl _⟩
 
+/-- The reads are done by `IsDone.round`, since a quorum has confirmed their round. -/
 theorem Reads_completeOldest.keeps : Keeps% e time first (Reads_completeOldest self) h := by
   begin_method
   have batch := S.rounds _ (nth_mem ‹_›)
   rw [‹Round.term _ = k.term›] at batch
   rw [← S.durableCommit]
+  -- The rule `complete` allows all answers at once. The loop then queues one for each read.
   refine wp_each (fun _ _ h' => h'.Requests = h.Requests ∧
       KernelInv e h' { k with answers := fun a => k.answers a ∨ k.IsDone (idOf e.me) time a })
     ⟨rfl, { S.allow (k.IsDone (idOf e.me) time) with

@@ -54,6 +54,7 @@ theorem KernelInv.invoke (S : KernelInv e h k) (kind value) (x : Option (Invocat
 variable (S : KernelInv e h k) (run : Rules (idOf e.me) time first k)
 include S run
 
+/-- A refused write was undecided, so it is in no log, and can never be appended. -/
 theorem Requests_refuse.keeps {n reason leader} :
     Keeps% e time first (Requests_refuse self n reason leader) h := by
   begin_method
@@ -71,6 +72,7 @@ theorem Requests_abandon.keeps {n reason leader} :
   rename Request => q
   exact ⟨_, run, (S.erase q).reply ((S.undecided q ‹_›).imp fun _ _ => .inr (.inl rfl))⟩
 
+/-- The policy may complete only requests that are not part of the history. -/
 theorem Requests_completeAdmin.keeps {n leader} :
     Keeps% e time first (Requests_completeAdmin self n leader) h := by
   begin_method

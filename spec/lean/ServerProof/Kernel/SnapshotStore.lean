@@ -13,14 +13,16 @@ theorem SnapshotStore_add.safe {Q index name}
 
 variable [Setup] {e : Caller} {k first : Local} {time : Int}
 
+/-- A registered name stands for an existing snapshot of the state at its index. -/
 theorem SnapshotStore_indexOf.safe {Q name} (S : KernelInv e h k)
-    (post : ∀ index, (0 ≤ index → k.known (.state ⟨index, contents e.me name⟩)) →
-      (0 ≤ index → name ∈ e.files) → Q index h) :
+    (post : ∀ index, (state : 0 ≤ index → k.known (.state ⟨index, contents e.me name⟩)) →
+      (file : 0 ≤ index → name ∈ e.files) → Q index h) :
     Safe (SnapshotStore_indexOf self name) E Q h := by
   execute
   · exact post _ (by omega) (by omega)
   · exact post _ (fun _ => S.knownStates _ _ ‹_›) fun _ => S.knownFiles _ _ ‹_›
 
+/-- No command lies between the result and the index. -/
 theorem SnapshotStore_lastCommandUpTo.safe {Q index} (S : KernelInv e h k)
     (post : ∀ last, (∀ a, last ≤ a → index ≤ k.durableCommit → k.NoCommands a index) → Q last h) :
     Safe (SnapshotStore_lastCommandUpTo self index) E Q h := by
@@ -29,6 +31,7 @@ theorem SnapshotStore_lastCommandUpTo.safe {Q index} (S : KernelInv e h k)
       k.snapshot.lastCommand = h.Disk.snapshot.lastCommand := by
     rw [S.snapshot]; exact ⟨rfl, rfl⟩
   execute
+  -- The loop has passed only entries without commands.
   refine wp_loop (fun (_, pos) => ∀ n, pos < n → n ≤ index → decode (k.log n).value = none) (by
     dsimp only; omega) ?_
   rintro ⟨_, pos⟩ noOps
@@ -38,6 +41,7 @@ theorem SnapshotStore_lastCommandUpTo.safe {Q index} (S : KernelInv e h k)
   · exact ⟨rfl, fun n _ le =>
       if late : pos < n then noOps n late le else (‹Segment ..›.at n 0).noOp.2 ‹_›⟩
 
+/-- The message describes a prefix of the log that is committed and durable. -/
 theorem SnapshotStore_message.safe {Q peer index} (S : KernelInv e h k)
     (run : Rules (idOf e.me) time first k)
     (post : ∀ m K, Rules (idOf e.me) time first { k with known := K } →
@@ -63,6 +67,7 @@ theorem SnapshotStore_sendUse.keeps {n peer} :
   begin_method
   exact ⟨_, run, S.send ‹Offered ..›⟩
 
+/-- The named data is the state at the packet's index. -/
 theorem SnapshotStore_send.keeps {n peer name target} :
     Keeps% e time first (SnapshotStore_send self peer n name target) h := by
   begin_method
@@ -71,12 +76,14 @@ theorem SnapshotStore_send.keeps {n peer name target} :
     have state := more (‹(0 : Int) ≤ _ → k.known _› ‹_›)
     rw [← own] at state
   · exact ⟨_, run, S.send ⟨‹_›, ‹_ = Snapshot.index _› ▸ state⟩⟩
-  · exact ⟨_, run.output (.notice _
+  · -- The data is older than the index, but no command lies in between.
+    exact ⟨_, run.output (.notice _
       (.later _ _ _ state (Int.le_of_lt ‹_›) (‹∀ a, _ → _ → k.NoCommands a _› _ ‹_› le))),
       (S.learn _).send ⟨Genuine.mono (b := .ofBodyUseSnapshot ⟨_⟩) ‹Offered ..› .inl, .inr rfl⟩⟩
 
+/-- No rule is needed, because the log of the rules includes the compacted entries. -/
 theorem SnapshotStore_trimMemory.keeps : Keeps% e time first (SnapshotStore_trimMemory self) h := by
   begin_method
-  rename_i compacted
+  rename ∀ log', SnapshotOf log' _ → _ => compacted
   exact ⟨_, run, { S with
     rep := compacted _ (‹_ → SnapshotOf _ _› (by omega)) (.inl rfl), base := by dsimp only; omega }⟩

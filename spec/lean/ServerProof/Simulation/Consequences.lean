@@ -94,13 +94,13 @@ theorem stable_fenced (N : SaveOrder k) (h : k.Fenced) : k.stable = Len k.log :=
 /-- Behind a fence, anything may change. -/
 theorem OnDisk.fenced (N : SaveOrder k) (h : k.Fenced) (le : s ≤ Len k.log) : OnDisk s k := by
   rw [OnDisk, stable_fenced N h]
-  have := N.2.2.1
+  have := N.disk_le_latest
   exact ⟨le, Int.le_refl _, by grind [SaveOrder], fun _ => by omega, fun _ => by omega⟩
 
 theorem OnDisk.extend (D : OnDisk s k) (N : SaveOrder k) (dirty : k.dirty = true)
     (agree : Agree k.log l (Len k.log)) : OnDisk s { k with log := l } := by
   obtain ⟨_, _, _⟩ := agree
-  have := N.2.2.1
+  have := N.disk_le_latest
   clear N
   simp only [OnDisk, Reflects, Local.stable] at *
   grind

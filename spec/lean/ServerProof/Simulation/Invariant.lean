@@ -40,6 +40,11 @@ def SaveOrder (k : Local) : Prop :=
   (k.disk.number = k.latest.number → k.disk = k.latest) ∧
   (k.durable = k.latest.number → k.durableIndex = Len k.latest.log)
 
+theorem SaveOrder.durable_le_disk (N : SaveOrder k) : k.durable ≤ k.disk.number := N.2.1
+theorem SaveOrder.disk_le_latest (N : SaveOrder k) : k.disk.number ≤ k.latest.number := N.2.2.1
+theorem SaveOrder.idle (N : SaveOrder k) : k.disk.number = k.latest.number → k.disk = k.latest :=
+  N.2.2.2.2.2.1
+
 /-- What holds whatever the cutoff: all that may still reach the application is correct. -/
 structure OutputInv (X : Context) (w : World) (i : ServerId) (a : Int) (k : Local) : Prop where
   numbers : SaveOrder k
@@ -116,6 +121,18 @@ def Recovers (w : World) (i : ServerId) (d : Image) : Prop :=
   w.votedFor i = d.vote ∧ w.longest i = d.promise ∧ w.saved i ≤ Len d.log ∧
   Agree d.log (w.log i) (Len d.log)
 
+namespace Recovers
+variable {d : Image} (R : Recovers w i d)
+include R
+
+theorem snapshot : ValidSnapshot w (w.applied i) d.snapshot := R.1
+theorem member : w.isRejoining i = false := R.2.1
+theorem term : w.currentTerm i = d.term := R.2.2.1
+theorem promise : w.longest i = d.promise := R.2.2.2.2.1
+theorem saved : w.saved i ≤ Len d.log := R.2.2.2.2.2.1
+theorem agree : Agree d.log (w.log i) (Len d.log) := R.2.2.2.2.2.2
+end Recovers
+
 /-- The world can restart the server from the Save at its cutoff. -/
 def Recoverable (cutoff : Int) (w : World) (i : ServerId) (k : Local) : Prop :=
   ∀ d, d = k.disk ∨ d = k.latest → d.number = cutoff → 0 < cutoff → Recovers w i d
@@ -183,12 +200,13 @@ theorem Related.base (C : Related X cutoff w i k) :
     OutputInv X w i (w.applied i) k ∧ SharedVars w i (w.applied i) k := by
   rcases C with ⟨_, B, ⟨M⟩⟩ | ⟨_, B, M⟩ <;> exact M.applied ▸ ⟨B, M⟩
 
+/-- Tracked or not, the server can restart in the world from the Save at its cutoff. -/
 theorem Related.recoverable (C : Related X cutoff w i k) : Recoverable cutoff w i k := by
   rcases C with ⟨tracked, B, A, L⟩ | ⟨_, _, _, F⟩
   case volatile => exact F
   intro d is number pos
   obtain ⟨saved, -, -, disk, latest⟩ := L.disk
-  have := B.numbers.2.2.1
+  have := B.numbers.disk_le_latest
   have active : k.rejoining = false := by have := L.empty; grind
   have reflects : Reflects k d := by rcases is with rfl | rfl <;> assumption
   obtain ⟨term, vote, promise, _, le, same⟩ := reflects (by omega)

@@ -18,8 +18,8 @@ theorem Tracked.appended (L : Tracked w i s a k) (N : SaveOrder k) (v)
     own := fun _ => by
       have own := L.own
       have := @termAt_append _ _ k.log (t := k.term) (v := v)
-      have := N.2.1
-      have := N.2.2.1
+      have := N.durable_le_disk
+      have := N.disk_le_latest
       simp only [Local.stable] at *
       grind
     commit := fun _ => by

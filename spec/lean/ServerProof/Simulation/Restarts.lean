@@ -6,6 +6,7 @@ set_option linter.unusedSectionVars false
 variable [Constants] [Setting] {w : World} {s a cutoff : Int} {i : ServerId} {X : Context}
   {k k' : Local}
 
+/-- A server that has just started is tracked, since all its state is on disk. -/
 theorem Related.boot {d : Image} {m past applied duration drift origin lost}
     (A : SameVars w i s a (.boot d { machine := m, past } applied duration drift origin lost))
     (I : Inv w)

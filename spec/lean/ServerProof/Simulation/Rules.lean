@@ -15,13 +15,17 @@ variable [Constants] [Setting] {w : World} {s a cutoff : Int} {i : ServerId} {X 
 theorem Rule.takesMoves (rule : Rule i (timeAt X.instant i) k k') : TakesMoves X i k k' := by
   cases rule <;> rename_i rule <;> exact rule.takesMoves
 
+/--
+The world follows a rule as long as the fence stays within the cutoff. From then on it stands still,
+which is sound because the closed gate lets nothing out.
+-/
 theorem Rule.related (rule : Rule i (timeAt X.instant i) k k') (C : Related X cutoff w i k)
     (possible : k.disk.number ≤ cutoff) : Can X i w (Related X cutoff · i k') := by
   have N := C.base.1.numbers
   have := (rule.numbers N).2.1
   rcases C with ⟨tracked, B, A, L⟩ | ⟨volatile, B, M, F⟩
   case volatile =>
-    have := N.2.1
+    have := N.durable_le_disk
     have ⟨M, F⟩ := rule.recoverable N M F (by omega)
     exact .sound fun S => .done (.volatile (by omega) (rule.base S B fun _ => by omega) M F)
   refine (catchUp A L).bind fun w S e ⟨a, le, caught, A⟩ => ?_

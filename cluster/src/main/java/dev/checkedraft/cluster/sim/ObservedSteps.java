@@ -90,7 +90,7 @@ final class ObservedSteps implements StepObserver {
     @Override
     public void started(RaftNode started, Start start) {
         node = started;
-        isRejoining = start.rejoin() != null;
+        isRejoining = start.rejoinId() != null;
         tracer.started(started, start);
     }
 
@@ -114,8 +114,8 @@ final class ObservedSteps implements StepObserver {
     }
 
     @Override
-    public void barrierNoted(String server, String start) {
-        tracer.barrierNoted(server, start);
+    public void barrierNoted(String server, String rejoinId) {
+        tracer.barrierNoted(server, rejoinId);
     }
 
     @Override

@@ -87,6 +87,7 @@ final class ServerDriver {
         open(first, 0);
     }
 
+    /** The state may still be in the {@link DiskQueue}, which keeps the order that {@link ServerBuilder#open} requires. */
     void open(Save saved, long applied) {
         log.saved(saved);
         server = builder().open(saved, applied);

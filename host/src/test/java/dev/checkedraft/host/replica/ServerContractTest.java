@@ -1,11 +1,14 @@
 package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Guard;
+import dev.checkedraft.host.message.PeerMessage.RaftPacket;
 import dev.checkedraft.host.message.PeerMessage.Reply;
 import dev.checkedraft.host.service.StateMachine;
 import dev.checkedraft.host.service.Table;
@@ -17,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The host relies on the guarantees of {@code Answer.index} and {@code Output.commands}, and stops with its server. */
+/** The host keeps its side of the server's contract, relies on the server's side, and stops with its server. */
 class ServerContractTest {
     private final TestCluster cluster = new TestCluster("abc", Register::new);
     private long leaderApplyNanos = 0;
@@ -93,6 +96,34 @@ class ServerContractTest {
         cluster.elect("a");
 
         assertEquals(Result.done("new"), cluster.await(cluster.read("a", "x")));
+    }
+
+    @Test
+    void serverWhoseStateIsStillQueuedSendsNothing() {
+        cluster.diskNanos = id -> id.equals("c") ? NodeSettings.TICK.toNanos() * 200 : 0;
+        cluster.start().await(cluster.write("a", "old"));
+        cluster.run(10);
+        assertNull(cluster.store("c").state());
+        assertTrue(cluster.status("c").lastIndex() > 0);
+        assertTrue(cluster.sent.stream()
+                .noneMatch(sent -> sent instanceof RaftPacket && sent.from().equals("c")));
+    }
+
+    @Test
+    void receivedRowsAreDurableWithTheSaveThatNamesThem() {
+        start(false);
+        cluster.loseDisk("c");
+        cluster.diskNanos = id -> id.equals("c") ? NodeSettings.TICK.toNanos() * 5 : 0;
+        cluster.start("c", false);
+        cluster.runUntil(() -> cluster.store("c").state() != null);
+        assertNotNull(cluster.store("c").state().snapshot());
+
+        cluster.passes = message -> false;
+        cluster.start("c", false);
+
+        assertEquals(
+                cluster.node("a").state().rows().all(),
+                cluster.node("c").state().rows().all());
     }
 
     /** A {@link NodeFailure} would mark the data as untrusted, and keep the node from restarting. */

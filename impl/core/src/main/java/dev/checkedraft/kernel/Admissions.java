@@ -46,7 +46,7 @@ public final class Admissions {
     /** Accepts the first admission for this process. Returns whether it did. */
     public boolean accept(Body.Admit m) {
         node.requireRecipient(m.to());
-        if (barrier != 0 || !m.start().equals(node.rejoinId)) {
+        if (barrier != 0 || !m.rejoinId().equals(node.rejoinId)) {
             return false;
         }
         barrier = m.barrier();
@@ -64,7 +64,7 @@ public final class Admissions {
         node.requireRecipient(m.to());
         require(node.isLeader(), "only a leader can admit a server");
         Admission admission =
-                new Admission(node.term(), m.start(), addExact(node.lastIndex(), 1), clock.promiseExpiry());
+                new Admission(node.term(), m.rejoinId(), addExact(node.lastIndex(), 1), clock.promiseExpiry());
         begun.put(m.from(), admission);
         return admission;
     }

@@ -10,7 +10,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Decides when a follower sends the responses that {@link Following} holds. */
 final class ResponseTimer {
     private final Settings settings;
-    private final Node core;
+    private final Node node;
     private final Disk disk;
     private final Following following;
 
@@ -24,11 +24,11 @@ final class ResponseTimer {
      */
     private boolean isKeepAliveDue = false;
 
-    ResponseTimer(Settings settings, Controls kernel) {
+    ResponseTimer(Settings settings, Controls controls) {
         this.settings = settings;
-        core = kernel.node();
-        disk = kernel.disk();
-        following = kernel.following();
+        node = controls.node();
+        disk = controls.disk();
+        following = controls.following();
     }
 
     void tick() {
@@ -37,7 +37,7 @@ final class ResponseTimer {
 
     private boolean isAckDue() {
         long pending = following.pendingAckIndex();
-        long acked = lastAckedTerm == core.term() ? lastAckedIndex : 0;
+        long acked = lastAckedTerm == node.term() ? lastAckedIndex : 0;
         return pending >= 0 && (isKeepAliveDue || pending <= disk.durableIndex() || disk.durableIndex() > acked);
     }
 
@@ -46,14 +46,14 @@ final class ResponseTimer {
     }
 
     /**
-     * Sends the pending responses. Requires {@link Disk#isOpen}. Returns the acknowledgement if it was capped at the
+     * Sends the pending responses. Requires {@link Disk#isGateOpen}. Returns the acknowledgement if it was capped at the
      * durable index.
      */
     @Nullable
     AppendEntriesResponse send() {
         AppendEntriesResponse ack = isAckDue() ? following.acknowledge() : null;
         if (ack != null) {
-            lastAckedTerm = core.term();
+            lastAckedTerm = node.term();
             lastAckedIndex = ack.matchIndex();
             isKeepAliveDue = false;
             settings.observer().acknowledges(lastAckedIndex);

@@ -3,7 +3,12 @@ package dev.checkedraft.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Voters;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Chars;
@@ -18,6 +23,17 @@ class NamesTest {
             assertEquals(name, Names.checked(name));
         } else {
             assertThrows(IllegalArgumentException.class, () -> Names.checked(name));
+        }
+    }
+
+    @Example
+    void voterThatWouldNotDecodeIsNotEncoded() {
+        for (String name : List.of("", "\uD800")) {
+            Entry entry = Entry.of(1, Voters.of(List.of("a", name)));
+            Save empty = RaftServer.builder("a", List.of("a")).create();
+            Save save = empty.with(empty.base(), new LogChange(1, List.of(entry)));
+            assertThrows(IllegalArgumentException.class, save::encode);
+            assertThrows(IllegalArgumentException.class, save.entries().get(0)::bytes);
         }
     }
 }

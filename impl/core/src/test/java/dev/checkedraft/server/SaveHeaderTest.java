@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.LogChange;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,5 +30,13 @@ class SaveHeaderTest {
             assertEquals(7, recovered.promise);
             assertTrue(recovered.base().hasRejoined());
         }
+    }
+
+    /** The kernel writes no such header, but the format allows it, and ports decode it. */
+    @Test
+    void decodesMoreEntriesThanOneListHolds() {
+        Save empty = RaftServer.builder("a", List.of("a")).create();
+        Save save = empty.with(empty.base(), new LogChange(1L << 40, List.of()));
+        assertEquals(save.lastIndex(), Save.decode(save.encode()).lastIndex());
     }
 }

@@ -41,7 +41,7 @@ abstract class ServerEvents implements StepObserver {
                 servers.stream().filter(server -> !server.equals(node.id())).toList();
         TraceSink sink = new CommandText(text, this::write);
         traced = new Traced(new TracedState(node), Tracer.goOn(node.id(), peers, sink));
-        String rejoin = start.rejoin();
+        String rejoin = start.rejoinId();
         if (rejoin != null) {
             tracer().lostDisk(state(), startName(node.id(), rejoin));
         } else if (isRestart(start)) {
@@ -50,8 +50,8 @@ abstract class ServerEvents implements StepObserver {
     }
 
     @Override
-    public void barrierNoted(String server, String start) {
-        tracer().handledRejoin(startName(server, start));
+    public void barrierNoted(String server, String rejoinId) {
+        tracer().handledRejoin(startName(server, rejoinId));
     }
 
     /** Two servers may give their starts the same name. */

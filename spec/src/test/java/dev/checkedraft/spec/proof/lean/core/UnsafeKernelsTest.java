@@ -27,13 +27,17 @@ class UnsafeKernelsTest {
     /**
      * A case from {@code unsafe-kernels.json}.
      *
+     * @param guard an edit that disables a check which would turn the bug into a crash; null if there is none
      * @param method the method whose lemma must fail
      * @param violation what {@code RefuteServer.lean} must find; null if it has no run for this bug
      */
-    record UnsafeKernel(String what, SourceEdit edit, String method, String violation) {
+    record UnsafeKernel(String what, SourceEdit edit, SourceEdit guard, String method, String violation) {
         Translation translate() throws IOException {
             Path kernel = SpecFiles.extractKernel();
             edit.apply(kernel);
+            if (guard != null) {
+                guard.apply(kernel);
+            }
             Translation java = CoreClaim.translate(SpecFiles.extractCore(), kernel);
             ServerClaim.addKernel(java);
             return java;

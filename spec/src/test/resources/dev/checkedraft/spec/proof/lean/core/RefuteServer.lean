@@ -27,7 +27,12 @@ def runs : List (List Script) := [
     events a [.invoke .read], policy a [.Reads_tryLease 3], work a 30, events a [.respond 1]],
   -- a tries to delete its snapshot while the write that replaces it is in flight.
   [writeX a (replicate a 0 2), events a [.createFile x, .addSnapshot 2 x, .compact 2 x], save a,
-    events a [.compact 2 none, .takeWrite false, .deleteSnapshot x]]]
+    events a [.compact 2 none, .takeWrite false, .deleteSnapshot x]],
+  -- a steps down, and compacts its log.
+  [writeX a (replicate a 0 2), policy a [.Leading_stepDown],
+    events a [.createFile x, .addSnapshot 2 x, .compact 2 x], save a],
+  -- a compacts its log twice.
+  [writeX a (replicate a 0 2), events a [.compact 1 none, .compact 2 none, .takeWrite false]]]
 
 /--
 In a linearization, a write's result ends with its command, and each result extends those that were
@@ -45,10 +50,17 @@ def historyViolations (trace : App.Trace Str) : List String := Id.run do
         found := "a read is stale" :: found
   return found
 
+set_option synthInstance.maxSize 1000 in
+instance (write : DiskWrite) : Decidable write.Readable := by unfold DiskWrite.Readable; infer_instance
+
 def violations (t : Transition) : List String :=
   let server := t.after.servers t.id
+  let restarted := (t.after.step t.id (.start config leases {})).servers t.id
+  let expect (claim : Bool) (violation : String) := if claim then [] else [violation]
   historyViolations t.after.trace ++
-    if server.disk.snapshot.name.all (· ∈ server.files) then [] else ["a disk's snapshot is deleted"]
+    expect (server.disk.snapshot.name.all (· ∈ server.files)) "a disk's snapshot is deleted" ++
+    expect (server.writing.all (·.Readable)) "a write is unreadable" ++
+    expect (!t.after.MayRestart t.id config leases {} || restarted.kernel.isSome) "a server cannot restart"
 
 #eval IO.println <| List.eraseDups <| runs.flatMap fun run =>
   let elected := [start a, start b, start c, policy a [.Votes_campaign none [b]], elect a]
