@@ -43,7 +43,7 @@ class ApiTest {
     private static final Pattern INTERNAL = Pattern.compile(
             "\\b(tlc|explore)\\.[A-Z]|explain\\.Reason|replay\\.SpecState|judge\\.UnloggedSends|validate\\.ServerView"
                     + "|explain\\.SentMessage|drive\\.StepRecord|ConformReport\\.Place|server\\.StepObserver"
-                    + "|host\\.(disk|net|replica)\\.");
+                    + "|host\\.(disk|net|replica)\\.|spec\\.variant\\.");
 
     /** Methods of every class or every enum. */
     private static final Pattern IMPLICIT = Pattern.compile("boolean equals\\(Object\\)|int hashCode\\(\\)"
