@@ -34,7 +34,7 @@ final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        parent.noteUnused();
+        parent.noteUnused("");
         try {
             RaftHost.backup(directory, file);
         } catch (IOException e) {

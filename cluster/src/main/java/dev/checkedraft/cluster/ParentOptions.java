@@ -41,10 +41,11 @@ final class ParentOptions {
     }
 
     /** Prints a note for each option that the subcommand has not used. */
-    void noteUnused() {
+    void noteUnused(String advice) {
         for (OptionSpec option : command.parent().commandLine().getParseResult().matchedOptionsSet()) {
             if (!used.contains(option.longestName())) {
-                System.err.println("raft: " + option.longestName() + " has no effect before " + command.name());
+                System.err.println(
+                        "raft: " + option.longestName() + " has no effect before " + command.name() + advice);
             }
         }
     }

@@ -68,6 +68,11 @@ public final class TraceRotation {
         }
     }
 
+    /** Whether the node that wrote this part has stopped tracing for good, as it does at its size limit. */
+    public static boolean hasEnded(Path part) {
+        return number(part.toString()) > 0 && Files.exists(part.resolveSibling("trace-ended"));
+    }
+
     private static String name(int number) {
         return String.format(Locale.ROOT, "trace-%06d.ndjson", number);
     }
@@ -79,7 +84,10 @@ public final class TraceRotation {
         try (TraceInput input = TraceInput.open(file)) {
             return !input.hasHeader();
         } catch (TraceFormatException e) {
-            return true; // still empty, or an error that its reader will report
+            // An empty file may also be another run's trace, which has to be reported. A reader reports other errors.
+            return !e.problem().equals(TraceInput.EMPTY)
+                    || Files.exists(file.resolveSibling("trace-waiting"))
+                    || next(file) != null;
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -54,6 +55,16 @@ record Checkpoint(Path directory, String module) {
         Files.writeString(directory.resolve(MODEL_FILE), model);
     }
 
+    /** Keeps other checks from resuming a labeled checkpoint until the result is closed. */
+    static Closeable lock(Path directory) throws IOException {
+        FileChannel label = FileChannel.open(directory.resolve(MODEL_FILE), StandardOpenOption.WRITE);
+        if (label.tryLock() == null) {
+            label.close();
+            throw new IOException(directory + ": a running check uses this checkpoint: stop it first");
+        }
+        return label;
+    }
+
     /**
      * Finds the newest checkpoint of a model in a directory, or in the dated subdirectories that TLC creates there.
      *
@@ -75,6 +86,7 @@ record Checkpoint(Path directory, String module) {
             if (Files.exists(label) && Files.readString(label).equals(model)) {
                 Checkpoint found = new Checkpoint(directory, module);
                 if (isDistributed == (found.workers() == 0)) {
+                    lock(directory).close();
                     return found;
                 }
                 problem = "the checkpoint was written " + (isDistributed ? "without" : "with")

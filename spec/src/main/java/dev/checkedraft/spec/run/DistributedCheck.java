@@ -184,7 +184,7 @@ public final class DistributedCheck {
         private final List<TlcProcess> running = new ArrayList<>();
         private String lastLine = "";
 
-        /** Whether the server has stopped a worker, which it does shortly before it ends itself. */
+        /** Whether the workers' end needs no report: it has had one, or the server has stopped them before its own end. */
         private boolean completed;
 
         LocalWorkers(String model, Path temporary, int count, int threads) {
@@ -228,11 +228,17 @@ public final class DistributedCheck {
                 }
                 anyAlive |= !worker.hasEnded();
             }
-            boolean lost = !running.isEmpty() && !anyAlive && !cluster.remoteWorkers();
-            if (!lost || completed) {
+            if (running.isEmpty() || anyAlive || completed) {
                 return null;
             }
-            return lastLine.contains(ResultReader.OUT_OF_MEMORY)
+            boolean isOutOfMemory = lastLine.contains(ResultReader.OUT_OF_MEMORY);
+            if (cluster.remoteWorkers()) {
+                System.err.println(model + ": waiting for other hosts, since the local worker has exited: "
+                        + (isOutOfMemory ? "out of memory: increase --heap" : lastLine));
+                completed = true;
+                return null;
+            }
+            return isOutOfMemory
                     ? CheckOutcome.Undecided.OUT_OF_MEMORY.reason()
                     : "all workers have exited: " + lastLine;
         }

@@ -126,7 +126,11 @@ public final class ModelChecker {
             Checkpoint checkpoint = Checkpoint.find(recover, model.module(), Checkpoint.describe(files, config), false);
             arguments.set(count, Integer.toString(checkpoint.workers()));
             try (TlcRun run = new TlcRun(files, config, how.withRecover(checkpoint.directory()))) {
-                return run.result(start(run, arguments), TlcRun.Workers.NONE, progress);
+                boolean mayMiss = Tla2Tools.isBundled(how.tla2tools()) && checkpoint.workers() > 1;
+                String advice =
+                        "resume with the --tla2tools that wrote the checkpoint: the bundled TLC checks liveness with one worker";
+                return run.result(
+                        start(run, arguments), ready -> mayMiss && run.checksLiveness() ? advice : null, progress);
             }
         }
         boolean mayRace =

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
+import tlc2.TLCGlobals;
 
 /**
  * The main class of TLC's JVM. It runs TLC and two additional threads. One reports progress on standard error, more
@@ -42,6 +43,11 @@ final class TlcMain {
         daemon("orphan", TlcMain::awaitEndOfInput);
         daemon("progress", TlcMain::printProgress);
         keepLoopbackPrivate();
+        if (Arrays.asList(arguments).contains("-recover")) {
+            // Until its first checkpoint, TLC deletes the queue files that it has read, which the resumed checkpoint
+            // needs.
+            TLCGlobals.forceChkpt();
+        }
         try {
             Class.forName(arguments[0]).getMethod("main", String[].class).invoke(null, (Object)
                     Arrays.copyOfRange(arguments, 1, arguments.length));

@@ -6,6 +6,7 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.TlcProgress;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ final class TlcRun implements AutoCloseable {
     private final ModelConfig config;
     private final CheckOptions options;
     private final ResultReader reader;
+    private Closeable lock = () -> {};
 
     /** Where TLC writes everything, except its states if the options name a directory for them. */
     final Path temporary;
@@ -61,6 +63,7 @@ final class TlcRun implements AutoCloseable {
         List<String> all = new ArrayList<>(List.of("-tool", "-config", file.toString(), "-metadir", states.toString()));
         Path recover = options.recover();
         if (recover != null) {
+            lock = Checkpoint.lock(recover);
 
             all.addAll(List.of("-recover", recover.toAbsolutePath().toString()));
         }
@@ -97,6 +100,7 @@ final class TlcRun implements AutoCloseable {
                     Path checkpoint = reader.checkpointDirectory();
                     if (owner != null && checkpoint != null) {
                         Checkpoint.label(checkpoint, owner);
+                        lock = Checkpoint.lock(checkpoint);
                         owner = null;
                     }
                 } else if (line.text().startsWith(TlcMain.PROGRESS)) {
@@ -134,7 +138,8 @@ final class TlcRun implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         Cleanup.delete(temporary);
+        lock.close();
     }
 }

@@ -38,6 +38,9 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
 
     private static final int RUNS = 200;
 
+    /** Added to the other JVM's exit code, to tell a verdict from a JVM that was killed or did not start. */
+    private static final int VERDICT = 10;
+
     private static final String SEARCH = "search";
     private static final String REPLAY = "replay";
 
@@ -88,7 +91,8 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         Cleanup.watch(runs);
         runs.getInputStream().transferTo(System.out);
         System.out.flush();
-        return runs.waitFor();
+        int exit = runs.waitFor() - VERDICT;
+        return exit >= ExitCode.OK && exit <= ExitCode.UNDECIDED ? exit : ExitCode.UNDECIDED;
     }
 
     /** The classes that the simulator can call, and for which the built-in ones would run. */
@@ -116,11 +120,11 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         } catch (IOException | IllegalArgumentException e) {
             System.out.println("raft: " + e.getMessage());
             exit = ExitCode.USAGE;
-        } catch (Throwable e) { // the JVM would exit with 1, which means that a run failed
+        } catch (Throwable e) {
             System.out.println("These sources could not be run in the simulator: " + e);
             exit = ExitCode.UNDECIDED;
         }
-        System.exit(exit);
+        System.exit(VERDICT + exit);
     }
 
     private static int search(String command) throws IOException, InterruptedException {

@@ -44,7 +44,7 @@ final class TraceArguments {
     }
 
     private static Path absolute(String file) {
-        return Path.of(file).toAbsolutePath();
+        return Path.of(file).toAbsolutePath().normalize();
     }
 
     /** The traces that a command-line argument refers to. */

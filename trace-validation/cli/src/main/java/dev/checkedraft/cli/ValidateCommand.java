@@ -331,6 +331,9 @@ final class ValidateCommand implements Callable<Integer> {
             validation.failOnlyIfUnsafe();
         }
         ExitHook atExit = new ExitHook(() -> {
+            if (Boolean.getBoolean("raft.terminal")) {
+                System.err.println("raft: checking what is already written");
+            }
             validation.stop();
             return Main.checkOutput(finish(reports, true));
         });

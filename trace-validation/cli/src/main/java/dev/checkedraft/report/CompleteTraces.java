@@ -9,6 +9,7 @@ import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceRotation;
 import dev.checkedraft.validate.VariantValidator;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,6 +96,9 @@ public final class CompleteTraces {
                     inputs.add(TraceInput.open(
                             Path.of(file),
                             VariantValidator.bytesToKeep(share.options().spec())));
+                    if (TraceRotation.hasEnded(Path.of(file))) {
+                        LiveFiles.noteEnded(file);
+                    }
                 }
                 return ignored.isEmpty() && inputs.stream().allMatch(TraceInput::isMessageLog)
                         ? checkMessages(name, inputs, share, began)

@@ -1,5 +1,6 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceRotation;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -33,6 +36,7 @@ final class LiveFiles implements LiveValidation.Source {
     /** The size that each later part of a rotated trace had at the stop. */
     private final Map<Path, Long> partSizes = new HashMap<>();
 
+    private final Set<String> ended = new HashSet<>();
     private volatile boolean isStopped;
 
     LiveFiles(List<String> names, boolean grow) {
@@ -64,6 +68,11 @@ final class LiveFiles implements LiveValidation.Source {
 
     @Override
     public synchronized void poll() throws IOException {
+        for (String name : names) {
+            if (TraceRotation.hasEnded(Path.of(name)) && ended.add(name)) {
+                noteEnded(name);
+            }
+        }
         open.removeIf(GrowingFile::isClosed);
         for (GrowingFile file : open) {
             file.poll();
@@ -87,5 +96,10 @@ final class LiveFiles implements LiveValidation.Source {
         for (GrowingFile file : open) {
             file.end(Long.MAX_VALUE);
         }
+    }
+
+    static void noteEnded(String trace) {
+        System.err.println("raft: " + PrintableText.of(trace)
+                + ": the node has stopped tracing, so its later steps are not checked");
     }
 }

@@ -65,4 +65,18 @@ class RotatedTraceTest {
         Files.copy(part(1), part(4));
         assertSays(0, "2 traces: 2 accepted", node);
     }
+
+    @Test
+    void emptyFileIsAPartOnlyInANodesDirectory() throws IOException {
+        Files.createFile(part(4));
+        assertSays(2, "found an empty file", node);
+        Files.createFile(node.resolve("trace-waiting"));
+        assertSays(0, "accepted, 119 events", node);
+    }
+
+    @Test
+    void saysThatTheNodeHasStoppedTracing() throws IOException {
+        Files.createFile(node.resolve("trace-ended"));
+        assertSays(0, "later steps are not checked", node);
+    }
 }

@@ -40,4 +40,16 @@ class GrowingFileTest {
             assertThrows(LiveFiles.Unread.class, file::read);
         }
     }
+
+    @Test
+    void readsEachLineOnceIfARestartedNodeRewritesItsLast() throws IOException {
+        Path path = Files.writeString(folder.resolve("trace-000002.ndjson"), "a\nb\ntorn");
+        try (GrowingFile file = new GrowingFile(path, () -> true)) {
+            assertEquals("a\nb\n", new String(file.readAllBytes(), StandardCharsets.UTF_8));
+            Files.writeString(path, "a\n");
+            file.poll();
+            Files.writeString(path, "b\nc\n", StandardOpenOption.APPEND);
+            assertEquals("c\n", new String(file.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
 }
