@@ -87,7 +87,7 @@ final class ServerDriver {
         open(first, 0);
     }
 
-    /** The state may still be in the {@link DiskQueue}, which keeps the order that {@link ServerBuilder#open} requires. */
+    /** A state with an empty log may still be in the ordered {@link DiskQueue}, as {@link ServerBuilder#open} allows. */
     void open(Save saved, long applied) {
         log.saved(saved);
         server = builder().open(saved, applied);

@@ -107,6 +107,13 @@ class ServerContractTest {
         assertTrue(cluster.status("c").lastIndex() > 0);
         assertTrue(cluster.sent.stream()
                 .noneMatch(sent -> sent instanceof RaftPacket && sent.from().equals("c")));
+
+        cluster.crash("c");
+        cluster.diskNanos = id -> 0;
+        cluster.start("c", false);
+        cluster.runUntil(() -> cluster.node("c").state().applied() > 0);
+        cluster.crash("b");
+        assertEquals(Result.done("old"), cluster.await(cluster.read("c", "x")));
     }
 
     @Test

@@ -83,6 +83,12 @@ class PolicyBoundaryTest {
         assertEquals(Set.of("RaftServer"), usersOf("kernel/Kernel\\.observedCore"));
     }
 
+    /** No checksum covers a translated method, and the theorem says nothing of its result outside the kernel. */
+    @Test
+    void entriesAreStoredAndDeliveredWithoutTranslatedHelpers() {
+        assertEquals(Set.of(), usersOf("core/Entry\\.(?!(<init>|NO_OP|term|value|voters)$).*"));
+    }
+
     @Test
     void outputsComeOnlyFromTheKernel() {
         assertEquals(Set.of("KernelAdapter"), usersOf("server/(Answer|Command|Output)\\.<init>"));
