@@ -1,5 +1,9 @@
 ---------------------------- MODULE GuardedReads -----------------------------
 (***************************************************************************)
+(* Superseded by Cluster.tla, which models the whole server, and by the    *)
+(* theorem about its Java code: raft prove --lean --module RaftServer.     *)
+(* This model of one feature can still be checked and proved.              *)
+(*                                                                         *)
 (* Reads and leases as server.RaftServer has them: the operators of Guard  *)
 (* in a cluster with clocks, restarts, and a network that loses, repeats   *)
 (* and reorders messages. Where Reads.tla assumes that a promise outlasts  *)

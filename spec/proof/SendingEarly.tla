@@ -1,5 +1,9 @@
 ---------------------------- MODULE SendingEarly -----------------------------
 (***************************************************************************)
+(* Superseded by Cluster.tla, which models the whole server, and by the    *)
+(* theorem about its Java code: raft prove --lean --module RaftServer.     *)
+(* This model of one feature can still be checked and proved.              *)
+(*                                                                         *)
 (* A server that sends before it has saved, as one from ServerBuilder.open *)
 (* does. Its core takes the steps of RaftMembership in memory, while its   *)
 (* disk may lack the last entries. So the core may count and acknowledge   *)
