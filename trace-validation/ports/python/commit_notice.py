@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The variant of docs/VARIANTS.md, on top of raft.py. `commit_notice.py SEED [STEPS]` prints a random run's trace."""
+"""The variant of docs/VARIANTS.md, on top of raft.py. `commit_notice.py SEED` prints a random run's trace."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ class Cluster:
 
 def main() -> None:
     cluster = Cluster(int(sys.argv[1]))
-    for number in range(int(sys.argv[2]) if len(sys.argv) > 2 else 1000):
+    for number in range(1000):
         cluster.step(number)
 
 

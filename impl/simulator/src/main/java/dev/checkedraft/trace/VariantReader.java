@@ -94,7 +94,10 @@ public final class VariantReader extends StateParser {
         if (!names.events().containsKey(name)
                 && Stream.of(TraceAction.values())
                         .noneMatch(action -> action.label().equals(name))) {
-            throw expected("an action of Next, one of " + names.events().keySet());
+            throw expected("an action of Next, one of "
+                    + names.events().keySet().stream()
+                            .filter(one -> !Set.of("Next", "Receive").contains(one))
+                            .toList());
         }
         return name;
     }
@@ -105,5 +108,10 @@ public final class VariantReader extends StateParser {
 
     private Map<String, Object> message() throws IOException {
         return object("a message, an object", names.fields(), BUILT_IN_FIELDS);
+    }
+
+    /** The same error, with advice. */
+    public static TraceFormatException withNote(TraceFormatException error, String note) {
+        return new TraceFormatException(error.file(), error.line(), error.column(), error.problem() + "; " + note);
     }
 }

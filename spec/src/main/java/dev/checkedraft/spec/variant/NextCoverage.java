@@ -1,114 +1,139 @@
 package dev.checkedraft.spec.variant;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.substitute.Fingerprint;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
 /** Finds out whether a model that restates Next has been updated for an edit of it. */
 final class NextCoverage {
-    /** The text of each formula and quantifier in the model's own modules. */
-    private final Set<String> restated = new HashSet<>();
+    /** The model's conjuncts that record the history, or bound restarts. */
+    private static final Set<String> BOOKKEEPING = Set.of("HistoryNext", "TermLogNext", "Lost");
 
-    private final Set<String> calls = new TreeSet<>();
-    private final Set<SemanticNode> seen = new HashSet<>();
-    private final Set<String> protocol;
+    /** One disjunct of an action in disjunctive normal form: its conditions, calls and ranges, by a hash of their text. */
+    private record Alternative(Map<String, SemanticNode> parts) {
+        Alternative and(Alternative other) {
+            Map<String, SemanticNode> both = new LinkedHashMap<>(parts);
+            both.putAll(other.parts);
+            return new Alternative(both);
+        }
 
-    private NextCoverage(Set<String> protocol) {
-        this.protocol = protocol;
+        boolean isIn(List<Alternative> others) {
+            return others.stream().anyMatch(other -> other.parts.keySet().equals(parts.keySet()));
+        }
+
+        String place() {
+            return parts.values().stream().map(Nodes::place).distinct().collect(Collectors.joining(", "));
+        }
     }
 
-    /**
-     * Describes a difference between Next and a model's behaviors; empty if the model has every action, condition and
-     * quantifier of Next, and no other action. Its own conditions are taken for bounds.
-     *
-     * @param protocol Raft and the modules that it imports
-     */
-    static Optional<String> gap(OpDefNode next, OpDefNode model, Set<String> protocol) {
-        NextCoverage coverage = new NextCoverage(protocol);
-        coverage.add(model.getBody());
-        if (coverage.calls.contains("Next")) {
-            return Optional.empty();
-        }
-        return coverage.missing(next.getBody())
-                .map(part -> model.getName() + " lacks the part of Next at " + Nodes.range(part))
-                .or(() -> coverage.calls.stream()
-                        .filter(action -> !Nodes.uses(next, List.of(action)))
-                        .findFirst()
-                        .map(action -> "Next lacks " + action + ", which the model takes"));
+    /** The model's own constants and variables. A condition that uses one is a bound. */
+    private final List<String> bounds;
+
+    private NextCoverage(ModuleNode model) {
+        bounds = Stream.concat(Stream.of(model.getConstantDecls()), Stream.of(model.getVariableDecls()))
+                .filter(NextCoverage::isOfModel)
+                .map(name -> name.getName().toString())
+                .toList();
     }
 
-    private void add(SemanticNode node) {
-        if (!seen.add(node)) {
-            return;
-        }
-        restated.add(text(node));
-        restated.addAll(ranges(node));
+    /** Describes a difference between Next and a model's behaviors; empty if they have the same disjuncts, apart from bounds. */
+    static Optional<String> gap(ModuleNode model, OpDefNode next, OpDefNode behaviors) {
+        NextCoverage coverage = new NextCoverage(model);
+        List<Alternative> ofNext = coverage.alternatives(next.getBody());
+        List<Alternative> ofModel = coverage.allOf(Nodes.conjuncts(behaviors.getBody()).stream()
+                .filter(part -> level(part) == LevelConstants.TemporalLevel)
+                .toList());
+        return Stream.concat(
+                        ofNext.stream()
+                                .filter(one -> !one.isIn(ofModel))
+                                .map(one -> behaviors.getName() + " lacks the part of Next at " + one.place()
+                                        + ": copy it exactly, and add only conditions on the model's own constants"),
+                        ofModel.stream()
+                                .filter(one -> !one.isIn(ofNext))
+                                .map(one -> "Next lacks the model's step at " + one.place()))
+                .findFirst();
+    }
+
+    private List<Alternative> alternatives(SemanticNode node) {
+        String operator = Nodes.operator(node);
         OpDefNode definition = Nodes.ownDefinition(node);
-        if (definition != null && definition.getLocation().source().startsWith("MC")) {
-            add(definition.getBody());
-        } else if (definition != null
-                && isAction(node)
-                && protocol.contains(definition.getLocation().source())) {
-            calls.add(Nodes.operator(node));
+        boolean isAction = level(node) == LevelConstants.ActionLevel;
+        if (BOOKKEEPING.contains(operator)) {
+            return allOf(List.of());
+        } else if (operator.equals("[]") || operator.equals("$SquareAct")) {
+            return alternatives(Nodes.arguments(node)[0]);
+        } else if (Nodes.isConjunction(node)) {
+            return allOf(Nodes.children(node));
+        } else if (isAction && Set.of("$DisjList", "\\lor").contains(operator)) {
+            return Nodes.children(node).stream()
+                    .flatMap(part -> alternatives(part).stream())
+                    .toList();
+        } else if (isAction && operator.equals("$BoundedExists")) {
+            return alternatives(Nodes.arguments(node)[0]).stream()
+                    .map(ranges((OpApplNode) node)::and)
+                    .toList();
+        } else if (isAction && definition != null && isUnfolded(node, definition)) {
+            return alternatives(definition.getBody());
         }
-        Nodes.children(node).forEach(this::add);
+        boolean isBound = !Collections.disjoint(UsedVariables.of(node), bounds);
+        return List.of(new Alternative(isBound ? Map.of() : Map.of(Fingerprint.hash(node), node)));
     }
 
-    private Optional<SemanticNode> missing(SemanticNode node) {
-        OpDefNode definition = Nodes.ownDefinition(node);
-        boolean passesOnlyNames = Nodes.children(node).stream().allMatch(NextCoverage::isBoundName);
-        if (restated.contains(text(node))
-                || (passesOnlyNames
-                        && calls.contains(Nodes.operator(node))
-                        && Nodes.children(node).size() == 1)) {
-            return Optional.empty();
-        } else if (definition != null && definition.getArity() == 0 && isAction(node) && !definition.getInRecursive()) {
-            return missing(definition.getBody());
+    private List<Alternative> allOf(List<? extends SemanticNode> conjuncts) {
+        List<Alternative> product = List.of(new Alternative(Map.of()));
+        for (SemanticNode conjunct : conjuncts) {
+            List<Alternative> factor = alternatives(conjunct);
+            product = product.stream()
+                    .flatMap(one -> factor.stream().map(one::and))
+                    .toList();
         }
-        boolean hasParts = Nodes.isConjunction(node)
-                || Set.of("$DisjList", "\\lor", "$BoundedExists").contains(Nodes.operator(node));
-        return hasParts && isAction(node) && restated.containsAll(ranges(node))
-                ? Stream.of(Nodes.arguments(node))
-                        .flatMap(part -> missing(part).stream())
-                        .findFirst()
-                : Optional.of(node);
+        return product;
     }
 
-    /** The names that an {@code \E} binds, each with its set. A server may have any name. */
-    private static List<String> ranges(SemanticNode node) {
-        List<String> ranges = new ArrayList<>();
-        if (node instanceof OpApplNode exists && Nodes.operator(node).equals("$BoundedExists")) {
-            for (int group = 0; group < exists.getBdedQuantBounds().length; group++) {
-                SemanticNode set = exists.getBdedQuantBounds()[group];
-                for (FormalParamNode name : exists.getBdedQuantSymbolLists()[group]) {
-                    ranges.add((Nodes.operator(set).equals("Server") ? "" : name.getName()) + " in " + text(set));
-                }
+    /** Whether a call only groups or wraps actions, and its arguments have the names of its parameters. */
+    private static boolean isUnfolded(SemanticNode call, OpDefNode definition) {
+        return !definition.getInRecursive()
+                && (definition.getArity() == 0 || isOfModel(definition))
+                && IntStream.range(0, definition.getArity())
+                        .allMatch(k ->
+                                definition.getParams()[k].getName().equals(Nodes.operator(Nodes.arguments(call)[k])));
+    }
+
+    /** The names that an {@code \E} binds, each with its set. Servers are left out, so that disjuncts may share them. */
+    private static Alternative ranges(OpApplNode exists) {
+        Map<String, SemanticNode> ranges = new LinkedHashMap<>();
+        for (int group = 0; group < exists.getBdedQuantBounds().length; group++) {
+            SemanticNode set = exists.getBdedQuantBounds()[group];
+            FormalParamNode[] names = exists.getBdedQuantSymbolLists()[group];
+            for (int k = 0; k < names.length && !Nodes.operator(set).equals("Server"); k++) {
+                String position = exists.isBdedQuantATuple()[group] ? " at " + k : "";
+                ranges.put(names[k].getName() + position + " in " + Fingerprint.hash(set), set);
             }
         }
-        return ranges;
+        return new Alternative(ranges);
     }
 
-    private static boolean isBoundName(SemanticNode node) {
-        return node instanceof OpApplNode name && name.getOperator() instanceof FormalParamNode;
+    private static boolean isOfModel(SemanticNode node) {
+        return node.getLocation().source().startsWith("MC");
     }
 
-    private static boolean isAction(SemanticNode node) {
-        return ((LevelNode) node).getLevel() == LevelConstants.ActionLevel;
-    }
-
-    private static String text(SemanticNode node) {
-        return Fingerprint.hash(node);
+    private static int level(SemanticNode node) {
+        return ((LevelNode) node).getLevel();
     }
 }

@@ -112,6 +112,9 @@ class GuardedCheckTest {
         assertCheck(spec, "plain", 0, "974 distinct");
         EditedSpecs.edit(spec.resolve("Raft.tla"), ": StepDown(i)", ": FALSE /\\ StepDown(i)");
         assertCheck(spec, "plain", 3, "lacks the part of Next");
+        EditedSpecs.edit(spec.resolve("Raft.tla"), ": FALSE /\\ StepDown(i)", ": StepDown(i)");
+        EditedSpecs.edit(spec.resolve("models/MCPlain.tla"), "(StepDown(i)", "(FALSE /\\ StepDown(i)");
+        assertCheck(spec, "plain", 3, "lacks the part of Next");
     }
 
     @Test
@@ -132,7 +135,7 @@ class GuardedCheckTest {
                 spec.resolve("Raft.tla"),
                 "commitIndex' = [commitIndex EXCEPT ![i] = 0]",
                 "\\E d \\in Int : d < 1 /\\ commitIndex' = [commitIndex EXCEPT ![i] = d]");
-        assertCheck(spec, "hunt --steps=500", 3, "failed lemmas: TypeOK");
+        assertCheck(spec, "hunt --steps=500", 2, "]: 0 -> -");
     }
 
     @Test

@@ -109,7 +109,7 @@ public final class RatioBenchmark {
     }
 
     /** Wall-clock time and processor time, in seconds. */
-    private record Time(double clock, double processors) {}
+    record Time(double clock, double processors) {}
 
     private void print(String what, boolean besideJson, String command, String... args)
             throws IOException, InterruptedException {
@@ -146,13 +146,13 @@ public final class RatioBenchmark {
         }
     }
 
-    private static Time median(List<Time> times) {
+    static Time median(List<Time> times) {
         return new Time(
                 times.stream().mapToDouble(Time::clock).sorted().toArray()[times.size() / 2],
                 times.stream().mapToDouble(Time::processors).sorted().toArray()[times.size() / 2]);
     }
 
-    private static Time run(List<String> command, String... args) throws IOException, InterruptedException {
+    static Time run(List<String> command, String... args) throws IOException, InterruptedException {
         List<String> line = new ArrayList<>(command);
         line.addAll(Arrays.asList(args));
         ProcessBuilder builder = new ProcessBuilder(line)

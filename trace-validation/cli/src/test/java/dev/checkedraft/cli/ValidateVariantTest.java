@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Validates and simulates against edited specs, as a user does. */
 @Tag("long") // starts a JVM for each command
 class ValidateVariantTest {
-    private static final String HEADER = "{'format':'checked-raft-trace','version':1,'servers':['a','b']}";
+    private static final String HEADER = "{'format':'checked-raft-trace','version':2,'servers':['a','b']}";
     private static final String ELECTION = "{'event':'StartElection','node':'a'}";
 
     @TempDir
@@ -67,6 +67,11 @@ class ValidateVariantTest {
         validate(spec, "<(cat trace)", 1, "sent.hint: spec 7, trace 8");
         trace(ELECTION, "{'event':'HandleRequestVote','node':'b'}");
         validate(spec, "- <trace", 0, "accepted, 2 events", "never taken: ");
+        trace(
+                ELECTION,
+                "{'event':'StepDown','node':'a'}",
+                "{'event':'Restart','node':'a','state':{'currentTerm':'x'}}");
+        validate(spec, "trace", 2, "trace:4:", "expected an integer");
     }
 
     @Test
@@ -77,6 +82,12 @@ class ValidateVariantTest {
                 "{'event':'HandleRequestVote','node':'b','sent':{'voteGranted':true},'state':{'votedFor':'a'}}");
         validate(spec, "trace | head -1", 0, "accepted", "forbids", "--strict");
         validate(spec, "--strict trace", 1, "voteGranted");
+        Files.writeString(dir.resolve("log"), """
+    {"format":"checked-raft-messages","version":1,"servers":["a","b"],"complete":"run"}
+    {"type":"RequestVote","term":1,"from":"a","to":"b","lastLogIndex":0,"lastLogTerm":0}
+    {"type":"RequestVoteResponse","term":1,"from":"b","to":"a","voteGranted":true}
+    """);
+        validate(spec, "log", 0, "not the edited one");
     }
 
     @Test
@@ -87,11 +98,17 @@ class ValidateVariantTest {
                 spec.resolve("Mine.tla"),
                 "---- MODULE Mine ----\nEXTENDS Raft\nQuiet == \\A s \\in Server : currentTerm[s] = 0\nTHEOREM Spec => []Quiet\n====\n");
         trace(ELECTION);
+        validate(spec, "trace", 3, "the THEOREM in Mine.tla");
         EditedSpecs.edit(properties, "EXTENDS Raft", "EXTENDS Raft, Mine");
         validate(spec, "trace", 1, "Quiet does not hold");
         EditedSpecs.edit(properties, ", Mine", " M == INSTANCE Mine");
         validate(spec, "trace", 3, "Mine.tla:4");
         EditedSpecs.edit(properties, " M == INSTANCE Mine", "");
+        Files.delete(spec.resolve("Mine.tla"));
+        String ofSteps = "THEOREM Next => UNCHANGED currentTerm\n";
+        EditedSpecs.edit(properties, "THEOREM HistorySpec", ofSteps + "THEOREM HistorySpec");
+        validate(spec, "trace", 3, "the THEOREM at RaftProperties.tla");
+        EditedSpecs.edit(properties, ofSteps, "");
         EditedSpecs.edit(properties, "THEOREM HistorySpec", "THEOREM Spec");
         validate(spec, "trace", 3, "was not checked");
         EditedSpecs.edit(properties, "THEOREM Spec", "Unclaimed == HistorySpec");

@@ -46,6 +46,7 @@ public final class VariantValidator {
     private final Map<String, Long> checked = new LinkedHashMap<>();
     private Set<String> observes = Set.of();
     private long events;
+    private long lastLine;
     private @Nullable Verdict decided;
     /** The first property that could not be evaluated. A later event may still be rejected. */
     private Verdict.@Nullable Undecided doubt;
@@ -107,7 +108,18 @@ public final class VariantValidator {
 
     /** Validates a trace from its start, and closes it. */
     public Verdict validateAfter(Exception stop, TraceInput again) throws IOException {
-        return validate(again, stop instanceof TraceFormatException unreadable ? unreadable.line() : 0);
+        if (!(stop instanceof TraceFormatException unreadable)) {
+            return validate(again, 0);
+        }
+        Verdict verdict = validate(again, unreadable.line());
+        if (decided != null && lastLine < unreadable.line() && options.spec().hasOriginalEvents()) {
+            // The first replay got further, and nothing shows that its line is valid for this variant.
+            throw VariantReader.withNote(
+                    unreadable,
+                    "if your spec allows this, use --strict: the replay against Next stops at line " + lastLine
+                            + (verdict instanceof Verdict.Undecided open ? ": " + open.limit() : ""));
+        }
+        return verdict;
     }
 
     /** Throws if a trace needs this class, but also an option that it does not support. */
@@ -132,6 +144,7 @@ public final class VariantValidator {
                 VariantReader reader = new VariantReader(
                         in, new VariantNames(replay.events(), replay.variables(), replay.fields(), replay.constants()));
                 replayAll(reader, replay);
+                lastLine = reader.where().line();
                 for (boolean hasMore = true; hasMore && reader.where().line() < readable; ) {
                     hasMore = reader.next() != null;
                 }

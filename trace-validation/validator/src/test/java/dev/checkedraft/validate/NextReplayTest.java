@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the rules by which events match the steps of a variant, with the cases in {@code variant-traces.txt}. */
 class NextReplayTest {
@@ -44,6 +46,8 @@ class NextReplayTest {
                 Tick == clock < Limit /\\ clock' = clock + 1 /\\ UNCHANGED <<serverVars, messages, peer, waits>>
                 Wait(i, span) == \\E n \\in 1..2 : waits' = [waits EXCEPT ![i][n] = span]
                     /\\ UNCHANGED <<serverVars, messages, peer, clock>>
+                Beat == \\E i \\in Server : role[i] = Candidate /\\ UNCHANGED vars
+                Grow(i) == waits' = [waits EXCEPT ![i] = Append(@, 0)] /\\ UNCHANGED <<serverVars, messages, peer, clock>>
                 Usurp(i) == BecomeLeader(i, currentTerm[i]) /\\ UNCHANGED <<currentTerm, votedFor, messages>>
                 Commit(i, n) == commitIndex' = [commitIndex EXCEPT ![i] = n]
                     /\\ UNCHANGED <<durableVars, role, candidateVars, leaderVars, messages>>
@@ -52,7 +56,7 @@ class NextReplayTest {
                     \\/ \\E i \\in Server : (Forget(i) \\/ Hide(i)) /\\ UNCHANGED <<serverVars, messages, clock, waits>>
                     \\/ \\E i \\in Server : Ping(i) \\/ \\E t \\in Nat : Wait(i, t)
                     \\/ \\E p \\in messages : p.type = "Ping" /\\ Pong(p)
-                    \\/ Tick
+                    \\/ Tick \\/ Beat \\/ \\E i \\in Server : Grow(i)
                 Spec == Init /\\ [][Next]_vars
                 ShortWaits == \\A i \\in Server : waits[i][1] < 100
                 THEOREM Spec => []ShortWaits
@@ -69,14 +73,51 @@ class NextReplayTest {
     @Test
     @Tag("long") // loads a second spec
     void theRulesAreTheSameIfTheSpecReadsAllMessages() throws IOException {
-        checkCases(VARIANT.replace("Tick == ", "Tick == Cardinality(messages) # 1 /\\ "), """
+        checkCases(
+                VARIANT.replace("Tick == ", "Tick == Cardinality(messages) # 1 /\\ ")
+                        .replace("messages \\cup {Note(\"Ping\", i, j)}", "UNION {messages, {Note(\"Ping\", i, j)}}"),
+                """
                 > Rejected: Cardinality(messages) # 1 is false
                 {'event':'Ping','node':'a'}
                 {'event':'Tick'}""");
     }
 
+    @ParameterizedTest
+    @Tag("long") // loads a spec for each
+    @ValueSource(
+            strings = {
+                "FALSE \\/ \\E m \\in messages : m.term = clock'",
+                "(\\E m \\in messages : m.term = clock') /\\ (\\E m \\in messages : m.term = clock')",
+                "UNCHANGED (clock = 0 \\/ messages # {})"
+            })
+    void unusualConditionsSeeAllMessages(String condition) throws IOException {
+        String tick = "UNCHANGED <<serverVars, messages, peer, waits>>";
+        check(optionsFor(VARIANT.replace(tick, tick + " /\\ (" + condition + ")")), """
+        > Accepted:
+        {'event':'StartElection','node':'a'}
+        {'event':'Tick','node':'b'}""");
+    }
+
+    @Test
+    @Tag("long") // loads a second spec
+    void aRenamedParameterMayHaveAnotherMeaning() throws IOException {
+        String raft = VARIANT.replace(
+                        "count, leaderCommit) ==", "last, leaderCommit) == LET count == last - prevLogIndex IN")
+                .replace("count \\in 0..(Len(log[i]) - prevLogIndex)", "count \\in prevLogIndex..Len(log[i])");
+        check(optionsFor(raft), """
+        > Accepted:
+        {'event':'StartElection','node':'a'}
+        {'event':'HandleRequestVote','node':'b'}
+        {'event':'HandleRequestVoteResponse','node':'a'}
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':1,'entries':[]}}""");
+    }
+
+    private static ValidatorOptions optionsFor(String raft) {
+        return new ValidatorOptions(5, 1).withSpec(TraceSpec.BUILT_IN.with("Raft", raft));
+    }
+
     private static void checkCases(String raft, String... more) throws IOException {
-        ValidatorOptions options = new ValidatorOptions(5, 1).withSpec(TraceSpec.BUILT_IN.with("Raft", raft));
+        ValidatorOptions options = optionsFor(raft);
         String cases = Files.readString(Path.of("validator/src/test/resources/variant-traces.txt"));
         assertAll(Stream.concat(Stream.of(cases.strip().split("\n\n", -1)).skip(1), Stream.of(more))
                 .map(text -> () -> check(options, text)));

@@ -50,7 +50,11 @@ public record TheoremProperty(
 
     /** Whether a module's theorems are left out of the {@link #statements} of those that extend it. */
     public static boolean ownsTheorems(ModuleNode module) {
-        return OWNERS.matcher(module.getName().toString()).matches();
+        return ownsTheorems(module.getName().toString());
+    }
+
+    public static boolean ownsTheorems(String module) {
+        return OWNERS.matcher(module).matches();
     }
 
     /** The theorems of a module, and of the user's modules that it extends. Every command finds theorems here. */
@@ -98,11 +102,10 @@ public record TheoremProperty(
                         .filter(InstanceNode.class::isInstance)
                         .map(InstanceNode.class::cast))) {
             // Such a theorem may be about other constants or variables.
-            if (!ownsTheorems(instance.getModule())
-                    && Stream.of(instance.getModule().getVariableDecls())
-                            .anyMatch(one -> one.getLocation().source().equals("Raft"))) {
+            if (!ownsTheorems(instance.getModule())) {
                 statements(instance.getModule()).stream()
-                        .filter(TheoremProperty::isTemporal)
+                        .filter(one -> level(one) > LevelConstants.ConstantLevel
+                                && instance.getModule().getVariableDecls().length > 0)
                         .forEach(one ->
                                 properties.add(new TheoremProperty(name, one, Kind.UNSUPPORTED, one, List.of())));
             }

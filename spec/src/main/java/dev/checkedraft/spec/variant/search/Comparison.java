@@ -123,11 +123,15 @@ final class Comparison {
         members(field, message, json, (key, member) -> {});
     }
 
-    /** Compares a variable. A sequence may be reported from an index on, and a function or record by the keys that changed. */
-    void change(String field, Value old, Value now, Object json, boolean isObserved) {
+    /**
+     * Compares a variable. A sequence may be reported from an index on. A function or record may be reported by the keys that
+     * changed, but only while it has its initial keys: otherwise a missing key means that it was removed.
+     */
+    void change(String field, Value initial, Value old, Value now, Object json, boolean isObserved) {
         if (!(json instanceof Map<?, ?> reported)) {
             value(field, now, json);
-        } else if (reported.containsKey("from") && Values.asTuple(now) instanceof TupleValue sequence) {
+        } else if ((reported.containsKey("from") || (field.equals("log") && !reported.containsKey("length")))
+                && Values.asTuple(now) instanceof TupleValue sequence) {
             if (reported.size() != 2
                     || !(reported.get("from") instanceof Integer from)
                     || from < 1
@@ -141,14 +145,20 @@ final class Comparison {
                     sequence.elems,
                     from - 1,
                     JsonValues.items(entries));
+        } else if (!membersOf(initial).keySet().equals(membersOf(now).keySet())) {
+            value(field, now, json);
         } else {
-            Map<String, Value> before = Objects.requireNonNullElse(values.members(old), Map.of());
+            Map<String, Value> before = membersOf(old);
             members(field, now, json, (key, member) -> {
                 if (isObserved) {
                     unchanged(field + "." + key, before.get(key), member);
                 }
             });
         }
+    }
+
+    private Map<String, Value> membersOf(Value value) {
+        return Objects.requireNonNullElse(values.members(value), Map.of());
     }
 
     private void splice(String field, Value[] old, Value[] now, int kept, List<Object> entries) {

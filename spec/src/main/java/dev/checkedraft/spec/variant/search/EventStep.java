@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,8 @@ import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.SymbolNode;
 import tlc2.tool.TLCState;
 import tlc2.util.Context;
 import tlc2.value.impl.LazyValue;
@@ -52,21 +55,29 @@ final class EventStep extends Enumerator {
         if (!hasCalled && reported.route.deadEnds().contains(node)) {
             return false;
         }
-        if (mismatch == null || !(node instanceof LetInNode let)) {
+        if (mismatch == null) {
             return super.solve(node, context, rest);
         }
         Set<String> outer = Set.copyOf(definitions.keySet());
-        Stream.of(let.getLets()).filter(one -> one.getArity() == 0).forEach(one -> noteDefinition(one, context));
+        if (node instanceof LetInNode let) {
+            Stream.of(let.getLets())
+                    .filter(one -> one.getArity() == 0)
+                    .forEach(one -> noteDefinition(one.getName().toString(), one.getBody(), context));
+        } else if (hasCalled && Nodes.operator(node).equals("$IfThenElse")) {
+            SemanticNode condition = Nodes.arguments(node)[0];
+            String text = spec.sources.line(Nodes.range(condition));
+            noteDefinition(text.contains(" ") ? "(" + text + ")" : text, condition, context);
+        }
         boolean isSolved = super.solve(node, context, rest);
         definitions.keySet().retainAll(outer);
         return isSolved;
     }
 
-    private void noteDefinition(OpDefNode definition, Context context) {
+    private void noteDefinition(String name, SemanticNode body, Context context) {
         try {
-            Value value = value(definition.getBody(), context);
+            Value value = value(body, context);
             if (Values.sequence(value) == null) {
-                definitions.putIfAbsent(definition.getName().toString(), values.shown(value));
+                definitions.putIfAbsent(name, values.shown(value));
             }
         } catch (RuntimeException | StackOverflowError e) {
             // The step may not need this definition.
@@ -136,6 +147,11 @@ final class EventStep extends Enumerator {
         String key = reported.keyOf(site);
         Object json = key == null ? null : reported.args.get(key);
         return key == null || json == null || isChosen(key) ? null : json;
+    }
+
+    /** The servers that the current alternative has chosen. */
+    List<Value> chosenServers() {
+        return choices.stream().map(Choice::value).filter(values::isServer).toList();
     }
 
     private boolean isChosen(String key) {
@@ -228,7 +244,10 @@ final class EventStep extends Enumerator {
 
     @Override
     boolean relate(OpApplNode node, Context context, BooleanSupplier rest) {
-        if (cluster.isIndexed || !MessageUses.isAssignment(node) || target.containsKey(MessageUses.MESSAGES)) {
+        if (cluster.isIndexed
+                || !Nodes.operator(node).equals("=")
+                || !isMessages(spec.tool.getPrimedVar(node.getArgs()[0], context, false))
+                || target.containsKey(MessageUses.MESSAGES)) {
             return super.relate(node, context, rest);
         }
         added = addedBy(node.getArgs()[1], context);
@@ -237,12 +256,23 @@ final class EventStep extends Enumerator {
         return isSolved;
     }
 
+    private static boolean isMessages(@Nullable SymbolNode variable) {
+        return variable != null && variable.getName().equals(MessageUses.MESSAGES);
+    }
+
     /** The X of {@code messages \cup X}. The new set alone would not show a message that is sent again. */
     private List<Value> addedBy(SemanticNode set, Context context) {
         OpDefNode definition = Nodes.ownDefinition(set);
         List<SemanticNode> parts = Nodes.children(set);
-        if (MessageUses.isSet(set)) {
+        if (isMessages(variable(set, context))) {
             return List.of();
+        } else if (set instanceof SubstInNode instance) {
+            return addedBy(instance.getBody(), TlcFormulas.within(spec.tool, instance, context));
+        } else if (Nodes.operator(set).equals("UNION")
+                && Nodes.operator(parts.get(0)).equals("$SetEnumerate")) {
+            return Nodes.children(parts.get(0)).stream()
+                    .flatMap(part -> addedBy(part, context).stream())
+                    .toList();
         } else if (set instanceof LetInNode let) {
             return addedBy(let.getBody(), context);
         } else if (set instanceof OpApplNode name && context.lookup(name.getOperator()) instanceof LazyValue argument) {
@@ -263,8 +293,20 @@ final class EventStep extends Enumerator {
                         .filter(one -> Move.isIn(one, kept))
                         .toList();
             }
-            default -> Values.elements(value(set, context));
+            case "$SetEnumerate" -> Values.elements(value(set, context));
+            default -> addedByOther(set, Values.elements(value(set, context)));
         };
+    }
+
+    private List<Value> addedByOther(SemanticNode set, List<Value> elements) {
+        if (hasCalled
+                && (reported.event.sent() != null || reported.outgoing != null)
+                && MessageUses.mentions(set)
+                && elements.stream().anyMatch(Values.of(from.state(), MessageUses.MESSAGES)::member)) {
+            throw new NotEvaluated("the set at " + Nodes.place(set)
+                    + " may keep a message or send it again: omit \"sent\" from this event");
+        }
+        return elements;
     }
 
     /** The messages that the current solution sends. */
@@ -318,6 +360,8 @@ final class EventStep extends Enumerator {
             cluster.compareNode(reported.event, receiver, comparison);
         } else if (message == null && reported.received != null) {
             comparison.absent("msg", reported.received);
+        } else if (!hasNode) {
+            cluster.compareNodeWithAny(reported.event, chosenServers(), comparison);
         }
         reported.args.forEach((key, json) -> {
             if (!reported.parameters.contains(key) && !isChosen(key) && !json.equals(JsonValues.NULL)) {

@@ -61,14 +61,17 @@ final class Frontier {
 
     @Nullable
     Rejection feed(Event event, List<Route> routes) {
-        List<ReportedStep> readings =
-                routes.stream().map(route -> new ReportedStep(event, route)).toList();
+        List<ReportedStep> readings = readings(event, routes, true);
         if (readings.stream().allMatch(one -> one.received != null && !one.route.receives())) {
             throw new VariantReplay.Malformed("expected no \"msg\" in " + event.name()
                     + ", which handles no message: report what it sends in \"sent\"");
         }
         calls.clear();
         search(readings, null);
+        if (steps.isEmpty()) {
+            readings = readings(event, routes, false);
+            search(readings, null);
+        }
         if (!steps.isEmpty()) {
             return advance();
         }
@@ -77,13 +80,21 @@ final class Frontier {
         return mismatch.rejection(routes.get(0).action());
     }
 
+    private static List<ReportedStep> readings(Event event, List<Route> routes, boolean guesses) {
+        return routes.stream()
+                .map(route -> new ReportedStep(event, route, guesses))
+                .toList();
+    }
+
     private void search(List<ReportedStep> readings, @Nullable Mismatch mismatch) {
         for (Candidate from : candidates) {
-            if (mismatch != null) {
-                mismatch.tried = from.state();
-            }
+
             for (ReportedStep reported : readings) {
                 EventStep step = new EventStep(cluster, reported, from, mismatch);
+                if (mismatch != null) {
+                    mismatch.tried = from.state();
+                    mismatch.chosen = step::chosenServers;
+                }
                 step.forEach(stepper.raft.next(), spec.ownVariables, () -> {
                     if (step.matchesEvent()) {
                         add(from, step, mismatch);

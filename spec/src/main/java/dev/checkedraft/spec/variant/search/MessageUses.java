@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.OpDefNode;
@@ -20,6 +21,9 @@ final class MessageUses {
 
     private final Set<SemanticNode> seen = new HashSet<>();
     private final List<SemanticNode> others = new ArrayList<>();
+
+    /** How many quantifiers that receive a message have been visited. */
+    private int draws;
 
     private MessageUses() {}
 
@@ -46,13 +50,17 @@ final class MessageUses {
 
     private void visit(SemanticNode node, boolean mayReceive) {
         String operator = Nodes.operator(node);
-        if (!mentions(node) || operator.equals("UNCHANGED") || isSend(node)) {
+        if (!mentions(node) || (operator.equals("UNCHANGED") && onlyLists(Nodes.arguments(node)[0])) || isSend(node)) {
             return;
         }
         OpDefNode definition = Nodes.ownDefinition(node);
         List<SemanticNode> parts = Disjunct.parts(node);
         if (operator.equals("[]") || operator.equals("$SquareAct")) {
             visit(Nodes.arguments(node)[0], mayReceive);
+            Stream.of(Nodes.arguments(node))
+                    .skip(1)
+                    .filter(subscript -> !onlyLists(subscript))
+                    .forEach(others::add);
         } else if (node instanceof LetInNode let) {
             visit(let.getBody(), mayReceive);
         } else if (definition != null && Nodes.children(node).stream().noneMatch(MessageUses::mentions)) {
@@ -66,9 +74,16 @@ final class MessageUses {
             boolean receives = mayReceive
                     && Disjunct.isAction(node)
                     && Route.boundBy(node, MessageUses::isSet).size() == 1;
+            // TLC evaluates a disjunction that starts with a condition as a whole.
+            boolean isSearched = Set.of("$DisjList", "\\lor").contains(operator)
+                    ? Disjunct.isAction(parts.get(0))
+                    : !operator.equals("$BoundedForall");
+            int before = draws;
+            draws += receives ? 1 : 0;
             for (SemanticNode child : Nodes.children(node)) {
                 if (parts.contains(child)) {
-                    visit(child, mayReceive && !receives && !operator.equals("$BoundedForall"));
+                    boolean hasDrawn = receives || (Nodes.isConjunction(node) && draws > before);
+                    visit(child, mayReceive && isSearched && !hasDrawn);
                 } else if (mentions(child) && !(receives && isSet(child))) {
                     others.add(child);
                 }
@@ -76,12 +91,24 @@ final class MessageUses {
         }
     }
 
+    /** Whether an expression has the set at most as an element of tuples, like {@code vars}. */
+    private static boolean onlyLists(SemanticNode node) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null && definition.getArity() == 0 && !definition.getInRecursive()) {
+            return onlyLists(definition.getBody());
+        }
+        return !mentions(node)
+                || isSet(node)
+                || (Nodes.operator(node).equals("$Tuple")
+                        && Nodes.children(node).stream().allMatch(MessageUses::onlyLists));
+    }
+
     private static boolean isSend(SemanticNode node) {
         return isAssignment(node) && onlyGrows(Nodes.arguments(node)[1]);
     }
 
     /** Whether a formula is {@code messages' = e}. */
-    static boolean isAssignment(SemanticNode node) {
+    private static boolean isAssignment(SemanticNode node) {
         return Nodes.operator(node).equals("=")
                 && Nodes.operator(Nodes.arguments(node)[0]).equals("'")
                 && isSet(Nodes.arguments(Nodes.arguments(node)[0])[0]);

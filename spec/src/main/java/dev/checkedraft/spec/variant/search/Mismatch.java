@@ -7,6 +7,7 @@ import dev.checkedraft.spec.variant.VariantReplay.Event;
 import dev.checkedraft.spec.variant.VariantReplay.Rejection;
 import dev.checkedraft.spec.variant.search.Comparison.Difference;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class Mismatch {
         OTHER_RESULT
     }
 
-    private record Conjunct(String text, String location, Map<String, String> values) {
+    private record Conjunct(String text, String location, Map<String, String> values, List<Value> servers) {
         String line() {
             return text + " is false (" + location + ")" + (values.isEmpty() ? "" : ", where " + equations(values));
         }
@@ -58,7 +59,11 @@ final class Mismatch {
     /** The state from which alternatives are being tried. */
     TLCState tried;
 
+    /** The servers that the current alternative has chosen. */
+    Supplier<List<Value>> chosen = List::of;
+
     private TLCState before;
+    private List<Value> servers = List.of();
 
     Mismatch(TracedCluster cluster, Event event, TLCState first) {
         this.cluster = cluster;
@@ -110,7 +115,7 @@ final class Mismatch {
             Map<String, String> shown = new LinkedHashMap<>();
             part.bound().forEach((name, value) -> shown.put(name, value.toString()));
             part.operands().forEach((name, value) -> shown.put(name, value.toString()));
-            conjuncts.put(node, new Conjunct(part.text(), part.place().toString(), shown));
+            conjuncts.put(node, new Conjunct(part.text(), part.place().toString(), shown, chosen.get()));
         }
     }
 
@@ -131,7 +136,8 @@ final class Mismatch {
                     new Conjunct(
                             name.getName() + " \\in " + text(bound),
                             Nodes.range(site).toString(),
-                            shown));
+                            shown,
+                            chosen.get()));
         }
     }
 
@@ -151,6 +157,7 @@ final class Mismatch {
         if (differences.isEmpty() || found.size() < differences.size()) {
             differences = found;
             message = handled;
+            servers = chosen.get();
             definitions = new LinkedHashMap<>(defined);
             before = tried;
         }
@@ -186,6 +193,11 @@ final class Mismatch {
                     new TreeMap<>(Map.of("field", one.field(), "spec", spec, "trace", trace)));
         }
         List<Conjunct> guards = new ArrayList<>(conjuncts.values());
+        // An alternative with other servers than the closest one explains nothing.
+        guards.removeIf(guard -> !differing.isEmpty()
+                && !servers.isEmpty()
+                && Collections.indexOfSubList(servers, guard.servers) != 0
+                && Collections.indexOfSubList(guard.servers, servers) != 0);
         Map<String, Object> reason = new LinkedHashMap<>();
         String why = differing.isEmpty() ? summary : String.join("; ", differing.keySet());
         if (stage == Stage.NO_MESSAGE) {

@@ -48,7 +48,7 @@ final class NextReplay implements VariantReplay {
     NextReplay(LoadedSpec spec, VariantText text) {
         this.spec = spec;
         theorems = Theorems.of(spec, text);
-        stepper = new Stepper(spec, new Random(0), theorems.unchecked);
+        stepper = new Stepper(spec, text, new Random(0), theorems.unchecked);
         constants = Constants.of(spec, new Random(0));
         routes = Route.of(stepper.raft.next());
         incremental = new HashSet<>(text.incrementalProperties());

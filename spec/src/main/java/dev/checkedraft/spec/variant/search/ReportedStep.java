@@ -23,7 +23,8 @@ final class ReportedStep {
     /** The {@code msg} of an event such as SendAppendEntries; null for other events. */
     final @Nullable Map<String, Object> outgoing;
 
-    ReportedStep(Event event, Route route) {
+    /** @param guesses whether a renamed parameter of SendAppendEntries is assumed to have kept its meaning */
+    ReportedStep(Event event, Route route, boolean guesses) {
         this.event = event;
         this.route = route;
         parameters = route.parameters();
@@ -43,7 +44,7 @@ final class ReportedStep {
         if (event.name().equals("SendAppendEntries")) {
             Object sent = event.sent() instanceof List<?> all && all.size() == 1 ? all.get(0) : event.sent();
             if ((outgoing != null ? outgoing : sent) instanceof Map<?, ?> message) {
-                sendArguments(message, parameters).forEach(args::putIfAbsent);
+                sendArguments(message, parameters, guesses).forEach(args::putIfAbsent);
             }
         }
     }
@@ -58,7 +59,7 @@ final class ReportedStep {
     }
 
     /** The arguments that an AppendEntries shows. Trying all would take time cubic in the log's length. */
-    private static Map<String, Object> sendArguments(Map<?, ?> message, List<String> parameters) {
+    private static Map<String, Object> sendArguments(Map<?, ?> message, List<String> parameters, boolean guesses) {
         Map<String, Object> arguments = new HashMap<>();
         for (int k = 1; k < SEND_PARAMETERS.size(); k++) {
             String name = SEND_PARAMETERS.get(k);
@@ -70,6 +71,7 @@ final class ReportedStep {
             if (json != null && parameters.contains(name)) {
                 arguments.put(name, json);
             } else if (json != null
+                    && guesses
                     && parameters.size() == SEND_PARAMETERS.size()
                     && !SEND_PARAMETERS.contains(parameters.get(k))) {
                 arguments.put(parameters.get(k), json);

@@ -340,7 +340,7 @@ class Sampler {
         return choose(node, witnesses(node, set), value -> assign(variable.getName(), value, rest));
     }
 
-    private SymbolNode variable(SemanticNode node, Context context) {
+    SymbolNode variable(SemanticNode node, Context context) {
         return ((SymbolNodeValueLookupProvider) spec.tool).getVar(node, context, false, spec.tool.getId());
     }
 

@@ -3,6 +3,7 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.variant.VariantText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -28,6 +29,9 @@ import util.UniqueString;
 /** Starts and extends runs of the user's Spec, and records their history as HistorySpec does. */
 final class Stepper {
     private static final int ATTEMPTS = 100;
+    private static final List<UniqueString> RECORDED = Stream.of("role", "currentTerm", "commitIndex")
+            .map(UniqueString::uniqueStringOf)
+            .toList();
 
     final Behaviors raft;
 
@@ -45,13 +49,15 @@ final class Stepper {
 
     private final LoadedSpec spec;
     private final Random random;
+    private final boolean hasOriginalHistory;
     final Behaviors history;
     private final List<Property> constraints;
 
     /** @param unchecked receives the behaviors of Spec and HistorySpec that the runs may leave out */
-    Stepper(LoadedSpec spec, Random random, Map<String, String> unchecked) {
+    Stepper(LoadedSpec spec, VariantText text, Random random, Map<String, String> unchecked) {
         this.spec = spec;
         this.random = random;
+        hasOriginalHistory = spec.ownVariables.containsAll(RECORDED) && text.hasOriginalHistory();
         raft = Behaviors.of(spec.behaviors());
         if (raft.init().isEmpty() || raft.next().isEmpty()) {
             throw new IllegalArgumentException(
@@ -188,17 +194,9 @@ final class Stepper {
 
     /** Completes a {@link #lastStep} with its history, which must be the only one that it can have, and notes its changes. */
     void recordOnlyHistory(Run run) {
-        Enumerator histories = new Enumerator(spec, run.length == 0 ? null : run.before(), run.state.copy());
-        List<TLCState> found = new ArrayList<>();
+        TLCState recorded = run.before();
         try {
-            histories.forEach(
-                    run.length == 0 ? history.init() : history.next(),
-                    spec.variables,
-                    () -> found.add(histories.target.copy()));
-            if (found.isEmpty() || !found.stream().skip(1).allMatch(found.get(0)::equals)) {
-                throw new NotEvaluated(
-                        "HistoryInit and HistoryNext must determine the history variables in every step");
-            }
+            recorded = keepsHistory(run) ? recorded : onlyHistory(run);
         } catch (NotEvaluated e) {
             if (run.length == 0) {
                 throw e;
@@ -208,10 +206,32 @@ final class Stepper {
         for (int k = 0; k < spec.variables.size(); k++) {
             UniqueString variable = spec.variables.get(k);
             if (!run.state.containsKey(variable)) {
-                run.state.bind(variable, (found.isEmpty() ? run.before() : found.get(0)).lookup(variable));
+                run.state.bind(variable, recorded.lookup(variable));
             }
             run.changed.set(k, !Values.same(Values.of(run.before(), variable), Values.of(run.state, variable)));
         }
+    }
+
+    /** Once the original HistoryNext has recorded a state, it changes nothing until a role, term or commit index does. */
+    private boolean keepsHistory(Run run) {
+        return hasOriginalHistory
+                && run.length > 0
+                && Values.of(run.before(), spec.committed).size() > 0
+                && RECORDED.stream()
+                        .allMatch(name -> Values.same(Values.of(run.before(), name), Values.of(run.state, name)));
+    }
+
+    private TLCState onlyHistory(Run run) {
+        Enumerator histories = new Enumerator(spec, run.length == 0 ? null : run.before(), run.state.copy());
+        List<TLCState> found = new ArrayList<>();
+        histories.forEach(
+                run.length == 0 ? history.init() : history.next(),
+                spec.variables,
+                () -> found.add(histories.target.copy()));
+        if (found.isEmpty() || !found.stream().skip(1).allMatch(found.get(0)::equals)) {
+            throw new NotEvaluated("HistoryInit and HistoryNext must determine the history variables in every step");
+        }
+        return found.get(0);
     }
 
     static void requireMessageSet(TLCState initial, LoadedSpec spec) {

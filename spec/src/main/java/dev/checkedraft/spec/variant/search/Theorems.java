@@ -60,11 +60,9 @@ final class Theorems {
                         all.unchecked.put(override, "the search takes Raft.tla as written: make the change there"));
         // These come last, so that the slow lemmas that a model lists are still only sampled.
         modules.stream().filter(LoadedSpec::isOfProof).forEach(all::addTheorems);
-        if (!spec.hasMembership() && !spec.hasProof() && text.proofHasTheorem()) {
-            all.unchecked.put(
-                    "the THEOREM in " + ShippedNames.PROOF + ".tla",
-                    "that module does not fit this variant: move the theorem to RaftProperties.tla");
-        }
+        text.unloadedTheorems(!spec.hasMembership() && !spec.hasProof())
+                .forEach(theorem -> all.unchecked.put(
+                        theorem, "that module is not loaded: move the theorem to RaftProperties.tla"));
         all.properties.sort(Comparator.comparing((Property property) -> property.isLemma)
                 .thenComparing(property -> ShippedNames.COROLLARIES.contains(property.name)));
         return all;
@@ -80,12 +78,13 @@ final class Theorems {
     }
 
     private boolean isAboutSpec(ModuleNode module) {
-        ModuleNode fixed = spec.tool
-                .getSpecProcessor()
-                .getModuleTbl()
-                .getModuleNode(UniqueString.uniqueStringOf(WalkedSpec.RAFT.properties()));
+        ModuleNode fixed = moduleNamed(WalkedSpec.RAFT.properties());
         return isPartOf(spec.protocol, module)
                 || (isPartOf(spec.tool.getRootModule(), module) && !(spec.hasMembership() && isPartOf(fixed, module)));
+    }
+
+    private ModuleNode moduleNamed(String name) {
+        return spec.tool.getSpecProcessor().getModuleTbl().getModuleNode(UniqueString.uniqueStringOf(name));
     }
 
     private static boolean isPartOf(ModuleNode whole, ModuleNode module) {
@@ -110,7 +109,9 @@ final class Theorems {
     private void addTheorems(ModuleNode module) {
         for (TheoremProperty property : TheoremProperty.of(module)) {
             SemanticNode conjunct = property.conjunct();
-            if (LoadedSpec.isOfProof(conjunct)
+            if (!isPartOf(module, moduleNamed(conjunct.getLocation().source()))) {
+                unchecked.put(property.name(), "it is in an INSTANCE: restate it in RaftProperties.tla");
+            } else if (LoadedSpec.isOfProof(conjunct)
                     && Nodes.operator(conjunct).equals("=>")
                     && Nodes.operator(Nodes.arguments(conjunct)[0]).equals("ProofSpec")) {
                 addConclusion(Nodes.arguments(conjunct)[1], false, false);

@@ -24,6 +24,7 @@ final class TracedCluster {
     final boolean isIndexed;
 
     private final Set<String> observes;
+    private TLCState first = TLCState.Empty;
     /** The variables that start as functions on Server. */
     private final Set<UniqueString> perServer = new HashSet<>();
     /** The variables that start as a number, flag or string. For them, null is a missing key. */
@@ -40,6 +41,7 @@ final class TracedCluster {
     }
 
     void noteTypes(TLCState initial) {
+        first = initial;
         Value servers = Draws.setOf(List.copyOf(values.servers.values()));
         for (UniqueString variable : spec.ownVariables) {
             Value value = Values.of(initial, variable);
@@ -79,7 +81,7 @@ final class TracedCluster {
             Value now = described(event, after, variable);
             if (json != null
                     && !(json.equals(JsonValues.NULL) && plain.contains(variable) && !(now instanceof ModelValue))) {
-                comparison.change(name, old, now, json, isObserved);
+                comparison.change(name, described(event, first, variable), old, now, json, isObserved);
             } else if (isObserved) {
                 comparison.unchanged(name, old, now);
             }
@@ -103,5 +105,14 @@ final class TracedCluster {
             throw new Malformed("expected a \"node\" in " + event.name());
         }
         comparison.value("node", server, node);
+    }
+
+    /** If a step has no acting server but chooses servers, a reported node must be one of them. */
+    void compareNodeWithAny(Event event, List<Value> servers, Comparison comparison) {
+        Value node = node(event);
+
+        if (node != null && !servers.isEmpty() && servers.stream().noneMatch(one -> Values.same(one, node))) {
+            compareNode(event, servers.get(0), comparison);
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.EvalControl;
 import tlc2.tool.TLCState;
@@ -12,6 +13,7 @@ import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
@@ -52,6 +54,10 @@ final class Values {
             return commonPrefix(x.values, y.values) == x.values.length;
         }
         try {
+            if (a instanceof SetEnumValue x && b instanceof SetEnumValue y && startsWith(y, x)) {
+                // That is how TLC extends a set. Comparing the two would sort them.
+                return IntStream.range(x.elems.size(), y.elems.size()).allMatch(k -> x.member(y.elems.elementAt(k)));
+            }
             return a.equals(b);
         } catch (RuntimeException incomparable) {
             return false;
@@ -66,6 +72,16 @@ final class Values {
             k++;
         }
         return k;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // as above
+    private static boolean startsWith(SetEnumValue set, SetEnumValue start) {
+        int k = 0;
+        while (k < Math.min(start.elems.size(), set.elems.size())
+                && set.elems.elementAt(k) == start.elems.elementAt(k)) {
+            k++;
+        }
+        return k == start.elems.size();
     }
 
     /** The elements of a finite set, without duplicates. */

@@ -65,7 +65,7 @@ final class Walks {
         theorems = Theorems.of(spec, text);
         theorems.boundQuantifiers();
         constants = Constants.choose(spec, random, clientValues);
-        stepper = new Stepper(spec, random, theorems.unchecked);
+        stepper = new Stepper(spec, text, random, theorems.unchecked);
         findings = new Findings(theorems);
     }
 

@@ -123,7 +123,7 @@ public record CheckedRuns(
         return evidence.ofNext().isEmpty() || evidence.actionsNeverTaken().isEmpty()
                 ? Optional.empty()
                 : Optional.of("no run took " + String.join(", ", evidence.actionsNeverTaken())
-                        + ": trigger each action from an input of RaftNode");
+                        + ": run longer, or trigger each action from an input of RaftNode");
     }
 
     /** Repeats a run, and writes its trace. */

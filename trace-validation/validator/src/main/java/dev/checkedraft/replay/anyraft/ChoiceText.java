@@ -78,7 +78,10 @@ public final class ChoiceText {
         }
         return switch (action) {
             case PROPOSE -> null; // Raft.tla cannot be evaluated if the value is unknown
-            case START_ELECTION -> "a leader starts an election";
+            case START_ELECTION ->
+                at(before, "role").equals(Variables.LEADER)
+                        ? "a leader starts an election"
+                        : "an election that Raft.tla does not allow here";
             default -> action.label() + ", which Raft.tla does not allow here";
         };
     }
