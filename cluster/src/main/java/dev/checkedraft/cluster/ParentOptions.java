@@ -21,7 +21,7 @@ final class ParentOptions {
 
     /** The value of an option before the subcommand, unless the subcommand's own option {@code overriding} was given. */
     <T> Optional<T> use(String option, Class<T> type, String overriding) {
-        ParseResult before = command.parent().commandLine().getParseResult();
+        ParseResult before = before();
         if (!before.hasMatchedOption(option)
                 || command.commandLine().getParseResult().hasMatchedOption(overriding)) {
             return Optional.empty();
@@ -42,11 +42,18 @@ final class ParentOptions {
 
     /** Prints a note for each option that the subcommand has not used. */
     void noteUnused(String advice) {
-        for (OptionSpec option : command.parent().commandLine().getParseResult().matchedOptionsSet()) {
+        for (OptionSpec option : before().matchedOptionsSet()) {
             if (!used.contains(option.longestName())) {
                 System.err.println(
                         "raft: " + option.longestName() + " has no effect before " + command.name() + advice);
             }
         }
+    }
+
+    private ParseResult before() {
+        CommandSpec parent = command.parent();
+        return parent == null
+                ? ParseResult.builder(command).build()
+                : parent.commandLine().getParseResult();
     }
 }

@@ -253,4 +253,18 @@ class DistributedTest {
             return false;
         }
     }
+
+    /** Safety models do not record their steps during the search. */
+    @Test
+    void counterexampleNamesTheMessagesHandled() throws Exception {
+        Model model =
+                Model.of("MCReachability", "MCReachability.cfg", List.of("Narrate = FALSE"), Model.Expectation.ok());
+        CheckResult result = new DistributedCheck(
+                        ProjectSpec.files(), ProjectSpec.options().forBriefRun(), DistributedCheck.Cluster.local(1))
+                .check(model, progress -> {});
+        assertEquals(
+                new CheckOutcome.Violation(CheckOutcome.Kind.INVARIANT, List.of("NeverTwoLeaders")), result.outcome());
+        assertTrue(result.counterexample().steps().stream()
+                .anyMatch(step -> step.message().isPresent()));
+    }
 }

@@ -89,8 +89,9 @@ final class ValidateCommand implements Callable<Integer> {
 
     @Option(
             names = "--by-the-book",
-            description = "validate using only TLC and the unmodified RaftTrace.tla: slow, without explanations, for"
-                    + " traces of up to " + TraceModule.MAX_EVENTS + " events")
+            description =
+                    "validate using only TLC and the unmodified RaftTrace.tla: slow, without explanations or reports, for"
+                            + " traces of up to " + TraceModule.MAX_EVENTS + " events")
     private boolean byTheBook;
 
     @Option(
@@ -171,7 +172,11 @@ final class ValidateCommand implements Callable<Integer> {
                     "accumulate coverage in FILE as JSON: events per action and spec branch, and checks per" + " field")
     private @Nullable Path coverage;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "also render the trace as an HTML page")
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            description =
+                    "also render the trace as an HTML page; needs a single complete file, and no --invariant or --without")
     private @Nullable Path html;
 
     @Mixin
@@ -366,6 +371,11 @@ final class ValidateCommand implements Callable<Integer> {
             if (format == Format.TEXT) {
                 String found = PrintableText.lines(FindingList.all(reports) + FindingList.grades(reports));
                 System.out.println(summary(reports) + found + TraceReport.text(evidence(reports), spec, verbose));
+                if (reports.stream()
+                        .anyMatch(report -> report.kind() != TraceReport.Kind.ACCEPTED
+                                && report.evidence().events() > 0)) {
+                    System.out.println("  these figures say nothing about the events from a trace's first finding on");
+                }
             }
         }
         if (junitXml != null) {
@@ -376,7 +386,13 @@ final class ValidateCommand implements Callable<Integer> {
         if (page != null && verdict != null && !verdict.evidence().ofNext().isEmpty()) {
             System.err.println("raft: " + page + " was not written: --html cannot render a variant's events");
         } else if (page != null && verdict != null) {
-            new Picture(Path.of(reports.get(0).name()), verdict).write(page);
+            TraceReport only = reports.get(0);
+            List<String> accepted = only.found().isEmpty() && only.grading() == null
+                    ? List.of()
+                    : only.explanation().lines().skip(1).toList();
+            new Picture(Path.of(only.name()), verdict)
+                    .withAcceptedFindings(accepted)
+                    .write(page);
         }
         if (coverage != null) {
             CoverageFile.add(coverage, evidence(reports));

@@ -160,7 +160,7 @@ public record TraceReport(
                 : "checked after " + evidence.safe() + " of " + evidence.events() + " events"
                         + (isOfNext
                                 ? ""
-                                : "; this needs an unambiguous spec state and, for reads, a single trace that"
+                                : "; this needs no earlier divergence, an unambiguous spec state and, for reads, a single trace that"
                                         + " reports the server's commitIndex");
         // An edit may give the two theorems different properties.
         String module = isOfNext || spec.substitutes().isValid("raft-properties")

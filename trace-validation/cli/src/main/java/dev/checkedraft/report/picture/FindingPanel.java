@@ -46,6 +46,9 @@ final class FindingPanel {
         } else if (picture.verdict instanceof Verdict.Undecided undecided) {
             title("other", "Undecided from " + event + " on");
             add("<p>%s</p>\n", undecided.limit());
+        } else if (!picture.acceptedFindings.isEmpty()) {
+            title("other", "Accepted apart from known findings");
+            picture.acceptedFindings.forEach(line -> add("<p>%s</p>\n", line));
         } else if (picture.findings.isEmpty()) {
             title("right", "Accepted: every event matches the spec");
         } else {

@@ -47,6 +47,9 @@ public final class Picture {
     /** Describes the part of the trace that is not drawn; empty if there is none. */
     final String leftOut;
 
+    /** What the text report says about findings that the user has accepted, one line each. */
+    List<String> acceptedFindings = List.of();
+
     /**
      * Reads a validated trace.
      *
@@ -180,6 +183,12 @@ public final class Picture {
             marks.computeIfAbsent(new Line(where), line -> new ArrayList<>()).add(new Mark(Mark.Kind.DECISIVE, word));
         }
         return marks;
+    }
+
+    /** Shows these lines if the verdict is "accepted". Returns this picture. */
+    public Picture withAcceptedFindings(List<String> lines) {
+        acceptedFindings = lines;
+        return this;
     }
 
     /** Writes the page atomically. */
