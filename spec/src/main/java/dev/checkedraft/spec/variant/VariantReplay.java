@@ -10,7 +10,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Replays traces against a variant's own Next and theorems, one trace at a time.
  *
  * <p>Reported values are JSON trees of {@code Integer}, {@code Boolean}, {@code String}, {@code List} and {@code Map},
- * with an empty {@code Optional} for null. The methods throw {@link NotEvaluated} if they can reach no verdict.
+ * with an empty {@code Optional} for null. The methods throw {@code NotEvaluated} if they can reach no verdict.
  */
 public interface VariantReplay {
     /**
