@@ -190,9 +190,9 @@ class ClusterOptionsTest {
                 assertTrue(Files.exists(directory.resolve("n1/trace-000002.ndjson")));
                 first.assertStops(ExitCode.OK, "");
                 second.assertStops(ExitCode.OK, "");
-                String accepted = "accepted, " + Plurals.of(events("n1") + events("n2"), "events");
-                assertShows("validate --strict --merge $out/n1 $out/n2", accepted);
-                follow.assertStops(ExitCode.OK, accepted);
+                String all = Plurals.of(events("n1") + events("n2"), "events");
+                assertShows("validate --strict --merge $out/n1 $out/n2", "accepted, " + all);
+                follow.assertStops(ExitCode.UNDECIDED, all + ": the node has stopped tracing");
             }
         }
     }

@@ -68,6 +68,11 @@ public final class TraceRotation {
         }
     }
 
+    /** Whether a file is a part in a node's own directory, and not just named like one. */
+    public static boolean isOfNode(Path file) {
+        return number(file.toString()) > 0 && Files.exists(file.resolveSibling("trace-waiting"));
+    }
+
     /** Whether the node that wrote this part has stopped tracing for good, as it does at its size limit. */
     public static boolean hasEnded(Path part) {
         return number(part.toString()) > 0 && Files.exists(part.resolveSibling("trace-ended"));
@@ -85,9 +90,7 @@ public final class TraceRotation {
             return !input.hasHeader();
         } catch (TraceFormatException e) {
             // An empty file may also be another run's trace, which has to be reported. A reader reports other errors.
-            return !e.problem().equals(TraceInput.EMPTY)
-                    || Files.exists(file.resolveSibling("trace-waiting"))
-                    || next(file) != null;
+            return !e.problem().equals(TraceInput.EMPTY) || isOfNode(file) || next(file) != null;
         }
     }
 }

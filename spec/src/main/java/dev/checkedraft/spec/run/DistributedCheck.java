@@ -159,16 +159,18 @@ public final class DistributedCheck {
         // The server sends workers the spec's file of this name, which must have the model's changes.
         SpecFiles served = files.copy();
         Files.writeString(served.root().resolve(config.name()), config.text());
+        List<String> jvm = new ArrayList<>(cluster.jvmArguments());
         Path recover = options.recover();
         if (recover != null) {
             Checkpoint checkpoint = Checkpoint.find(recover, model.module(), Checkpoint.describe(served, config), true);
             checkpoint.discardLaterStates();
+            // The checkpoint that TlcMain requests waits for the first progress report.
+            jvm.add("-D" + SERVER + ".report=3000");
             recover = checkpoint.directory();
         }
         try (TlcRun run = new TlcRun(served, config, options.withRecover(recover));
                 LocalWorkers workers = new LocalWorkers(model.name(), run.temporary, localWorkers, threads)) {
-            CheckResult result =
-                    run.result(server.start(run.command(SERVER, cluster.jvmArguments(), arguments)), workers, progress);
+            CheckResult result = run.result(server.start(run.command(SERVER, jvm, arguments)), workers, progress);
             return new Attempt(result, result.outcome() instanceof CheckOutcome.Failure && run.failedInShutdown());
         } finally {
             Cleanup.delete(served.root());

@@ -33,7 +33,7 @@ class GrowingFileTest {
 
     @Test
     void reportsABacklogThatWasEmptied() throws IOException {
-        Path path = Files.writeString(folder.resolve("t"), "abc");
+        Path path = Files.writeString(folder.resolve("trace-000001.ndjson"), "abc");
         try (GrowingFile file = new GrowingFile(path, () -> true)) {
             assertEquals('a', file.read());
             Files.writeString(path, "");
@@ -43,6 +43,7 @@ class GrowingFileTest {
 
     @Test
     void readsEachLineOnceIfARestartedNodeRewritesItsLast() throws IOException {
+        Files.createFile(folder.resolve("trace-waiting"));
         Path path = Files.writeString(folder.resolve("trace-000002.ndjson"), "a\nb\ntorn");
         try (GrowingFile file = new GrowingFile(path, () -> true)) {
             assertEquals("a\nb\n", new String(file.readAllBytes(), StandardCharsets.UTF_8));
