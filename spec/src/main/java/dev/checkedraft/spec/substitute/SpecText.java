@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -41,48 +40,31 @@ public final class SpecText {
     }
 
     private final Source source;
-    private final Supplier<Collection<String>> listing;
+
     private final Map<String, Optional<String>> texts = new ConcurrentHashMap<>();
     private final Map<String, List<String>> imports = new ConcurrentHashMap<>();
     private final Map<String, ModuleNode> parsed = new ConcurrentHashMap<>();
     private final Map<String, IOException> errors = new ConcurrentHashMap<>();
 
     public SpecText(Source source) {
-        this(source, List::of);
-    }
 
-    /** @param listing the names of the files in the spec's folder */
-    public SpecText(Source source, Supplier<Collection<String>> listing) {
-        this.listing = listing;
         this.source = source;
     }
 
     /** The spec in a directory. */
     public static SpecText of(SpecFiles files) {
-        return new SpecText(
-                file -> {
-                    try {
-                        return new String(Files.readAllBytes(files.find(file)), StandardCharsets.UTF_8);
-                    } catch (NoSuchFileException e) {
-                        return null;
-                    }
-                },
-                () -> namesIn(files));
-    }
-
-    private static List<String> namesIn(SpecFiles files) {
-        try {
-            return files.modules().stream()
-                    .map(file -> String.valueOf(file.getFileName()))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new SpecText(file -> {
+            try {
+                return new String(Files.readAllBytes(files.find(file)), StandardCharsets.UTF_8);
+            } catch (NoSuchFileException e) {
+                return null;
+            }
+        });
     }
 
     /** This spec with one file replaced or added. */
     public SpecText with(String file, String text) {
-        return new SpecText(name -> name.equals(file) ? text : read(name), listing);
+        return new SpecText(name -> name.equals(file) ? text : read(name));
     }
 
     /** The text of a file; empty if there is no such file. */
@@ -111,31 +93,19 @@ public final class SpecText {
     }
 
     /** Whether a module states a theorem. It need not parse. */
-    private boolean hasTheorem(String module) {
+    public boolean hasTheorem(String module) {
         String text = read(module + ".tla");
         return THEOREM.matcher(text).find()
                 && THEOREM.matcher(TlaText.code(text)).find();
     }
 
-    /**
-     * Describes the theorems about Raft in the user's modules that no check loads. Other proofs are left to the prover.
-     *
-     * @param omitsProof whether to include those of RaftInduction.tla
-     */
-    public List<String> unloadedTheorems(boolean omitsProof) {
-        Stream<String> stray = listing.get().stream()
-                .filter(file -> file.endsWith(".tla") && !file.endsWith("Induction.tla"))
-                .map(file -> file.replace(".tla", ""))
-                .distinct()
-                .sorted()
-                .filter(module -> !TheoremProperty.ownsTheorems(module)
-                        && hasTheorem(module)
-                        && modulesOf(module).contains("Raft"))
-                .filter(module -> Stream.of("RaftProperties", "RaftMembershipProperties")
-                        .noneMatch(root -> modulesOf(root).contains(module)));
-        return Stream.concat(stray, Stream.of("RaftInduction").filter(proof -> omitsProof && hasTheorem(proof)))
-                .map(module -> "the THEOREM in " + module + ".tla")
-                .toList();
+    /** Whether this is a user's module with a theorem about Raft that no check loads. */
+    boolean hasStrayTheorem(String module) {
+        return !TheoremProperty.ownsTheorems(module)
+                && hasTheorem(module)
+                && modulesOf(module).contains("Raft")
+                && Stream.of("RaftInduction", "RaftProperties", "RaftMembershipProperties")
+                        .noneMatch(root -> modulesOf(root).contains(module));
     }
 
     private List<String> importsOf(String module) {

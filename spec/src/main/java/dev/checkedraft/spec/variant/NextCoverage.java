@@ -22,14 +22,18 @@ import tla2sany.semantic.SemanticNode;
 
 /** Finds out whether a model that restates Next has been updated for an edit of it. */
 final class NextCoverage {
-    /** The model's conjuncts that record the history, or bound restarts. */
-    private static final Set<String> BOOKKEEPING = Set.of("HistoryNext", "TermLogNext", "Lost");
+    /** The model's conjuncts that record the history. */
+    private static final Set<String> BOOKKEEPING = Set.of("HistoryNext", "TermLogNext");
 
     /** One disjunct of an action in disjunctive normal form: its conditions, calls and ranges, by a hash of their text. */
     private record Alternative(Map<String, SemanticNode> parts) {
         Alternative and(Alternative other) {
             Map<String, SemanticNode> both = new LinkedHashMap<>(parts);
             both.putAll(other.parts);
+            if (both.values().stream().map(Nodes::operator).anyMatch("Restart"::equals)) {
+                // Lost bounds restarts, but it would disable most other actions.
+                both.values().removeIf(part -> Nodes.operator(part).equals("Lost"));
+            }
             return new Alternative(both);
         }
 
@@ -88,7 +92,10 @@ final class NextCoverage {
             return alternatives(Nodes.arguments(node)[0]).stream()
                     .map(ranges((OpApplNode) node)::and)
                     .toList();
-        } else if (isAction && definition != null && isUnfolded(node, definition)) {
+        } else if (definition != null
+                && (isAction || isOfModel(definition))
+                && !operator.equals("Lost")
+                && isUnfolded(node, definition)) {
             return alternatives(definition.getBody());
         }
         boolean isBound = !Collections.disjoint(UsedVariables.of(node), bounds);

@@ -113,7 +113,7 @@ class GuardedCheckTest {
         EditedSpecs.edit(spec.resolve("Raft.tla"), ": StepDown(i)", ": FALSE /\\ StepDown(i)");
         assertCheck(spec, "plain", 3, "lacks the part of Next");
         EditedSpecs.edit(spec.resolve("Raft.tla"), ": FALSE /\\ StepDown(i)", ": StepDown(i)");
-        EditedSpecs.edit(spec.resolve("models/MCPlain.tla"), "(StepDown(i)", "(FALSE /\\ StepDown(i)");
+        EditedSpecs.edit(spec.resolve("models/MCPlain.tla"), "(StepDown(i)", "(Lost /\\ StepDown(i)");
         assertCheck(spec, "plain", 3, "lacks the part of Next");
     }
 

@@ -98,7 +98,7 @@ class ValidateVariantTest {
                 spec.resolve("Mine.tla"),
                 "---- MODULE Mine ----\nEXTENDS Raft\nQuiet == \\A s \\in Server : currentTerm[s] = 0\nTHEOREM Spec => []Quiet\n====\n");
         trace(ELECTION);
-        validate(spec, "trace", 3, "the THEOREM in Mine.tla");
+        validate(spec, "trace", 0, "ignore the THEOREM in Mine.tla");
         EditedSpecs.edit(properties, "EXTENDS Raft", "EXTENDS Raft, Mine");
         validate(spec, "trace", 1, "Quiet does not hold");
         EditedSpecs.edit(properties, ", Mine", " M == INSTANCE Mine");
@@ -108,6 +108,9 @@ class ValidateVariantTest {
         String ofSteps = "THEOREM Next => UNCHANGED currentTerm\n";
         EditedSpecs.edit(properties, "THEOREM HistorySpec", ofSteps + "THEOREM HistorySpec");
         validate(spec, "trace", 3, "the THEOREM at RaftProperties.tla");
+        trace("{'event':'StartElection','node':'a','state':{'currentTerm':0}}");
+        validate(spec, "--strict trace", 1, "currentTerm");
+        trace(ELECTION);
         EditedSpecs.edit(properties, ofSteps, "");
         EditedSpecs.edit(properties, "THEOREM HistorySpec", "THEOREM Spec");
         validate(spec, "trace", 3, "was not checked");

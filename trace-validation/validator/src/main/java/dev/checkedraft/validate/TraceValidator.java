@@ -57,6 +57,7 @@ public final class TraceValidator {
     private final ValidatorOptions options;
     private final SpecEvaluator spec;
     private final EditedProperties edited;
+    private final @Nullable String doubt;
     private final TlcValues cluster;
     private final UnknownValues unknownValues;
     private final RepeatedVoters repeatedVoters = new RepeatedVoters();
@@ -113,6 +114,7 @@ public final class TraceValidator {
         }
         rules = header.initial().isEmpty() ? null : new TraceRules(header, name, false, lacksServers);
         edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
+        doubt = reportsTheorems ? edited.doubt() : null;
         replay = new Replay(header, options, spec, edited, likely);
         boolean reportsDisks = header.observes().contains(TraceEvent.STORED);
         triesRaftFirst = !options.strict() && spec.hasMajorities() && !reportsDisks;
@@ -370,8 +372,11 @@ public final class TraceValidator {
         rules = null;
     }
 
-    /** The verdict of a replay, unless that accepts events which conflict with the initial states. */
+    /** The verdict of a replay, unless that accepts events which conflict with the initial states, or skips a theorem. */
     Verdict withRules(Verdict replayed) {
-        return rules == null ? replayed : rules.qualify(replayed);
+        Verdict verdict = rules == null ? replayed : rules.qualify(replayed);
+        return doubt != null && verdict instanceof Verdict.Accepted
+                ? new Verdict.Undecided(new TraceLocation(name, 1), doubt, verdict.evidence())
+                : verdict;
     }
 }

@@ -116,7 +116,8 @@ public final class VariantValidator {
             // The first replay got further, and nothing shows that its line is valid for this variant.
             throw VariantReader.withNote(
                     unreadable,
-                    "if your spec allows this, use --strict: the replay against Next stops at line " + lastLine
+                    "if your spec allows this, the replay against Next stops earlier, at "
+                            + (verdict instanceof Verdict.Rejected rejected ? rejected.headline() : "line " + lastLine)
                             + (verdict instanceof Verdict.Undecided open ? ": " + open.limit() : ""));
         }
         return verdict;

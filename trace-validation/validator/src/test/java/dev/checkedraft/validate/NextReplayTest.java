@@ -46,7 +46,8 @@ class NextReplayTest {
                 Tick == clock < Limit /\\ clock' = clock + 1 /\\ UNCHANGED <<serverVars, messages, peer, waits>>
                 Wait(i, span) == \\E n \\in 1..2 : waits' = [waits EXCEPT ![i][n] = span]
                     /\\ UNCHANGED <<serverVars, messages, peer, clock>>
-                Beat == \\E i \\in Server : role[i] = Candidate /\\ UNCHANGED vars
+                Beat == \\E i, j \\in Server : role[i] = Candidate /\\ Send({Note("Pong", i, j)})
+                    /\\ UNCHANGED <<serverVars, peer, clock, waits>>
                 Grow(i) == waits' = [waits EXCEPT ![i] = Append(@, 0)] /\\ UNCHANGED <<serverVars, messages, peer, clock>>
                 Usurp(i) == BecomeLeader(i, currentTerm[i]) /\\ UNCHANGED <<currentTerm, votedFor, messages>>
                 Commit(i, n) == commitIndex' = [commitIndex EXCEPT ![i] = n]

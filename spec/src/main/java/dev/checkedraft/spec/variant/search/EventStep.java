@@ -361,7 +361,7 @@ final class EventStep extends Enumerator {
         } else if (message == null && reported.received != null) {
             comparison.absent("msg", reported.received);
         } else if (!hasNode) {
-            cluster.compareNodeWithAny(reported.event, chosenServers(), comparison);
+            cluster.compareNodeWithAny(reported.event, actors(), comparison);
         }
         reported.args.forEach((key, json) -> {
             if (!reported.parameters.contains(key) && !isChosen(key) && !json.equals(JsonValues.NULL)) {
@@ -378,6 +378,18 @@ final class EventStep extends Enumerator {
             comparison.sent("sent", sent(), sent);
         }
         return agrees(comparison);
+    }
+
+    /** The servers that may have taken a step that names none: its senders, or else those that it chooses. */
+    private List<Value> actors() {
+        List<Value> senders = new ArrayList<>();
+        for (Value message : sent()) {
+            Value sender = isMessage(message) ? Outline.field(message.toRcd(), "from") : null;
+            if (sender != null && values.isServer(sender)) {
+                senders.add(sender);
+            }
+        }
+        return senders.isEmpty() ? chosenServers() : senders;
     }
 
     private boolean agrees(Comparison comparison) {

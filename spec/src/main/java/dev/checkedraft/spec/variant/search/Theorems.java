@@ -60,9 +60,11 @@ final class Theorems {
                         all.unchecked.put(override, "the search takes Raft.tla as written: make the change there"));
         // These come last, so that the slow lemmas that a model lists are still only sampled.
         modules.stream().filter(LoadedSpec::isOfProof).forEach(all::addTheorems);
-        text.unloadedTheorems(!spec.hasMembership() && !spec.hasProof())
-                .forEach(theorem -> all.unchecked.put(
-                        theorem, "that module is not loaded: move the theorem to RaftProperties.tla"));
+        if (!spec.hasMembership() && !spec.hasProof() && text.proofHasTheorem()) {
+            all.unchecked.put(
+                    "the THEOREM in " + ShippedNames.PROOF + ".tla",
+                    "that module is not loaded: move the theorem to RaftProperties.tla");
+        }
         all.properties.sort(Comparator.comparing((Property property) -> property.isLemma)
                 .thenComparing(property -> ShippedNames.COROLLARIES.contains(property.name)));
         return all;

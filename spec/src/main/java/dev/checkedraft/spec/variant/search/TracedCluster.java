@@ -107,7 +107,7 @@ final class TracedCluster {
         comparison.value("node", server, node);
     }
 
-    /** If a step has no acting server but chooses servers, a reported node must be one of them. */
+    /** A reported node must be one of these servers, if there are any. */
     void compareNodeWithAny(Event event, List<Value> servers, Comparison comparison) {
         Value node = node(event);
 

@@ -118,8 +118,11 @@ public record CheckedRuns(
                         + " with a very long log, which is too slow with an edited spec");
     }
 
-    /** Names the actions of a variant's Next that no run took, and which are therefore untested; empty if there are none. */
-    public static Optional<String> neverTaken(Evidence evidence) {
+    /** Says what runs have left untested in a variant: commits, or actions of its Next. */
+    public static Optional<String> neverTaken(Evidence evidence, boolean hasCommitted) {
+        if (!evidence.ofNext().isEmpty() && !hasCommitted) {
+            return Optional.of("no run committed an entry: run longer, or check that the variant makes progress");
+        }
         return evidence.ofNext().isEmpty() || evidence.actionsNeverTaken().isEmpty()
                 ? Optional.empty()
                 : Optional.of("no run took " + String.join(", ", evidence.actionsNeverTaken())
