@@ -73,10 +73,15 @@ final class LiveFiles implements LiveValidation.Source {
                 noteEnded(name);
             }
         }
-        open.removeIf(GrowingFile::isClosed);
+        open.removeIf(file -> file.isClosed() && !file.wasTruncated());
         for (GrowingFile file : open) {
             file.poll();
         }
+    }
+
+    @Override
+    public synchronized boolean wasTruncated(String name) {
+        return open.stream().anyMatch(file -> file.wasTruncated() && file.path.equals(Path.of(name)));
     }
 
     /** Lists the parts first, so that every part with a successor is complete when it is measured. */

@@ -127,6 +127,20 @@ class FollowTest {
     }
 
     @Test
+    void truncatedTraceIsNeverAccepted() throws Exception {
+        List<String> lines = lines(TestRuns.events(9, 3, 100));
+        Path file = Files.writeString(dir.resolve("t.ndjson"), String.join("", lines.subList(0, 61)));
+        LiveValidation following = follow(false, List.of(file));
+        while (following.events() < 60) {
+            assertNull(reports.poll(10, TimeUnit.MILLISECONDS));
+        }
+        Files.writeString(file, lines.get(61));
+        following.stop();
+        assertReport(ExitCode.UNDECIDED, file + ":1: undecided");
+        assertEquals(61, following.events());
+    }
+
+    @Test
     void mergesTracesWrittenInAnyOrder() throws Exception {
         List<TraceEvent> events = TestRuns.events(8, 3, 300);
         List<Path> files = new ArrayList<>();

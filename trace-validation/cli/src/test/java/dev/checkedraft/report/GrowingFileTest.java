@@ -1,7 +1,9 @@
 package dev.checkedraft.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,6 +53,18 @@ class GrowingFileTest {
             file.poll();
             Files.writeString(path, "b\nc\n", StandardOpenOption.APPEND);
             assertEquals("c\n", new String(file.readAllBytes(), StandardCharsets.UTF_8));
+        }
+    }
+
+    @Test
+    void noticesATruncationAfterTheFileHasGrownAgain() throws IOException {
+        Path path = Files.writeString(folder.resolve("t"), "ab");
+        try (GrowingFile file = new GrowingFile(path, () -> true)) {
+            assertEquals("ab", new String(file.readAllBytes(), StandardCharsets.UTF_8));
+            assertFalse(file.wasTruncated());
+            Files.writeString(path, "cde");
+            assertEquals("cde", new String(file.readAllBytes(), StandardCharsets.UTF_8));
+            assertTrue(file.wasTruncated());
         }
     }
 }
