@@ -5,6 +5,7 @@ import static dev.checkedraft.spec.proof.ProofVerdict.Result.OPEN;
 import static dev.checkedraft.spec.proof.ProofVerdict.Result.PROVED;
 import static dev.checkedraft.spec.proof.ProofVerdict.Result.REUSED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -52,6 +53,14 @@ class ProofCacheTest {
         assertEquals(List.of(OPEN), prove("Claim", SAT));
         assertEquals(List.of(PROVED), prove("Claim", UNSAT));
         assertEquals(List.of(CONTRADICTION), prove(Obligation.CONSISTENT, UNSAT));
+    }
+
+    /** A missing directory stands in for a read-only one, which root could write to. */
+    @Test
+    void namesTheDirectoryThatCannotHoldItsKey() {
+        Path target = directory.resolve("target");
+        IOException error = assertThrows(IOException.class, () -> ProofCache.open(directory, target.resolve("key")));
+        assertEquals("cannot create its key in " + target, error.getMessage());
     }
 
     @Test

@@ -11,7 +11,9 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -137,6 +139,47 @@ class CheckpointTest {
         Files.writeString(edited.find("Raft.tla"), "\n", StandardOpenOption.APPEND);
         Checkpoint.label(states, Checkpoint.describe(edited, config));
         assertRefused("smoke", "has changed since");
+    }
+
+    @Test
+    @Tag("long") // starts a JVM
+    void refusesACheckpointThatAnotherProcessUses() throws Exception {
+        Model model = model("smoke");
+        String label = Checkpoint.describe(SPEC, ModelConfig.of(model, SPEC));
+        Checkpoint.label(states, label);
+        Files.createFile(states.resolve("vars.chkpt"));
+        Files.createFile(states.resolve(model.module() + "-0.chkpt"));
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process other = new ProcessBuilder(
+                        java,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PausedCheck.class.getName(),
+                        states.toString())
+                .start();
+        try {
+            assertEquals("resuming", other.inputReader(StandardCharsets.UTF_8).readLine());
+            assertRefused("smoke", "a running check uses this checkpoint");
+        } finally {
+            other.getOutputStream().close();
+            other.waitFor();
+        }
+        assertEquals(
+                states, Checkpoint.find(states, model.module(), label, false).directory());
+    }
+
+    /** Resumes a checkpoint, but waits for the end of its input instead of starting TLC. */
+    static final class PausedCheck {
+        private PausedCheck() {}
+
+        public static void main(String[] arguments) throws Exception {
+            TlcOutput.Launcher paused = command -> {
+                System.out.println("resuming");
+                System.in.transferTo(OutputStream.nullOutputStream());
+                throw new IOException("stopped");
+            };
+            new ModelChecker(SPEC, options().withRecover(Path.of(arguments[0])), paused).check(model("smoke"));
+        }
     }
 
     private void assertRefused(String name, String reason) {

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import tlc2.output.EC;
 
 /**
  * What TLC printed once for each of the small spec's models, and what we make of it, which is in a file beside it.
@@ -36,6 +38,15 @@ class RecordedOutputTest {
                     List<String> output = Files.readAllLines(directory.resolve(model.name() + ".out"));
                     assertEquals(Files.readString(directory.resolve(model.name() + ".txt")), transcript(model, output));
                 }));
+    }
+
+    @Test
+    void killedTlcGivesNoPartialCounterexample() throws IOException {
+        String whole = Files.readString(Tiny.resource("recorded").resolve("invariant.out"));
+        String cut = whole.substring(whole.indexOf('\n'), whole.lastIndexOf("@!@!@STARTMSG " + EC.TLC_STATE_PRINT2));
+        String result =
+                transcript(Tiny.model("invariant"), ("exit 137" + cut).lines().toList());
+        assertEquals(List.of(), result.lines().skip(2).toList(), "only the outcome and the counts");
     }
 
     /** The result, its counts and the counterexample; not the time. */

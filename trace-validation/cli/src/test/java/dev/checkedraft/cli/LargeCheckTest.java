@@ -8,6 +8,8 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,5 +58,16 @@ class LargeCheckTest {
         CommandRun check = CommandRun.raft("check", "hunt", "--steps=1", "--spec=" + spec);
         assertEquals(ExitCode.UNDECIDED, check.exit(), check::toString);
         assertTrue(check.err().contains("-Xss"), check::toString);
+    }
+
+    @Test
+    @Tag("long") // starts a JVM
+    void tlcThatCannotStartIsNoViolation() throws IOException {
+        Path jar = directory.resolve("damaged.jar");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+            zip.putNextEntry(new ZipEntry("tlc2/TLC.class"));
+        }
+        CommandRun check = CommandRun.raft("check", "plain", "--tla2tools=" + jar);
+        assertEquals(ExitCode.UNDECIDED, check.exit(), check::toString);
     }
 }
