@@ -205,12 +205,13 @@ record ConformOutput(
         String name = String.join(" ", command);
         double seconds = report.totals().seconds();
         Grade grade = report.grade();
+        boolean isPlainPass = exit(report) == ExitCode.OK && report.findings().isEmpty() && options.known() == null;
         JUnitXml.Case test = new JUnitXml.Case(
                 name,
                 seconds,
                 exit(report),
                 report.text(),
-                String.join("\n", lines),
+                isPlainPass ? "" : String.join("\n", lines),
                 grade == null ? "" : grade.label());
         JUnitXml.write(xml, "conform", List.of(test));
     }
@@ -225,6 +226,10 @@ record ConformOutput(
             return;
         }
         List<String> findings = new ArrayList<>(List.of(report.text()));
+        if (report.verdict() == ConformReport.Verdict.CONFORMS) {
+            // The page of a run that diverges shows only the first line.
+            report.otherFindings().forEach(other -> findings.set(0, findings.get(0) + "; also found: " + other.text()));
+        }
         findings.addAll(report.details());
         TraceHeader reported = report.header();
         TraceHeader header = reported == null ? schedule.setup().traceHeader(Map.of(), Set.of()) : reported;

@@ -50,8 +50,8 @@ final class LockstepCommand implements Callable<Integer> {
     @Option(
             names = "--inputs",
             paramLabel = "N",
-            description =
-                    "boundary and random inputs for a port with all features; default: " + Lockstep.DEFAULT_INPUTS)
+            description = "boundary and random inputs for a port with all features; not with --mixed; default: "
+                    + Lockstep.DEFAULT_INPUTS)
     private @Nullable Long inputs;
 
     @Option(

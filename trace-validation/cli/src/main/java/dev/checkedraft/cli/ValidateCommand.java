@@ -145,7 +145,7 @@ final class ValidateCommand implements Callable<Integer> {
     @Option(
             names = "--summary",
             description = "group divergences by cause, and print each cause's trace count and shortest trace; implies"
-                    + " --go-on")
+                    + " --go-on; text format only")
     private boolean summary;
 
     @Option(
@@ -387,9 +387,8 @@ final class ValidateCommand implements Callable<Integer> {
             System.err.println("raft: " + page + " was not written: --html cannot render a variant's events");
         } else if (page != null && verdict != null) {
             TraceReport only = reports.get(0);
-            List<String> accepted = only.found().isEmpty() && only.grading() == null
-                    ? List.of()
-                    : only.explanation().lines().skip(1).toList();
+            List<String> accepted =
+                    only.hasFindings() ? only.explanation().lines().skip(1).toList() : List.of();
             new Picture(Path.of(only.name()), verdict)
                     .withAcceptedFindings(accepted)
                     .write(page);

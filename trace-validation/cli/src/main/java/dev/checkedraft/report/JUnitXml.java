@@ -21,7 +21,7 @@ public final class JUnitXml {
      *
      * @param exit the exit code that the command would return for this test alone
      * @param line the result on one line
-     * @param text additional lines
+     * @param text additional lines; for a test that passes, its accepted findings, if any
      * @param type the grade of a failure; empty if it has none
      */
     public record Case(String name, double seconds, int exit, String line, String text, String type) {
@@ -36,7 +36,13 @@ public final class JUnitXml {
 
     public static void write(Path file, List<TraceReport> reports) throws IOException {
         List<Case> cases = reports.stream()
-                .map(run -> new Case(run.name(), run.seconds(), run.exit(), run.line(), run.explanation(), run.grade()))
+                .map(run -> new Case(
+                        run.name(),
+                        run.seconds(),
+                        run.exit(),
+                        run.line(),
+                        run.exit() != ExitCode.OK || run.hasFindings() ? run.explanation() : "",
+                        run.grade()))
                 .toList();
         write(file, "validate", cases);
     }
@@ -79,6 +85,10 @@ public final class JUnitXml {
                 if (!report.type().isEmpty()) {
                     xml.writeAttribute("type", report.type());
                 }
+                xml.writeCharacters(PrintableText.lines(report.text()));
+                xml.writeEndElement();
+            } else if (!report.text().isEmpty()) {
+                xml.writeStartElement("system-out");
                 xml.writeCharacters(PrintableText.lines(report.text()));
                 xml.writeEndElement();
             }

@@ -111,6 +111,11 @@ public record TraceReport(
         return String.valueOf(fields.getOrDefault("grade", ""));
     }
 
+    /** Whether the explanation lists or grades findings, which the user may have accepted. */
+    public boolean hasFindings() {
+        return !found.isEmpty() || grading != null;
+    }
+
     /** The report as one JSON object on one line. */
     public String json() {
         Map<String, Object> all = new LinkedHashMap<>();

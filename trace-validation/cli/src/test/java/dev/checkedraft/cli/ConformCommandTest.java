@@ -194,7 +194,10 @@ class ConformCommandTest {
         assertTrue(
                 Files.readString(html).contains("class=\"wrong\"><b>4</b> n3 HandleRequestVote"), "the row of step 4");
 
-        run = conform("--replay", schedule, "--fail-on", "loses-data");
+        Path xml = dir.resolve("report.xml");
+        run = conform("--replay", schedule, "--fail-on", "loses-data", "--html=" + html, "--junit-xml=" + xml);
+        assertTrue(Files.readString(html).contains("also found: unsafe: step 4: "), "the page");
+        assertTrue(Files.readString(xml).matches("(?s).*<system-out>.*also found: unsafe: step 4: .*"), "JUnit");
         assertEquals(ExitCode.OK, run.exit(), run.out());
         assertTrue(run.out().startsWith("conforms apart from accepted findings in this schedule"), run.out());
         assertTrue(run.out().contains("also found: unsafe: step 4: "), run.out());
@@ -239,6 +242,17 @@ class ConformCommandTest {
         assertEquals(
                 Files.readString(Path.of(input.replace(".in", ".out"))),
                 new String(again.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void transcriptOnAFullDiskIsNoUsageError() throws Exception {
+        Path full = Path.of("/dev/full");
+        assumeTrue(Files.exists(full), "there is no device that is always full");
+        Path file = Files.createSymbolicLink(dir.resolve("n1.out"), full);
+        Path schedule = Files.writeString(dir.resolve("one.schedule"), "nodes 1\ntimeout n1\n");
+        CommandRun run = conform("--replay", schedule.toString(), "--transcript", dir.toString());
+        assertEquals(ExitCode.FAULT, run.exit(), run::toString);
+        assertTrue(run.err().contains(file + " cannot be written"), run::toString);
     }
 
     @Test
