@@ -40,14 +40,12 @@ public final class SpecText {
     }
 
     private final Source source;
-
     private final Map<String, Optional<String>> texts = new ConcurrentHashMap<>();
     private final Map<String, List<String>> imports = new ConcurrentHashMap<>();
     private final Map<String, ModuleNode> parsed = new ConcurrentHashMap<>();
     private final Map<String, IOException> errors = new ConcurrentHashMap<>();
 
     public SpecText(Source source) {
-
         this.source = source;
     }
 

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +16,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Does what docs/VARIANTS.md says. */
 @Tag("long") // searches, validates, fuzzes and proves variants
@@ -62,6 +68,44 @@ class VariantTutorialTest {
                 3,
                 "no run took AnnounceCommit, HandleCommitNotice",
                 "ElectionInTime");
+    }
+
+    @Test
+    void jqwikPassesTheForkAndShrinksItsBug(@TempDir Path checkout) throws IOException, InterruptedException {
+        Shell shell = Shell.in(checkout);
+        shell.copyCheckout();
+        shell.expect("git apply docs/commit-notice.patch", 0);
+        shell.build();
+        Path property = Files.copy(
+                Path.of("../testkit/src/test/java/example/MessageOrderingsTest.java"),
+                checkout.resolve("MessageOrderingsTest.java"));
+        EditedSpecs.edit(property, "tries = 2000", "seed = \"1\"");
+        shell.compile("MessageOrderingsTest.java \"$CHECKOUT\"/testkit/src/main");
+        String jqwik = "\"$JAVA\" -XX:TieredStopAtLevel=1 '" + PropertyRun.class.getName() + "' ";
+        shell.expect(jqwik + 100, 0, "2 passed", "skipped, because they assume the original spec");
+        EditedSpecs.edit(
+                checkout.resolve("impl/core/src/main/java/dev/checkedraft/core/Raft.java"),
+                "log.hasTerm(m.index(), m.indexTerm())",
+                "m.index() <= log.lastIndex()");
+        shell.build();
+        shell.expect(jqwik + 2000, 1, "Shrunk Sample", "HandleCommitNotice");
+    }
+
+    /** Runs the page's jqwik property, with the given number of tries. */
+    static final class PropertyRun {
+        private PropertyRun() {}
+
+        public static void main(String[] args) {
+            SummaryGeneratingListener results = new SummaryGeneratingListener();
+            LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
+                    .selectors(DiscoverySelectors.selectClass("example.MessageOrderingsTest"))
+                    .configurationParameter("jqwik.database", "")
+                    .configurationParameter("jqwik.tries.default", args[0]);
+            LauncherFactory.create().execute(request.build(), results);
+            results.getSummary().printFailuresTo(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+            System.out.println(results.getSummary().getTestsSucceededCount() + " passed");
+            System.exit(results.getSummary().getTotalFailureCount() == 0 ? 0 : 1);
+        }
     }
 
     @Test
