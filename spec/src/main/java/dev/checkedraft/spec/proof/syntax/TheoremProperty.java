@@ -96,11 +96,7 @@ public record TheoremProperty(
                 properties.add(new TheoremProperty(name, statement, Kind.UNSUPPORTED, statement, List.of()));
             }
         }
-        for (InstanceNode instance : own(
-                module,
-                each -> Stream.of(each.getTopLevel())
-                        .filter(InstanceNode.class::isInstance)
-                        .map(InstanceNode.class::cast))) {
+        for (InstanceNode instance : own(module, TheoremProperty::instances)) {
             // Such a theorem may be about other constants or variables.
             if (!ownsTheorems(instance.getModule())) {
                 statements(instance.getModule()).stream()
@@ -111,6 +107,12 @@ public record TheoremProperty(
             }
         }
         return properties;
+    }
+
+    private static Stream<InstanceNode> instances(ModuleNode module) {
+        return Stream.of(module.getTopLevel())
+                .filter(node -> node instanceof InstanceNode)
+                .map(node -> (InstanceNode) node);
     }
 
     /** Whether a theorem's hypothesis describes the runs that are checked for this module, and all variables of its conclusion. */
