@@ -181,12 +181,12 @@ class ProcessOptionsTest {
     @Test
     void fuzzRunsTheSchedulesOfItsSeedAndLength() {
         long seed = 5;
-        Observation fuzz = Observation.of(List.of("fuzz", "--minutes=0.02", "--seed=5", "--steps=120"));
+        Observation fuzz = Observation.of(List.of("fuzz", "--minutes=0.02", "--seed=" + seed, "--steps=120"));
         long runs = Long.parseLong(
                 fuzz.output().replaceFirst("(?s).*: ([\\d,]+) runs.*", "$1").replace(",", ""));
         long events = LongStream.range(0, runs)
                 .map(run -> new SplittableRandom(seed * 0x9e3779b97f4a7c15L + run).nextLong())
-                .map(seed -> CheckedRun.of(Plan.of(seed, 120)).events())
+                .map(drawn -> CheckedRun.of(Plan.of(drawn, 120)).events())
                 .sum();
         assertTrue(events > 0 && fuzz.output().contains(" " + Plurals.of(events, "events")), fuzz::toString);
     }
