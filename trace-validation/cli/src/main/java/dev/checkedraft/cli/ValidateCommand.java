@@ -391,6 +391,7 @@ final class ValidateCommand implements Callable<Integer> {
                     only.hasFindings() ? only.explanation().lines().skip(1).toList() : List.of();
             new Picture(Path.of(only.name()), verdict)
                     .withAcceptedFindings(accepted)
+                    .withGrade(only.grading())
                     .write(page);
         }
         if (coverage != null) {

@@ -71,7 +71,7 @@ public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsA
     }
 
     /** The condition of the violation in {@link #line}, for where its details are not shown; empty if it has none. */
-    String condition() {
+    public String condition() {
         Violation shown = shown();
         return shown == null ? "" : condition(shown);
     }

@@ -116,6 +116,19 @@ class RenderCommandTest {
         throw new AssertionError("no election late in the run");
     }
 
+    @Test
+    void pageHasTheLineAndGradeOfTheTextReport() throws IOException {
+        int line = lineOfElection();
+        Path wrong = write("wrong.ndjson", divergent(line));
+        Path other = dir.resolve("other.html");
+        String text =
+                raft("validate", wrong.toString(), "--html", other.toString()).out();
+        for (String page : List.of(render(wrong, 1), Files.readString(other))) {
+            assertTrue(between(page, "<h1>", "</h1>").contains("line " + line + " "));
+            assertEquals(between(text, "grade: ", ":"), between(page, "<b>Grade</b> ", ":"));
+        }
+    }
+
     /** The trace leaves open whom c voted for. */
     @Test
     void strictIsUndecidedIfSafetyWasNotChecked() throws IOException {

@@ -122,6 +122,9 @@ final class FindingPanel {
         for (String cause : explanation.causes()) {
             add("<p><b>Likely</b> %s</p>\n", events(cause));
         }
+        if (!picture.grade.isEmpty()) {
+            add("<p><b>Grade</b> %s</p>\n", picture.grade);
+        }
         if (!explanation.isNeverSent()) {
             if (!explanation.rule().isEmpty()) {
                 add("<p><b>Rule</b> %s</p>\n", explanation.rule());

@@ -3,6 +3,7 @@ package dev.checkedraft.report.picture;
 import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
+import dev.checkedraft.report.Grading;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceFormatException;
@@ -49,6 +50,9 @@ public final class Picture {
 
     /** What the text report says about findings that the user has accepted, one line each. */
     List<String> acceptedFindings = List.of();
+
+    /** The grade of a divergence, as the text report gives it; empty if there is none. */
+    String grade = "";
 
     /**
      * Reads a validated trace.
@@ -113,8 +117,16 @@ public final class Picture {
             rows.set(failed, rows.get(failed).with(new Mark(Mark.Kind.FAILURE, grade.label())));
         }
         decisive = decides;
-        title = found != null || decides == Arrow.NONE ? name : name + " at event " + (decides + 1);
+        title = found != null || where == null || decides == Arrow.NONE
+                ? name
+                : name + " at " + lineOf(where) + " (event " + (decides + 1) + ")";
         leftOut = left;
+    }
+
+    private static String lineOf(TraceLocation where) {
+        boolean isRotated = TraceRotation.number(where.file()) > 0;
+        return "line " + where.line()
+                + (isRotated ? " of " + Path.of(where.file()).getFileName() : "");
     }
 
     /** The number shown beside an event, which is counted from 0. */
@@ -188,6 +200,12 @@ public final class Picture {
     /** Shows these lines if the verdict is "accepted". Returns this picture. */
     public Picture withAcceptedFindings(List<String> lines) {
         acceptedFindings = lines;
+        return this;
+    }
+
+    /** Shows the grade of a divergence, if it has one. Returns this picture. */
+    public Picture withGrade(@Nullable Grading grading) {
+        grade = grading == null ? "" : grading.line() + grading.condition();
         return this;
     }
 
