@@ -6,7 +6,6 @@ import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
-import dev.checkedraft.spec.proof.smt.Symbols;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +22,8 @@ import java.util.stream.Stream;
 /**
  * The core's sources with some changes.
  *
- * @param calls the calls that are to fail, which saves the time for all others; empty for any
+ * @param calls the calls that are to fail, which saves the time for all others; empty for any. To find them for a
+ *     new case, run it without: the test prints the first call that fails
  */
 record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> edits) {
     static final Path SPEC = SpecCopy.ORIGINAL.root();
@@ -73,7 +72,9 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
     Result prove(Path directory) throws IOException {
         try {
             CodeProof proof = Unchanged.PROOF.of(write(directory));
-            Set<String> names = calls.isEmpty() ? affectedFirst(proof) : new LinkedHashSet<>(calls);
+            List<String> all =
+                    proof.plan.contractsAndCalls().stream().map(Call::name).toList();
+            Set<String> names = new LinkedHashSet<>(calls.isEmpty() ? all : calls);
             Optional<Goal> open = firstOpen(proof, names);
             for (CodeProof other : proof.underOtherPolicies()) {
                 if (open.isPresent() && open.get().isOfPolicy()) {
@@ -91,16 +92,6 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
             assertTrue(!why.contains("does not compile"), why);
             return new Result(Outcome.REFUSED, why);
         }
-    }
-
-    private static Set<String> affectedFirst(CodeProof proof) {
-        // Refuses the declarations, on which a call relies.
-        proof.goals(call -> false);
-        Set<String> names = new LinkedHashSet<>();
-        List<Call> all = proof.plan.contractsAndCalls();
-        all.stream().filter(call -> !Runs.UNCHANGED.contains(run(proof, call))).forEach(call -> names.add(call.name()));
-        all.forEach(call -> names.add(call.name()));
-        return names;
     }
 
     private static Optional<Goal> firstOpen(CodeProof proof, Set<String> names) {
@@ -134,25 +125,6 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
             PROVED.add(one.obligation().text());
         }
         return Optional.empty();
-    }
-
-    /** A checksum of the formulas of a call. */
-    private static int run(CodeProof proof, Call call) {
-        CodeSpec module = new CodeSpec(proof.spec.tree, proof.spec.state());
-        SymbolicMachine machine = new SymbolicMachine(new Values(module.tla()));
-        proof.execute(call, module, machine);
-        Symbols symbols = module.tla().symbols;
-        return Objects.hash(
-                machine.facts,
-                machine.checks.stream().map(SymbolicMachine.Check::goal).toList(),
-                symbols.declarations().keySet().stream().map(symbols::named).toList());
-    }
-
-    /** The checksums of the calls of the unchanged core. */
-    private static final class Runs {
-        static final List<Integer> UNCHANGED = Unchanged.PROOF.plan.contractsAndCalls().stream()
-                .map(call -> run(Unchanged.PROOF, call))
-                .toList();
     }
 
     /** The proof of the unchanged core, whose specs are read only once. */
