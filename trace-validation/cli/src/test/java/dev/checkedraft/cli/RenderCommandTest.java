@@ -81,7 +81,7 @@ class RenderCommandTest {
     private static String between(String page, String start, String end) {
         int from = page.indexOf(start);
         assertTrue(from >= 0, start);
-        return page.substring(from + start.length(), page.indexOf(end, from));
+        return page.substring(from + start.length(), page.indexOf(end, from + start.length()));
     }
 
     /** Unpacks the data of the page's script: a line of JSON with the rows and arrows, then the trace. */
