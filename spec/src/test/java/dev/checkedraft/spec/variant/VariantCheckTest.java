@@ -212,7 +212,7 @@ class VariantCheckTest {
         edit(SPEC, SPEC + " /\\ []<>(messages # {})");
         String error = assertThrows(IOException.class, () -> assertVerdict(Kind.INVALID))
                 .toString();
-        assertTrue(error.matches("\\S+ Raft.tla:[\\d:]+ the walks check only .*"), error);
+        assertTrue(error.matches("\\S+ Raft.tla:[\\d:]+ only Spec => .*"), error);
     }
 
     @Test
