@@ -26,7 +26,9 @@ public final class SpecFiles {
     private static final String RESOURCES = "dev/checkedraft/spec/tla";
     private static final String CORE = "dev/checkedraft/spec/core";
     private static final String KERNEL = "dev/checkedraft/spec/kernel";
-    private static final List<String> FOLDERS = List.of("models", "mutants", "proof");
+
+    /** In search order. The modules in {@code proof} count as being at the top, and {@code models} only links to them. */
+    private static final List<String> FOLDERS = List.of("proof", "models", "mutants");
 
     private final Path root;
 

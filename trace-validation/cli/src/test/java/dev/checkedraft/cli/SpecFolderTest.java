@@ -108,6 +108,13 @@ class SpecFolderTest {
     }
 
     @Test
+    void anEditOfAProofModulesCopyInModelsIsNotIgnored(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        EditedSpecs.edit(spec.resolve("models/RaftInduction.tla"), "OneBallot ==", "OneBallot == FALSE /\\");
+        assertExit(2, "proof/RaftInduction.tla and models/RaftInduction.tla differ", proveSome(spec));
+    }
+
+    @Test
     void anErrorInAPlanNamesTheUsersFile(@TempDir Path spec) throws IOException {
         copyFromCheckout(spec, "", "models", "proof");
         Path plan = Files.writeString(spec.resolve("proof/RaftInduction.json"), "{");
