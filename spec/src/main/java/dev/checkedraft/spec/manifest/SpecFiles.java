@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -134,6 +135,14 @@ public final class SpecFiles {
             }
         }
         return modules;
+    }
+
+    /** Whether one of these files equals the packaged file with the same path. */
+    public boolean isAsPackaged(Path file) throws IOException {
+        try (InputStream packaged =
+                SpecFiles.class.getResourceAsStream("/" + RESOURCES + "/" + root.relativize(file))) {
+            return packaged != null && Arrays.equals(packaged.readAllBytes(), Files.readAllBytes(file));
+        }
     }
 
     private static boolean isModule(Path file) {

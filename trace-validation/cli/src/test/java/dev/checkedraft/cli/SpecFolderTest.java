@@ -112,6 +112,19 @@ class SpecFolderTest {
         copyFromCheckout(spec, "", "models", "proof");
         EditedSpecs.edit(spec.resolve("models/RaftInduction.tla"), "OneBallot ==", "OneBallot == FALSE /\\");
         assertExit(2, "proof/RaftInduction.tla and models/RaftInduction.tla differ", proveSome(spec));
+        Cleanup.delete(spec.resolve("proof"));
+        assertExit(2, spec + ": RaftInduction.tla and models/RaftInduction.tla differ", proveSome(spec));
+    }
+
+    @Test
+    void uneditedCopiesNeedNotFitTheEditedModules(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        for (Path module : List.of(spec.resolve("Raft.tla"), spec.resolve("RaftMembership.tla"))) {
+            Files.writeString(module, Files.readString(module).replace("AdoptTerm", "TakeTerm"));
+        }
+        assertExit(0, "obligations proved", proveSome(spec));
+        Files.writeString(spec.resolve("MCRaft.tla"), Files.readString(spec.resolve("models/MCRaft.tla")) + "edited");
+        assertExit(0, "obligations proved", proveSome(spec));
     }
 
     @Test
