@@ -77,8 +77,11 @@ public final class ModelChecker {
      */
     public CheckResult narrate(Model model, CheckResult result, Consumer<TlcProgress> progress)
             throws IOException, InterruptedException {
+        if (!(result.outcome() instanceof CheckOutcome.Violation violation)) {
+            return result;
+        }
         ModelConfig config = ModelConfig.of(model, files);
-        if (!(result.outcome() instanceof CheckOutcome.Violation violation) || !config.canNarrate()) {
+        if (!config.canNarrate()) {
             return result;
         }
         ModelConfig narrated = config.with("Narrate = TRUE");
