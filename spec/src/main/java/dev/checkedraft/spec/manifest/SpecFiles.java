@@ -137,12 +137,17 @@ public final class SpecFiles {
         return modules;
     }
 
-    /** Whether one of these files equals the packaged file with the same path. */
+    /** Whether one of these modules equals the packaged one. The links in {@code models} are not packaged. */
     public boolean isAsPackaged(Path file) throws IOException {
-        try (InputStream packaged =
-                SpecFiles.class.getResourceAsStream("/" + RESOURCES + "/" + root.relativize(file))) {
-            return packaged != null && Arrays.equals(packaged.readAllBytes(), Files.readAllBytes(file));
+        String name = String.valueOf(file.getFileName());
+        for (String path : List.of(root.relativize(file).toString(), name, "proof/" + name)) {
+            try (InputStream packaged = SpecFiles.class.getResourceAsStream("/" + RESOURCES + "/" + path)) {
+                if (packaged != null) {
+                    return Arrays.equals(packaged.readAllBytes(), Files.readAllBytes(file));
+                }
+            }
         }
+        return false;
     }
 
     private static boolean isModule(Path file) {

@@ -124,7 +124,26 @@ class SpecFolderTest {
         }
         assertExit(0, "obligations proved", proveSome(spec));
         Files.writeString(spec.resolve("MCRaft.tla"), Files.readString(spec.resolve("models/MCRaft.tla")) + "edited");
+        Files.delete(spec.resolve("models/Raft.tla"));
         assertExit(0, "obligations proved", proveSome(spec));
+    }
+
+    @Test
+    void anUnreadableCopyIsNoLink(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Path copy = Files.writeString(spec.resolve("models/Raft.tla"), "../Raft.tla");
+        assertExit(0, "smoke", raft("check", "--spec=" + spec, "--list"));
+        String edited = Files.readString(spec.resolve("Raft.tla")).replace("/\\ upToDate", "");
+        Files.writeString(copy, edited, StandardCharsets.UTF_16);
+        assertExit(2, "Raft.tla and models/Raft.tla differ", proveSome(spec));
+    }
+
+    @Test
+    void aSnapshotInASubfolderIsOnlyMentioned(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Path snapshot = Files.createDirectory(spec.resolve("models/old")).resolve("Raft.tla");
+        EditedSpecs.edit(Files.copy(spec.resolve("Raft.tla"), snapshot), "/\\ upToDate", "");
+        assertExit(0, "models/old/Raft.tla differ: the first is used", raft("check", "--spec=" + spec, "--list"));
     }
 
     @Test
