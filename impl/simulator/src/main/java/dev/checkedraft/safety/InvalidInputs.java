@@ -9,9 +9,8 @@ import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
 import dev.checkedraft.core.Reconfiguration;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -20,14 +19,17 @@ public final class InvalidInputs {
     private static final String UNKNOWN_SERVER = "stranger";
     private static final String VALUE = "refused";
 
+    /** The message is formatted only for a failure, since that takes longer than the check. */
+    private record Invalid(String what, @Nullable Message message, Supplier<Ready> call) {}
+
     private InvalidInputs() {}
 
     /** Gives a node all inputs that it must reject; returns a description of the first one that it accepts, or null. */
     public static @Nullable String accepted(RaftNode node) {
-        for (Map.Entry<String, Supplier<Ready>> input : inputs(node).entrySet()) {
+        for (Invalid input : inputs(node)) {
             try {
-                Ready unused = input.getValue().get();
-                return input.getKey();
+                Ready unused = input.call.get();
+                return input.message == null ? input.what : input.what + ", " + input.message;
             } catch (InvalidInputException e) {
                 // as required
             }
@@ -35,22 +37,23 @@ public final class InvalidInputs {
         return null;
     }
 
-    private static Map<String, Supplier<Ready>> inputs(RaftNode node) {
-        Map<String, Supplier<Ready>> inputs = new LinkedHashMap<>();
+    private static List<Invalid> inputs(RaftNode node) {
+        List<Invalid> inputs = new ArrayList<>();
         long last = node.lastIndex();
         // A newer term, which the node must not adopt either.
         long term = node.currentTerm() + 1;
         RequestVote unknown = new RequestVote(term, UNKNOWN_SERVER, node.id(), 0, 0);
         addMessage(node, inputs, "a request from an unknown server", unknown);
         if (node.isLeader()) {
-            inputs.put("an election while it is leader", node::startElection);
-            inputs.put("an empty value", () -> node.propose(Entry.NO_OP));
+            inputs.add(new Invalid("an election while it is leader", null, node::startElection));
+            inputs.add(new Invalid("an empty value", null, () -> node.propose(Entry.NO_OP)));
         } else {
-            inputs.put("a proposal while it is not leader", () -> node.propose(VALUE));
-            inputs.put("an append while it is not leader", () -> node.append(VALUE));
-            inputs.put(
+            inputs.add(new Invalid("a proposal while it is not leader", null, () -> node.propose(VALUE)));
+            inputs.add(new Invalid("an append while it is not leader", null, () -> node.append(VALUE)));
+            inputs.add(new Invalid(
                     "a membership change while it is not leader",
-                    () -> Reconfiguration.changeVoters(node, node.voters()));
+                    null,
+                    () -> Reconfiguration.changeVoters(node, node.voters())));
         }
         for (String peer : node.config().peers()) {
             addMessage(node, inputs, "a message for another server", new RequestVote(term, node.id(), peer, 0, 0));
@@ -71,7 +74,7 @@ public final class InvalidInputs {
         return inputs;
     }
 
-    private static void addMessage(RaftNode node, Map<String, Supplier<Ready>> inputs, String what, Message message) {
-        inputs.put(what + ", " + message, () -> node.step(message));
+    private static void addMessage(RaftNode node, List<Invalid> inputs, String what, Message message) {
+        inputs.add(new Invalid(what, message, () -> node.step(message)));
     }
 }
