@@ -93,8 +93,8 @@ final class LockstepCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         checkUsage();
-        given.noteUnusedBy("--replay", "--deadline");
         TestCase replayed = replay == null ? null : TestCaseFile.read(replay);
+        given.noteUnusedBy("--replay", "--deadline");
         if (replayed == null) {
             AtomicFile.check(save);
         }
