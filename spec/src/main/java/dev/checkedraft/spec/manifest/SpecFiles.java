@@ -13,7 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,8 +27,7 @@ public final class SpecFiles {
     private static final String CORE = "dev/checkedraft/spec/core";
     private static final String KERNEL = "dev/checkedraft/spec/kernel";
 
-    /** In search order. The modules in {@code proof} count as being at the top, and {@code models} only links to them. */
-    private static final List<String> FOLDERS = List.of("proof", "models", "mutants");
+    private static final List<String> FOLDERS = List.of("models", "mutants", "proof");
 
     private final Path root;
 
@@ -137,19 +135,6 @@ public final class SpecFiles {
         return modules;
     }
 
-    /** Whether one of these modules equals the packaged one. The links in {@code models} are not packaged. */
-    public boolean isAsPackaged(Path file) throws IOException {
-        String name = String.valueOf(file.getFileName());
-        for (String path : List.of(root.relativize(file).toString(), name, "proof/" + name)) {
-            try (InputStream packaged = SpecFiles.class.getResourceAsStream("/" + RESOURCES + "/" + path)) {
-                if (packaged != null) {
-                    return Arrays.equals(packaged.readAllBytes(), Files.readAllBytes(file));
-                }
-            }
-        }
-        return false;
-    }
-
     private static boolean isModule(Path file) {
         return String.valueOf(file.getFileName()).matches("\\w+\\.tla") && Files.isRegularFile(file);
     }
@@ -175,10 +160,19 @@ public final class SpecFiles {
     }
 
     /**
-     * The directories in which TLC searches for modules and configurations: the top, and the subdirectories of the
-     * others.
+     * The directories in which TLC searches for modules, in order. Those directly in {@code proof} count as being at the
+     * top, and {@code models} only links to them.
      */
     public List<Path> folders() {
+        List<Path> folders = configFolders();
+        if (folders.remove(root.resolve("proof"))) {
+            folders.add(1, root.resolve("proof"));
+        }
+        return folders;
+    }
+
+    /** The search order for configurations: the top, then the other directories with their subdirectories. */
+    private List<Path> configFolders() {
         List<Path> folders = new ArrayList<>(List.of(root));
         for (String folder : FOLDERS) {
             try (Stream<Path> paths = Files.walk(root.resolve(folder))) {
@@ -201,7 +195,7 @@ public final class SpecFiles {
      * @throws NoSuchFileException if there is no such file
      */
     public Path find(String name) throws NoSuchFileException {
-        for (Path folder : folders()) {
+        for (Path folder : name.endsWith(".cfg") ? configFolders() : folders()) {
             Path file = folder.resolve(name);
             if (Files.isRegularFile(file)) {
                 return file;

@@ -98,7 +98,7 @@ public final class SpecText {
     }
 
     /** Whether this is a user's module with a theorem about Raft that no check loads. */
-    boolean hasStrayTheorem(String module) {
+    public boolean hasStrayTheorem(String module) {
         return !TheoremProperty.ownsTheorems(module)
                 && hasTheorem(module)
                 && modulesOf(module).contains("Raft")

@@ -32,6 +32,10 @@ class SpecFolderTest {
         return raft("prove", "--spec=" + spec, "--module=Raft", "--conjunct=OneBallot", "--action=Restart");
     }
 
+    private static CommandRun listModels(Path spec) {
+        return raft("check", "--spec=" + spec, "--list");
+    }
+
     @Test
     void modulesMayHaveAnyEncodingAndSymbols() throws IOException {
         Path spec = EditedSpecs.with(
@@ -129,13 +133,50 @@ class SpecFolderTest {
     }
 
     @Test
-    void anUnreadableCopyIsNoLink(@TempDir Path spec) throws IOException {
+    void onlyAFileNameStandsForALink(@TempDir Path spec) throws IOException {
         copyFromCheckout(spec, "", "models", "proof");
         Path copy = Files.writeString(spec.resolve("models/Raft.tla"), "../Raft.tla");
-        assertExit(0, "smoke", raft("check", "--spec=" + spec, "--list"));
+        assertExit(0, "smoke", listModels(spec));
         String edited = Files.readString(spec.resolve("Raft.tla")).replace("/\\ upToDate", "");
         Files.writeString(copy, edited, StandardCharsets.UTF_16);
         assertExit(2, "Raft.tla and models/Raft.tla differ", proveSome(spec));
+    }
+
+    @Test
+    void aHiddenCopyMayHaveAnyEncodingAndSymbols(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Path used = spec.resolve("Raft.tla");
+        Path hidden = spec.resolve("models/Raft.tla");
+        Files.writeString(hidden, Files.readString(used).replace("\\in Server", "∈ Server"), StandardCharsets.UTF_16);
+        EditedSpecs.edit(used, "/\\ upToDate", "");
+        assertExit(0, "smoke", listModels(spec));
+        Files.writeString(hidden, Files.readString(used).replace("\n", "\r\n"), StandardCharsets.UTF_16);
+        assertEquals(raft("check", "--list").err(), listModels(spec).err());
+        assertEquals(
+                Files.readString(used), Files.readString(SpecFolder.of(spec).find("Raft.tla")));
+    }
+
+    @Test
+    void anEditedModelMayHideAnotherVersionOfIt(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models");
+        Path hidden = spec.resolve("models/MCRaft.tla");
+        Path used = Files.copy(hidden, spec.resolve("MCRaft.tla"));
+        Files.writeString(hidden, Files.readString(hidden).replace("\n====", "\nEarlier == TRUE\n===="));
+        assertExit(2, "MCRaft.tla and models/MCRaft.tla differ", listModels(spec));
+        Files.writeString(used, Files.readString(hidden).replace("\n====", "\nMine == TRUE\n===="));
+        CommandRun run = listModels(spec);
+        assertExit(0, "MCRaft.tla and models/MCRaft.tla differ: the first is used", run);
+        assertEquals(
+                1, run.err().lines().filter(line -> line.contains("differ")).count(), run.err());
+    }
+
+    @Test
+    void aConfigurationInProofDoesNotHideAModels(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Path config = spec.resolve("models/MCReachability.cfg");
+        Files.copy(config, spec.resolve("proof/MCReachability.cfg"));
+        EditedSpecs.edit(config, "NoOp = NoOp", "");
+        assertExit(2, "NoOp", raft("check", "--spec=" + spec, "--workers=1", "witness-split-vote"));
     }
 
     @Test
@@ -143,7 +184,9 @@ class SpecFolderTest {
         copyFromCheckout(spec, "", "models", "proof");
         Path snapshot = Files.createDirectory(spec.resolve("models/old")).resolve("Raft.tla");
         EditedSpecs.edit(Files.copy(spec.resolve("Raft.tla"), snapshot), "/\\ upToDate", "");
-        assertExit(0, "models/old/Raft.tla differ: the first is used", raft("check", "--spec=" + spec, "--list"));
+        assertExit(0, "models/old/Raft.tla differ: the first is used", listModels(spec));
+        Files.writeString(Files.createDirectory(spec.resolve("proof/old")).resolve("MCRaft.tla"), "an experiment");
+        assertExit(0, "models/MCRaft.tla and proof/old/MCRaft.tla differ: the first is used", listModels(spec));
     }
 
     @Test

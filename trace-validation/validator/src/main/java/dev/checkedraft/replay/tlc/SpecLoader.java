@@ -3,7 +3,6 @@ package dev.checkedraft.replay.tlc;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.TabAlignment;
 import dev.checkedraft.spec.proof.syntax.TlaText;
-import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +51,7 @@ public final class SpecLoader {
         for (Path folder : files.folders()) {
             try (Stream<Path> all = Files.list(folder)) {
                 for (Path file : all.filter(SpecLoader::isRead).toList()) {
-                    String plain = plain(TextInput.read(file, MOST_BYTES), String.valueOf(file.getFileName()));
+                    String plain = plainText(file);
                     if (!Arrays.equals(plain.getBytes(StandardCharsets.UTF_8), Files.readAllBytes(file))) {
                         changed.put(file, plain);
                     }
@@ -67,13 +66,21 @@ public final class SpecLoader {
         if (!Files.isRegularFile(folder.resolve("Raft.tla"))) {
             throw new IOException(folder + ": expected a copy of the spec folder, but it has no Raft.tla");
         }
-        Substitutes.requireNoHiddenEdit(SpecFiles.in(folder));
+        SpecFiles files = SpecFiles.in(folder);
+        IgnoredEdits.check(files, files.root());
+        return modules(files);
+    }
+
+    static Map<String, String> modules(SpecFiles files) throws IOException {
         Map<String, String> modules = new HashMap<>();
-        for (Path file : SpecFiles.in(folder).modules()) {
-            String name = String.valueOf(file.getFileName());
-            modules.putIfAbsent(name, plain(TextInput.read(file, MOST_BYTES), name));
+        for (Path file : files.modules()) {
+            modules.putIfAbsent(String.valueOf(file.getFileName()), plainText(file));
         }
         return modules;
+    }
+
+    static String plainText(Path file) throws IOException {
+        return plain(TextInput.read(file, MOST_BYTES), String.valueOf(file.getFileName()));
     }
 
     /** The plain text of a built-in module, configuration or plan; null if there is none with this name. */
@@ -92,10 +99,14 @@ public final class SpecLoader {
         if (!(name.endsWith(".tla") || name.endsWith(".cfg")) || isPlain(text)) {
             return text;
         }
-        TabAlignment.warnings(text, name).stream()
-                .filter(WARNINGS::add)
-                .forEach(warning -> System.err.println("raft: " + warning));
+        TabAlignment.warnings(text, name).forEach(SpecLoader::warn);
         return new TlaText(text).text();
+    }
+
+    static void warn(String warning) {
+        if (WARNINGS.add(warning)) {
+            System.err.println("raft: " + warning);
+        }
     }
 
     private static boolean isPlain(String text) {
