@@ -149,10 +149,10 @@ final class ScriptedPeers {
     void append(String leader, long term, long prevLogIndex, long prevLogTerm, int count) {
         List<Long> fields = new ArrayList<>(List.of(prevLogIndex, prevLogIndex == 0 ? 0 : prevLogTerm, (long) count));
         for (long index = prevLogIndex + 1; index <= prevLogIndex + count; index++) {
-            fields.addAll(List.of(term, COMMAND_KIND, /* length= */ 1L, (term + index) % 128));
+            fields.addAll(List.of(term, COMMAND_KIND, /* length */ 1L, (term + index) % 128));
             entryTerms.put(index, term);
         }
-        fields.addAll(List.of(status(Status::commitIndex), /* attempt= */ 1L, /* acknowledged= */ 0L));
+        fields.addAll(List.of(status(Status::commitIndex), /* attempt */ 1L, /* acknowledged */ 0L));
         send(leader, term, "Append", fields.stream().mapToLong(Long::longValue).toArray());
     }
 
