@@ -16,12 +16,12 @@ public final class LongLines {
     public static TestCase testCase(int length) {
         int count = length / 2 / COMMAND_BYTES;
         LongStream.Builder fields = LongStream.builder();
-        fields.add(/* prevLogIndex= */ 0).add(/* prevLogTerm= */ 0).add(count);
+        fields.add(/* prevLogIndex */ 0).add(/* prevLogTerm */ 0).add(count);
         for (int k = 0; k < count; k++) {
-            fields.add(/* term= */ 1).add(ScriptedPeers.COMMAND_KIND).add(COMMAND_BYTES);
+            fields.add(/* term */ 1).add(ScriptedPeers.COMMAND_KIND).add(COMMAND_BYTES);
             LongStream.range(0, COMMAND_BYTES).forEach(fields);
         }
-        fields.add(/* leaderCommit= */ 0).add(/* attempt= */ 1).add(/* acknowledged= */ 0);
+        fields.add(/* leaderCommit */ 0).add(/* attempt */ 1).add(/* acknowledged */ 0);
         String append =
                 ForgedPackets.packet(0, 1, "b", "a", "Append", fields.build().toArray());
         return TestCase.fromInputs(

@@ -74,7 +74,7 @@ final class NearMatches {
         LongStream.Builder fields = LongStream.builder();
         fields.add(last.index).add(last.term).add(/* voter sets */ 1).add(VOTERS.size());
         VOTERS.forEach(voter -> addName(fields, voter));
-        fields.add(/* leaderCommit= */ last.index).add(/* target voters */ VOTERS.size());
+        fields.add(/* leaderCommit */ last.index).add(/* target voters */ VOTERS.size());
         VOTERS.forEach(voter -> addName(fields, voter));
         addName(fields, "remote");
         String packet = peers.packet("c", LATER_TERM, "Install", fields.build().toArray());
