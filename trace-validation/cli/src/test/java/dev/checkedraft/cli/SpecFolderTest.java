@@ -147,11 +147,13 @@ class SpecFolderTest {
         copyFromCheckout(spec, "", "models", "proof");
         Path used = spec.resolve("Raft.tla");
         Path hidden = spec.resolve("models/Raft.tla");
-        Files.writeString(hidden, Files.readString(used).replace("\\in Server", "∈ Server"), StandardCharsets.UTF_16);
+        String original = Files.readString(used);
         EditedSpecs.edit(used, "/\\ upToDate", "");
-        assertExit(0, "smoke", listModels(spec));
+        // The case without a warning comes first, because each warning is printed only once.
         Files.writeString(hidden, Files.readString(used).replace("\n", "\r\n"), StandardCharsets.UTF_16);
         assertEquals(raft("check", "--list").err(), listModels(spec).err());
+        Files.writeString(hidden, original.replace("\\in Server", "∈ Server"), StandardCharsets.UTF_16);
+        assertExit(0, "smoke", listModels(spec));
         assertEquals(
                 Files.readString(used), Files.readString(SpecFolder.of(spec).find("Raft.tla")));
     }
