@@ -54,16 +54,28 @@ final class EvidenceCount {
 
     EvidenceCount copy() {
         EvidenceCount copy = new EvidenceCount(branches, observes);
-        System.arraycopy(byAction, 0, copy.byAction, 0, byAction.length);
-        System.arraycopy(reported, 0, copy.reported, 0, reported.length);
-        copy.choices.putAll(choices);
-        System.arraycopy(taken, 0, copy.taken, 0, taken.length);
-        copy.events = events;
-        copy.compared = compared;
-        copy.safe = safe;
-        copy.shares.putAll(shares);
-        copy.committed = committed;
+        copy.setTo(this);
         return copy;
+    }
+
+    /** Returns an action that restores the counts to what they are now. */
+    Runnable mark() {
+        EvidenceCount marked = copy();
+        return () -> setTo(marked);
+    }
+
+    private void setTo(EvidenceCount other) {
+        System.arraycopy(other.byAction, 0, byAction, 0, byAction.length);
+        System.arraycopy(other.reported, 0, reported, 0, reported.length);
+        System.arraycopy(other.taken, 0, taken, 0, taken.length);
+        choices.clear();
+        choices.putAll(other.choices);
+        shares.clear();
+        shares.putAll(other.shares);
+        events = other.events;
+        compared = other.compared;
+        safe = other.safe;
+        committed = other.committed;
     }
 
     /** The branches that the evaluator visits for the next event. */

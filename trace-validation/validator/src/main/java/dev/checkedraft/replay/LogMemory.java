@@ -47,11 +47,21 @@ final class LogMemory {
 
     LogMemory copy() {
         LogMemory copy = new LogMemory(cluster, smallSize);
-        copy.entryBytes = entryBytes;
-        copy.addedEntries = addedEntries;
-        copy.measuredBytes = measuredBytes;
-        copy.growth = growth;
+        copy.setTo(this);
         return copy;
+    }
+
+    /** Returns an action that restores the estimates to what they are now. */
+    Runnable mark() {
+        LogMemory marked = copy();
+        return () -> setTo(marked);
+    }
+
+    private void setTo(LogMemory other) {
+        entryBytes = other.entryBytes;
+        addedEntries = other.addedEntries;
+        measuredBytes = other.measuredBytes;
+        growth = other.growth;
     }
 
     /** The memory taken after an event, in bytes. */

@@ -1,8 +1,10 @@
 package dev.checkedraft.validate;
 
-import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.replay.MergingReplay;
+import dev.checkedraft.replay.Resumption;
+import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.Replay;
-import dev.checkedraft.replay.Replay.Readiness;
+import dev.checkedraft.replay.MergingReplay.Readiness;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.trace.TraceAction;
@@ -82,15 +84,10 @@ final class MergeSearch {
     /** The trace of the last replayed event. */
     private int lastTrace;
 
-    private Replay replay;
+    private MergingReplay merging;
 
-    /**
-     * The replay that ended in the last divergence, after which this search started, and that divergence; null if there
-     * was none.
-     */
-    private @Nullable Replay divergedReplay;
-
-    private @Nullable Divergence lastDivergence;
+    /** Starts the replays after the last divergence, where this search started; null if there was none. */
+    private @Nullable Resumption resumption;
 
     /** By server, the fields reported by events that are no longer in {@link #recent}. */
     private Map<String, Set<String>> reported = new HashMap<>();
@@ -125,7 +122,7 @@ final class MergeSearch {
      * @param delays by trace, what this alternative excludes
      * @param postponed the event that this alternative replays later
      */
-    private record Alternative(Replay.Mark mark, long replayed, List<Delay> delays, LocatedEvent postponed) {}
+    private record Alternative(MergingReplay.Mark mark, long replayed, List<Delay> delays, LocatedEvent postponed) {}
 
     /**
      * What an alternative excludes for a trace's next event.
@@ -143,16 +140,19 @@ final class MergeSearch {
             waiting.add(new ArrayDeque<>());
         }
         delays = Collections.nCopies(traces, Delay.NONE);
-        replay = validator.replay(false).forMerging();
+        merging = MergingReplay.fromStart(validator.replay(false));
     }
 
     /** A replay that starts after the last divergence, or with the traces. */
-    private Replay newReplay(boolean all) {
-        Replay before = divergedReplay;
-        Divergence last = lastDivergence;
-        return before == null || last == null
-                ? validator.replay(all).forMerging()
-                : before.resumeAfter(last, validator.options(), all ? Replay.ALL : validator.likely());
+    private MergingReplay newReplay(boolean all) {
+        Resumption after = resumption;
+        return after == null
+                ? MergingReplay.fromStart(validator.replay(all))
+                : MergingReplay.resumed(after, validator.options(), all ? Replay.ALL : validator.likely());
+    }
+
+    private Untried untried() {
+        return merging.replay().untried();
     }
 
     /**
@@ -172,8 +172,7 @@ final class MergeSearch {
                 trace.removeFirst();
             }
         });
-        divergedReplay = replay;
-        lastDivergence = diverged.divergence();
+        resumption = new Resumption(merging.replay(), diverged.divergence());
         reported = new HashMap<>();
         recent.clear();
         recentBytes = 0;
@@ -200,9 +199,9 @@ final class MergeSearch {
     }
 
     /** After a divergence, a restart undoes all messages since then, so these stay undoable while it is possible. */
-    private void releaseMarksBefore(Replay.@Nullable Mark mark) {
-        if (divergedReplay == null || replayedBefore > 0) {
-            replay.releaseMarksBefore(mark);
+    private void releaseMarksBefore(MergingReplay.@Nullable Mark mark) {
+        if (resumption == null || replayedBefore > 0) {
+            merging.releaseMarksBefore(mark);
         }
     }
 
@@ -211,7 +210,7 @@ final class MergeSearch {
         wastedSteps = 0;
         droppedEvent = null;
         delays = Collections.nCopies(waiting.size(), Delay.NONE);
-        replay = newReplay(all);
+        merging = newReplay(all);
         furthest = null;
         furthestCount = -1;
     }
@@ -239,7 +238,7 @@ final class MergeSearch {
             for (int trace = 0; trace < waiting.size(); trace++) {
                 LocatedEvent next = waiting.get(trace).peekFirst();
                 if (next != null && next.where().equals(diverged.divergence().where())) {
-                    return replay.readiness(next.values(), 0) == Readiness.WAITING ? -1 : trace;
+                    return merging.readiness(next.values(), 0) == Readiness.WAITING ? -1 : trace;
                 }
             }
         }
@@ -263,7 +262,7 @@ final class MergeSearch {
     }
 
     Verdict verdict() {
-        return finalVerdict == null ? replay.verdict() : finalVerdict;
+        return finalVerdict == null ? merging.replay().verdict() : finalVerdict;
     }
 
     private long replayedCount() {
@@ -309,7 +308,7 @@ final class MergeSearch {
             }
         }
         // If the frontier is large, prefer events that exclude some states to sends that add more.
-        if (ambiguousSend >= 0 && replay.frontierSize() <= validator.likely()) {
+        if (ambiguousSend >= 0 && merging.frontierSize() <= validator.likely()) {
             return ambiguousSend;
         }
         if (mayContinue) {
@@ -331,40 +330,40 @@ final class MergeSearch {
         Delay delay = delays.get(trace);
         return next == null || delay.until > replayedCount()
                 ? Readiness.WAITING
-                : replay.readiness(next.values(), delay.skipped);
+                : merging.readiness(next.values(), delay.skipped);
     }
 
     private void replayNext(int trace, Readiness[] readiness) {
         LocatedEvent next = waiting.get(trace).getFirst();
         int skipped = delays.get(trace).skipped;
         if (readiness[trace] == Readiness.SENT_IN_SOME_STATES) {
-            store(new Alternative(replay.split(next.values()), replayedCount(), delays, next));
+            store(new Alternative(merging.split(next.values()), replayedCount(), delays, next));
         } else if ((readiness[trace] == Readiness.PARTLY_KNOWN || readiness[trace] == Readiness.MAYBE_SENT_BEFORE)
                 && hasOtherCandidates(trace, readiness)) {
-            List<Delay> later = with(delays, trace, new Delay(replay.messageCount(), replayedCount() + 1));
-            store(new Alternative(replay.mark(), replayedCount(), later, next));
+            List<Delay> later = with(delays, trace, new Delay(merging.messageCount(), replayedCount() + 1));
+            store(new Alternative(merging.mark(), replayedCount(), later, next));
         }
-        long tried = replay.triedSteps();
-        if (!replay.tryEvent(next.values(), next.where(), skipped)) {
-            wastedSteps += replay.triedSteps() - tried;
+        long tried = untried().triedSteps();
+        if (!merging.tryEvent(next.values(), next.where(), skipped)) {
+            wastedSteps += untried().triedSteps() - tried;
             recordUnexplained(next);
             backtrack();
             return;
         }
-        if (replay.finalVerdict() instanceof Verdict.Diverged read) {
+        if (merging.replay().finalVerdict() instanceof Verdict.Diverged read) {
             // Reads and lost disks are only checked while there is no other order to try.
             finalVerdict = read;
             furthestCount = replayedCount();
             return;
         }
         waiting.get(trace).removeFirst();
-        recent.addLast(new ReplayedEvent(trace, next, replay.triedSteps() - tried));
+        recent.addLast(new ReplayedEvent(trace, next, untried().triedSteps() - tried));
         recentBytes += MemoryEstimates.of(next.values().event);
         lastTrace = trace;
         if (skipped > 0) {
             delays = with(delays, trace, Delay.NONE);
         }
-        finalVerdict = replay.finalVerdict();
+        finalVerdict = merging.replay().finalVerdict();
         keepWithinLimits();
     }
 
@@ -422,7 +421,7 @@ final class MergeSearch {
     private void recordUnexplained(LocatedEvent event) {
         if (replayedCount() > furthestCount) {
             furthestCount = replayedCount();
-            furthest = replay.divergence(event.values(), event.where());
+            furthest = merging.replay().divergence(event.values(), event.where());
         }
     }
 
@@ -453,11 +452,11 @@ final class MergeSearch {
             LocatedEvent next = trace.peekFirst();
             if (next != null
                     && !next.values().event.action().isRead()
-                    && replay.readiness(next.values(), 0) == Readiness.WAITING) {
-                if (replay.isNotAdmitted(next.values())) {
+                    && merging.readiness(next.values(), 0) == Readiness.WAITING) {
+                if (merging.isNotAdmitted(next.values())) {
                     return next;
                 }
-                replay.recordUntried(next.values(), next.where());
+                merging.recordUntried(next.values(), next.where());
                 first = first == null ? next : first;
                 Map<String, Object> msg = next.values().event.msg();
                 Object sender = msg == null ? null : msg.get("from");
@@ -498,7 +497,7 @@ final class MergeSearch {
         }
         storedStates -= alternative.mark.frontier().size();
         undo(alternative.replayed);
-        replay.backtrackTo(alternative.mark);
+        merging.backtrackTo(alternative.mark);
         delays = alternative.delays;
         if (alternatives.isEmpty()) {
             releaseMarksBefore(null);
@@ -524,16 +523,16 @@ final class MergeSearch {
             throw new IllegalStateException("internal error: merging the traces failed, but no event diverged");
         }
         TraceLocation where = diverged.divergence().where();
-        String untriedReason = replay.untriedReason();
+        String untriedReason = untried().reason();
         LocatedEvent postponed = droppedEvent;
         if (untriedReason != null) {
             finalVerdict = new Verdict.Undecided(where, untriedReason, diverged.evidence());
         } else if (postponed != null) {
             finalVerdict = new Verdict.Undecided(where, tooMany(postponed), diverged.evidence());
-        } else if (!replay.hasUntriedMessages() && (replayedBefore > 0 || !mayExplainOtherwise())) {
+        } else if (!untried().hasMessages() && (replayedBefore > 0 || !mayExplainOtherwise())) {
             finalVerdict = diverged;
         } else if (replayedBefore > 0) {
-            finalVerdict = new Verdict.Undecided(where, Replay.ONLY_LIKELIEST_MESSAGES, diverged.evidence());
+            finalVerdict = new Verdict.Undecided(where, Untried.ONLY_LIKELIEST_MESSAGES, diverged.evidence());
         } else {
             restartWithAllMessages();
         }
@@ -544,8 +543,8 @@ final class MergeSearch {
      * since more was read.
      */
     private boolean mayExplainOtherwise() {
-        return replay.hasUntriedChoices()
-                || (replay.isCommitOpen() && read > readAtRestart && replayedAgain < MAX_REPLAYED_AGAIN);
+        return untried().hasChoices()
+                || (untried().isCommitOpen() && read > readAtRestart && replayedAgain < MAX_REPLAYED_AGAIN);
     }
 
     private static String tooMany(LocatedEvent postponed) {

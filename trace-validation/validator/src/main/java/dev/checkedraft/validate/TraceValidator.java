@@ -1,6 +1,7 @@
 package dev.checkedraft.validate;
 
 import dev.checkedraft.replay.Replay;
+import dev.checkedraft.replay.Resumption;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.anyraft.UnknownValues;
@@ -69,8 +70,8 @@ public final class TraceValidator {
 
     private ReplayRetry retry;
 
-    /** The replay that ended in the last divergence, after which the current one starts; null if there was none. */
-    private @Nullable Replay divergedReplay;
+    /** Starts the replays after the last divergence; null if there was none. */
+    private @Nullable Resumption resumption;
 
     /** Events after the last divergence that are still to be replayed. */
     private final Deque<ReplayRetry.LocatedEvent> remaining = new ArrayDeque<>();
@@ -182,10 +183,9 @@ public final class TraceValidator {
     /** The same with other options. */
     Replay replay(ValidatorOptions newOptions, boolean all) {
         int tried = all ? Replay.ALL : likely;
-        Replay last = divergedReplay;
-        return last != null && last.finalVerdict() instanceof Verdict.Diverged diverged
-                ? last.resumeAfter(diverged.divergence(), newOptions, tried)
-                : new Replay(header, newOptions, spec, edited, tried);
+        return resumption == null
+                ? new Replay(header, newOptions, spec, edited, tried)
+                : resumption.start(newOptions, tried);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class TraceValidator {
      * @throws IllegalStateException if the verdict is not a divergence
      */
     public boolean goOn() {
-        if (!(replay.finalVerdict() instanceof Verdict.Diverged)) {
+        if (!(replay.finalVerdict() instanceof Verdict.Diverged diverged)) {
             throw new IllegalStateException("the verdict is not a divergence");
         }
         long ended = replay.events() + 1;
@@ -205,7 +205,7 @@ public final class TraceValidator {
             remaining.addFirst(later.get(k));
         }
         eventsBefore += ended;
-        divergedReplay = replay;
+        resumption = new Resumption(replay, diverged.divergence());
         forgetRules();
         retry = new ReplayRetry(options, triesRaftFirst, header.late().contains("commitIndex"));
         replay = replay(false);
@@ -315,12 +315,12 @@ public final class TraceValidator {
         addToRules(given.event, where);
         EventValues values =
                 repeatedVoters.exist() ? new EventValues(repeatedVoters.asNoOps(given.event), cluster) : given;
-        if (!retry.add(values, where)) {
-            replay.releaseMarksBefore(null);
+        if (!retry.add(values, where) && resumption != null) {
+            resumption.release();
         }
         Replay.FeedResult outcome = replay.feed(values, where);
         if (outcome == Replay.FeedResult.RETRY_ALL || retry.isNeeded(replay)) {
-            replay = retry.replayAll(replay, where, this::replay);
+            replay = retry.replayAll(replay, new ReplayRetry.LocatedEvent(values, where), this::replay);
         }
         isDecided = replay.finalVerdict() != null;
         return !isDecided;
@@ -334,12 +334,12 @@ public final class TraceValidator {
     /** After an undecided verdict, reads more of the trace, to list all fields that it should report at once. */
     private void readAhead(EventSource rest) throws IOException {
         try {
-            for (int k = 0; k < MAX_READ_AHEAD && replay.omitsTooMuch(); k++) {
+            for (int k = 0; k < MAX_READ_AHEAD && replay.untried().omitsTooMuch(); k++) {
                 EventValues values = rest.next();
                 if (values == null) {
                     return;
                 }
-                replay.readAhead(values);
+                replay.untried().readAhead(values);
             }
         } catch (TraceFormatException e) {
             // The verdict was reached before this malformed line.

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.replay.Replay.Readiness;
+import dev.checkedraft.replay.MergingReplay.Readiness;
 import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Checks backtracking to a mark, which merging does when several orders are possible. */
-class ReplayTest {
+class MergingReplayTest {
     private static final TraceLocation WHERE = new TraceLocation("trace", 2);
 
     /** Otherwise the next alternative could handle messages that only the previous one sent. */
@@ -25,7 +25,7 @@ class ReplayTest {
     void backtrackingRemovesMessagesSentAfterMark() {
         TraceHeader header = new TraceHeader(TestRuns.header(3).servers(), Set.of(), Map.of());
         SpecEvaluator spec = SpecEvaluator.of(header.servers());
-        Replay replay = new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY);
+        MergingReplay replay = MergingReplay.fromStart(new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY));
         EventValues election = new EventValues(
                 new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of()), spec.cluster());
         Map<String, Object> request =
@@ -33,7 +33,7 @@ class ReplayTest {
         EventValues vote = new EventValues(
                 new TraceEvent(Action.HANDLE_REQUEST_VOTE, "n2", request, null, null, Map.of()), spec.cluster());
 
-        Replay.Mark mark = replay.mark();
+        MergingReplay.Mark mark = replay.mark();
         assertEquals(Readiness.WAITING, replay.readiness(vote, 0));
         assertTrue(replay.tryEvent(election, WHERE, 0));
         assertEquals(Readiness.READY, replay.readiness(vote, 0));
@@ -53,11 +53,11 @@ class ReplayTest {
                 null,
                 Map.of("n1", Map.of("currentTerm", 1L, "votedFor", Optional.of("n1"))));
         SpecEvaluator spec = SpecEvaluator.of(header);
-        Replay replay = new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY);
+        MergingReplay replay = MergingReplay.fromStart(new Replay(header, ValidatorOptions.DEFAULT, spec, EditedProperties.of(spec), Replay.LIKELY));
         EventValues proposal =
                 new EventValues(new TraceEvent(Action.PROPOSE, "n1", null, null, "v", Map.of()), spec.cluster());
 
-        Replay.Mark mark = replay.mark();
+        MergingReplay.Mark mark = replay.mark();
         assertTrue(replay.tryEvent(proposal, WHERE, 0));
         replay.backtrackTo(mark);
         assertTrue(replay.tryEvent(proposal, WHERE, 0));

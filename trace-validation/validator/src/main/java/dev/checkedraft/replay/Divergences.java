@@ -1,0 +1,77 @@
+package dev.checkedraft.replay;
+
+import dev.checkedraft.replay.messages.MessagesBefore;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Collects what a replay knows at a diverging event into a {@link Divergence}, from which a report explains it. */
+final class Divergences {
+    private final Set<String> observes;
+    private final EventTrial.Inputs inputs;
+    private final StartingRoles roles;
+    private final StepFinder steps;
+    private final EvidenceCount evidence;
+
+    /** @param observes the fields that the trace reports whenever they change */
+    Divergences(
+            Set<String> observes,
+            EventTrial.Inputs inputs,
+            StartingRoles roles,
+            StepFinder steps,
+            EvidenceCount evidence) {
+        this.observes = observes;
+        this.inputs = inputs;
+        this.roles = roles;
+        this.steps = steps;
+        this.evidence = evidence;
+    }
+
+    /**
+     * The verdict that the trace diverges at this event.
+     *
+     * @param breach why Reads.tla or Rejoin.tla does not allow the event; null if that is not the reason
+     */
+    Verdict.Diverged at(EventValues values, TraceLocation where, List<SpecState> frontier, @Nullable String breach) {
+        EvidenceCount counts = evidence.copy();
+        if (steps.wasCompared(values)) {
+            counts.compared(values);
+        }
+        TraceEvent event =
+                inputs.lateFields().withoutStale(values, frontier.get(0).vars()).event;
+        Divergence divergence = new Divergence(
+                where,
+                event,
+                observes,
+                inputs.spec(),
+                frontier,
+                sentBefore(values, where),
+                !inputs.options().strict(),
+                roles.silent(),
+                breach);
+        return new Verdict.Diverged(divergence, counts.soFar());
+    }
+
+    /**
+     * The messages sent before an event, most recent first. They include the message that the event handles, if that may have
+     * been in flight when the trace began.
+     */
+    private List<PackedMessage> sentBefore(EventValues values, TraceLocation where) {
+        List<PackedMessage> sent = new ArrayList<>(inputs.messages().newestFirst());
+        PackedMessage handled = values.handled;
+        MessagesBefore before = inputs.messagesBefore();
+        if (before != null && handled != null && sent.stream().noneMatch(message -> message.agreesWith(handled))) {
+            PackedMessage inFlight = before.matching(handled);
+            if (inFlight != null) {
+                inFlight.sentAt = new TraceLocation(where.file(), 1); // the header, with the initial state
+                sent.add(inFlight);
+            }
+        }
+        return sent;
+    }
+}

@@ -1,0 +1,118 @@
+package dev.checkedraft.replay;
+
+import dev.checkedraft.replay.anyraft.EarlierStates;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.List;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.value.impl.LogValue;
+
+/**
+ * Finds the spec steps that match each event of a {@link Replay}, and remembers what later searches need: the messages that
+ * were sent, and the servers' earlier states. {@link EventTrial} is the search for one event.
+ */
+final class StepFinder {
+    private final EventTrial.Inputs inputs;
+    private final Set<String> observes;
+    private final Assumptions assumptions;
+    private final EvidenceCount evidence;
+
+    /** The servers' earlier states, from which AnyRaft.tla lets them still send messages. */
+    private EarlierStates earlier = EarlierStates.NONE;
+
+    /** Whether the replay began after a divergence, so that its states may be unreachable in the spec. */
+    private boolean isResumed;
+
+    /** The last event that was tried, if the spec had any step to compare it with. */
+    private @Nullable EventValues lastCompared;
+
+    /** @param observes the fields that the trace reports whenever they change */
+    StepFinder(EventTrial.Inputs inputs, Set<String> observes, Assumptions assumptions, EvidenceCount evidence) {
+        this.inputs = inputs;
+        this.observes = observes;
+        this.assumptions = assumptions;
+        this.evidence = evidence;
+    }
+
+    /** Takes over from the finder of a diverged replay. The new replay starts in the given states. */
+    void resume(StepFinder diverged, Divergence divergence, List<SpecState> resumed) {
+        isResumed = true;
+        earlier = diverged.earlier.afterStep(
+                inputs.spec().cluster().name(divergence.event().node()),
+                divergence.states().get(0).vars(),
+                resumed.get(0).vars());
+    }
+
+    /** Prepares for the next event, which may also be a read. */
+    void beginEvent(EventValues values) {
+        inputs.ambiguity().beforeEvent(values);
+        evidence.clearVisits();
+    }
+
+    /** Finds the steps that match an event: from the frontier, or else from the alternatives of an assumption. */
+    EventTrial matching(EventValues values, TraceLocation where, List<SpecState> frontier, int skipped) {
+        EventTrial trial = trial(values, where, frontier, skipped);
+        try {
+            trial.run();
+            for (int k = 0; trial.found().isEmpty() && k < assumptions.all.size(); k++) {
+                List<SpecState> others = assumptions.all.get(k).alternatives(values, frontier);
+                if (!others.isEmpty()) {
+                    trial = trial(values, where, others, skipped).run();
+                }
+            }
+        } catch (LogValue.NoSuchEntry e) {
+            if (!isResumed) {
+                throw e; // the proofs exclude this for every state that the spec can reach
+            }
+            trial.found()
+                    .setExceeded(
+                            "an earlier divergence left a server with an index beyond its log, where the spec is undefined");
+            return trial;
+        }
+        inputs.untried().afterTrial(trial);
+        lastCompared = trial.compared() ? values : null;
+        return trial;
+    }
+
+    /** A search for an event's steps that has not been run. */
+    EventTrial trial(EventValues values, TraceLocation where, List<SpecState> frontier, int skipped) {
+        return new EventTrial(inputs, frontier, earlier, evidence, values, where, skipped);
+    }
+
+    /** Takes the steps that a trial has found, and returns the states after them. */
+    List<SpecState> take(EventTrial trial, List<SpecState> before) {
+        EventValues values = trial.values;
+        List<SpecState> after = trial.found().frontier(inputs.messages());
+        evidence.count(values);
+        assumptions.record(values, before, after);
+        if (!inputs.options().strict() && (isResumed || before.size() == 1 || allSendTheSame(values, before))) {
+            earlier = earlier.afterStep(
+                    values.node, before.get(0).vars(), after.get(0).vars());
+        }
+        String choice = trial.choice(observes);
+        if (choice != null) {
+            evidence.choice(choice, trial.where);
+        }
+        return after;
+    }
+
+    /** Whether the event's server can send the same messages in all these states. */
+    private static boolean allSendTheSame(EventValues values, List<SpecState> states) {
+        return states.stream()
+                .allMatch(state ->
+                        EarlierStates.sendsSame(values.node, states.get(0).vars(), state.vars()));
+    }
+
+    /** Whether this is the last event that was tried, and the spec had a step to compare it with. */
+    @SuppressWarnings("ReferenceEquality") // an equal event in an earlier line is another event
+    boolean wasCompared(EventValues values) {
+        return values == lastCompared;
+    }
+
+    /** Returns an action that restores the servers' earlier states to what they are now. */
+    Runnable mark() {
+        EarlierStates marked = earlier;
+        return () -> earlier = marked;
+    }
+}
