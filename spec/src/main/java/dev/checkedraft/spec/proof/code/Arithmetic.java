@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Terms for integers of any size. Sums are collected, so that (k - 1) + 1 is k and triggers can match it. */
+/**
+ * Builds SMT terms over unbounded integers. Sums are simplified, so that {@code (k - 1) + 1} becomes {@code k} and
+ * triggers can match it.
+ */
 final class Arithmetic {
     static final Term ZERO = Term.number(0);
     static final Term ONE = Term.number(1);
@@ -42,18 +45,18 @@ final class Arithmetic {
         return Term.and(atMost(low, middle), atMost(middle, high));
     }
 
-    /** The formula that a number is a value of a signed type with so many bits. */
+    /** The formula that {@code number} is in the range of a signed integer type that is {@code bits} wide. */
     static Term fits(Term number, int bits) {
         BigInteger limit = BigInteger.TWO.pow(bits - 1);
         return between(number(limit.negate()), number, number(limit.subtract(BigInteger.ONE)));
     }
 
-    /** The same value, with all sums in it collected. */
+    /** Simplifies every sum and integer comparison in a term, at any depth. */
     static Term normal(Term term) {
         return folded(Term.map(term, Arithmetic::normal));
     }
 
-    /** The number that a term is for every input; null if there is none. */
+    /** The value of a term that simplifies to an integer constant; null for any other term. */
     static @Nullable BigInteger constant(Term term) {
         Map<Term, BigInteger> sum = summands(term);
         sum.putIfAbsent(ONE, BigInteger.ZERO);
@@ -99,7 +102,10 @@ final class Arithmetic {
         return term instanceof Apply apply && apply.function().startsWith("\"");
     }
 
-    /** A term as a sum: the factor of each summand, none of which is 0. The constant is the factor of {@link #ONE}. */
+    /**
+     * Decomposes a term into a linear sum, as a map from each summand to its nonzero coefficient. The constant part is
+     * the coefficient of {@link #ONE}.
+     */
     static Map<Term, BigInteger> summands(Term term) {
         Map<Term, BigInteger> sum = new LinkedHashMap<>();
         collect(term, BigInteger.ONE, sum);

@@ -37,11 +37,14 @@ import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 
-/** Converts between values of TLA+ and of Java, guided by Java's declared types. RaftCode.tla explains the notation. */
+/**
+ * Converts between translated TLA+ values and symbolic Java values, guided by Java's declared types. The header of
+ * RaftCode.tla explains how Java objects are written in TLA+.
+ */
 record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins origins) {
     private static final Term NIL = Term.apply("nil", Kinds.VOTE.sort());
 
-    /** Builds the Java objects that a value of TLA+ describes. No two of them share anything that can change. */
+    /** Builds the symbolic Java objects that a TLA+ value describes. Each mutable object gets a new cell. */
     Value toJava(Translation value, TypeMirror type) {
         new Subset(source).checkType(type);
         Values values = machine.values;
@@ -119,16 +122,19 @@ record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins ori
         return type.getKind() == ElementKind.RECORD ? rec : new Ref(machine.allocate(rec));
     }
 
-    /** Describes a {@link Heap#copy} in TLA+. What it does not have, such as the fields of null, is left open. */
+    /**
+     * Converts the result of {@link Heap#copy} to a TLA+ value. Parts that do not exist, such as the fields of null,
+     * become unconstrained values.
+     */
     Translation toTla(Value copy, TypeMirror type) {
         return toTla(copy, type, List.of(), Set.of());
     }
 
     /**
-     * Describes a part of it.
+     * Converts one part of a heap copy to a TLA+ value.
      *
-     * @param path the fields that lead to the value, by {@link Source#name}
-     * @param free the bound variables on which the value depends
+     * @param path the fields that lead to this part, named as by {@link Source#name}
+     * @param free the bound variables on which this part depends, such as a list index
      */
     private Translation toTla(Value copy, TypeMirror type, List<String> path, Set<Term.Variable> free) {
         TypeElement own = source.ownClass(type);
@@ -176,7 +182,7 @@ record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins ori
                     String name = field.toString();
                     Value value = part(
                             copy, one -> one instanceof Rec rec ? rec.fields().getOrDefault(name, UNKNOWN) : UNKNOWN);
-                    // A class that leads to itself would have no end.
+                    // Skip a field that is already on the path, or a recursive type would expand forever.
                     if (!path.contains(Source.name(field))) {
                         List<String> longer = Lists.join(path, List.of(Source.name(field)));
                         fields.computeIfAbsent(name, k -> toTla(value, field.asType(), longer, free));
@@ -190,7 +196,7 @@ record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins ori
         return new Translation.Rec(fields);
     }
 
-    /** The same part of each object that a value may be. */
+    /** Applies a projection to each alternative of a value, and keeps the conditions that choose between them. */
     private static Value part(Value value, Function<Value, Value> of) {
         if (value instanceof Either either) {
             return new Either(either.condition(), part(either.yes(), of), part(either.no(), of));

@@ -22,7 +22,7 @@ import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
-/** The operators of RaftCode.tla, the module that says what is to be proved. */
+/** Translates the operators of RaftCode.tla, the core's specification, and turns its formulas into checks. */
 record CodeSpec(SpecTree tree, Translator tla) {
     Translation value(String operator, Moment moment, List<Translation> arguments) {
         return tla.eval(tree.definition(operator).getBody(), environment(operator, moment, arguments));
@@ -36,7 +36,7 @@ record CodeSpec(SpecTree tree, Translator tla) {
         return tla.values.term(value(operator, Moment.BEFORE, arguments), Kinds.BOOL);
     }
 
-    /** A formula that is TRUE unless the module defines it. */
+    /** The formula of an operator without parameters; TRUE if RaftCode.tla does not define the operator. */
     Term optional(String operator) {
         return tree.knows(operator) ? formula(operator, List.of()) : Term.TRUE;
     }
@@ -45,15 +45,15 @@ record CodeSpec(SpecTree tree, Translator tla) {
         return Conjunct.of(tla, tree.definition(operator).getBody(), environment(operator, moment, arguments));
     }
 
-    /** Demands a formula, each conjunct under its own name. */
+    /** Demands an operator's formula, with one check per conjunct so that a report can name the conjunct that fails. */
     void demand(SymbolicMachine machine, String operator, Moment moment, List<Translation> arguments) {
         demand(machine, operator, moment, arguments, List.of(), part -> List.of());
     }
 
     /**
-     * The same, with details on each conjunct for a report.
+     * Demands an operator's formula conjunct by conjunct, and attaches report lines from {@code details} to each check.
      *
-     * @param whole the definitions whose conjuncts are demanded together
+     * @param whole the definitions whose conjuncts form a single check
      */
     void demand(
             SymbolicMachine machine,
@@ -87,7 +87,10 @@ record CodeSpec(SpecTree tree, Translator tla) {
         }
     }
 
-    /** Nothing tells the solver which of the steps that a spec allows the code has chosen. */
+    /**
+     * Report advice for an action-level {@code \E}, for which the solver must guess the witness that the code has
+     * chosen. Empty for any other conjunct.
+     */
     private static List<String> advice(SemanticNode conjunct) {
         boolean isChoice = Nodes.operator(conjunct).equals("$BoundedExists")
                 && ((LevelNode) conjunct).getLevel() == LevelConstants.ActionLevel;
@@ -97,7 +100,10 @@ record CodeSpec(SpecTree tree, Translator tla) {
                 : List.of();
     }
 
-    /** Also splits under a prime, and under "for all". The machine demands a formula for all of its free variables. */
+    /**
+     * Splits a conjunct further, under primes and universal quantifiers, and adds the pieces to {@code parts}. Dropping
+     * a quantifier is sound, because the machine quantifies each check over its free variables.
+     */
     private void split(Conjunct part, List<Conjunct> parts) {
         List<Conjunct> inner = inside(part);
         if (inner.isEmpty()) {
@@ -110,7 +116,10 @@ record CodeSpec(SpecTree tree, Translator tla) {
         }
     }
 
-    /** The conjuncts under a prime, or under "for all" with one number or server; none for other formulas. */
+    /**
+     * The conjuncts directly under a prime, or under a universal quantifier over one integer or server. Empty for any
+     * other formula.
+     */
     private List<Conjunct> inside(Conjunct part) {
         String operator = Nodes.operator(part.node());
         if (operator.equals("'")) {

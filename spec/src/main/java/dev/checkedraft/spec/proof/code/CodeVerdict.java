@@ -14,14 +14,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Whether the core is proved, under the policy that it follows.
+ * The result of proving the core, after trying the plan's policies for {@code nextIndex}.
  *
- * @param lines the report: for each call that is not proved, what stayed open and where the Java writes it
+ * @param lines the report: for each call that is not proved, the failed goals and the Java lines that write their
+ *     fields
  */
 public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
     private static final int MOST_FOR_A_CALL = 6;
 
-    /** Discharges obligations. It may leave out those that follow one of the same call which has reached the limit. */
+    /** Solves obligations. Once an obligation reaches the effort limit, the solver may skip the rest of that call. */
     public interface Solver {
         List<ProofVerdict> prove(List<Obligation> obligations) throws InterruptedException;
     }
@@ -30,9 +31,10 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
     private record Failure(Goal goal, ProofVerdict.Result result) {}
 
     /**
-     * Proves the goals of the chosen calls. If the core does not follow the plan's first policy, it tries the others.
+     * Proves the goals of the chosen calls. If a goal that depends on the plan's first policy fails, the other policies
+     * are tried in order.
      *
-     * @param goals those that {@link CodeProof#goals} returns for these calls
+     * @param goals the result of {@link CodeProof#goals} for the chosen calls
      */
     public static CodeVerdict of(CodeProof proof, Predicate<String> chosen, List<Goal> goals, Solver solver)
             throws InterruptedException {
@@ -103,7 +105,11 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
         return lines;
     }
 
-    /** All that follows a loop rests on its invariant. Another line of Java often fails only because a step is wrong. */
+    /**
+     * The sort key that puts the likely cause first in a report. Loop goals come first, since the code after a loop
+     * relies on its invariant. Goals from the spec come next, and then other Java checks, which often fail only because
+     * a step is wrong.
+     */
     private static int rank(String what) {
         return what.matches("\\w+\\.java:\\d+: .*\\bloop\\b.*") ? 0 : what.matches("\\w+\\.tla.*") ? 1 : 2;
     }

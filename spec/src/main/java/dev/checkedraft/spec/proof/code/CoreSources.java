@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** The folder with the core's sources. This class, unlike the rest of the package, can be used without javac. */
+/** Lists and checksums the core's source files. Unlike the rest of the package, this class works without javac. */
 public final class CoreSources {
     public static final String NO_JAVAC = "the proof of the Java core needs javac: run raft with a JDK, not a JRE";
 
@@ -30,7 +30,7 @@ public final class CoreSources {
         }
     }
 
-    /** The Java files in a folder and below. Hidden ones, as editors and file systems leave them, are none. */
+    /** The Java files in a folder and its subfolders, sorted. Hidden files, such as editor backups, are skipped. */
     static List<Path> files(Path folder) throws IOException {
         try (Stream<Path> all =
                 Files.isDirectory(folder) ? Files.walk(folder, FileVisitOption.FOLLOW_LINKS) : Stream.empty()) {

@@ -36,11 +36,14 @@ import javax.lang.model.type.TypeMirror;
 import javax.lang.model.util.ElementFilter;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Calls methods and constructors on symbols. Those of the source are inlined, and those of the JDK looked up. */
+/**
+ * Symbolically executes method and constructor calls. The core's methods are inlined, and JDK methods are modeled by
+ * {@link Library}.
+ */
 final class Executor {
-    /** Replaces calls by what has been proved of them. */
+    /** Replaces the execution of a method by its proved contract. */
     interface Shortcut {
-        /** The result of a call; empty if the method is to be executed. */
+        /** The result of a call according to the method's contract; empty if the method must be executed instead. */
         Optional<Value> call(Value object, ExecutableElement method, List<Value> arguments);
     }
 
@@ -50,18 +53,18 @@ final class Executor {
     final Library library;
     Shortcut shortcut = (object, method, arguments) -> Optional.empty();
 
-    /** The invariant that is given for a loop; null if it is to be guessed. */
+    /** Looks up the plan's invariant for a loop. It returns null if the invariant is to be guessed. */
     Function<Loop, Loop.@Nullable Invariant> invariants = loop -> null;
 
     final Origins origins;
 
     /**
-     * The reasons for which statements were refused. The run goes on without such a statement, but only to find more
-     * reasons: its checks and facts mean nothing.
+     * The reasons why statements were rejected as unsupported. Execution skips such a statement and continues, but only
+     * to find more reasons: the resulting checks and facts are meaningless.
      */
     final Set<String> refusals = new LinkedHashSet<>();
 
-    /** The methods, constructors and lambdas that are running. */
+    /** The methods, constructors and lambdas on the call stack, for detecting recursion. */
     private final Set<Tree> running = new HashSet<>();
 
     Executor(Source source, SymbolicMachine machine) {
@@ -162,7 +165,7 @@ final class Executor {
         }
     }
 
-    /** However the outermost call ends, it is refused if any statement was. */
+    /** When the outermost call returns or throws, throws a {@link Refusal} if any statement was rejected. */
     private void refuseAtEnd() {
         if (running.size() == 1) {
             Refusal.throwFor(refusals);
@@ -195,7 +198,8 @@ final class Executor {
         frame.isConstructor = true;
         body.stream().skip(1).forEach(new Statements(frame)::run);
         if (isCompact) {
-            // The fields are what the parameters are now. Until here, any use of "this" was refused.
+            // A compact constructor ends by assigning its parameters to the fields. Any earlier use of "this" was
+            // rejected.
             for (VariableTree one : constructor.getParameters()) {
                 fields.put(
                         one.getName().toString(), machine.read(Source.present(frame.locals.get(source.element(one)))));

@@ -48,7 +48,7 @@ import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Evaluates expressions, from left to right as Java does. Any that is not listed here is refused. */
+/** Symbolically evaluates Java expressions, from left to right as Java does. Unsupported expressions are rejected. */
 final class Expressions {
     private final Frame frame;
     private final Executor executor;
@@ -73,7 +73,7 @@ final class Expressions {
         executor.subset.checkType(type);
         Value value = evaluate(tree);
         if (value.equals(NEVER) && type.getKind() != TypeKind.VOID && !executor.refusals.isEmpty()) {
-            // A refused statement has left it without a value, which is no further reason.
+            // The value is missing because a rejected statement was skipped. Report that rejection, not a new one.
             Refusal.throwFor(executor.refusals);
         }
         machine.check(Term.bool(type.getKind() == TypeKind.VOID || !value.equals(NEVER)), "not reached");
@@ -170,7 +170,7 @@ final class Expressions {
     }
 
     private Value lambda(LambdaExpressionTree tree) {
-        // A lambda can use only variables that no longer change.
+        // A lambda captures only effectively final variables, so copying their current values is exact.
         Map<Element, Value> captured = new LinkedHashMap<>();
         frame.locals.forEach((variable, cell) -> captured.put(variable, machine.read(cell)));
         Value self = frame.self;
@@ -185,7 +185,10 @@ final class Expressions {
 
     // ---------------------------------------------------------------------------------------------------- variables
 
-    /** A local variable, a field or an element of an array, once the object and the index have been evaluated. */
+    /**
+     * An assignable location: a local variable, a field or an array element. The owning object and the index have
+     * already been evaluated.
+     */
     private record Variable(Supplier<Value> read, Consumer<Value> write) {
         Value assign(Value value) {
             write.accept(value);
@@ -216,7 +219,7 @@ final class Expressions {
         return new Variable(() -> field(owner, variable), value -> executor.setField(owner, variable, value));
     }
 
-    /** The object whose member an identifier or a selection names. */
+    /** Evaluates the object that owns a member: {@code x} in {@code x.member}, or {@code this} for a bare name. */
     private Value owner(ExpressionTree tree, Element member) {
         if (!(tree instanceof MemberSelectTree select)) {
             return frame.self;
@@ -230,7 +233,7 @@ final class Expressions {
 
     private Value field(Value owner, VariableElement field) {
         if (!Source.isStatic(field) && field.getConstantValue() != null) {
-            // javac puts the constant in place of the field, also where it is read before it is initialized.
+            // javac inlines a constant field, even where the field is read before its initialization.
             return machine.each(owner, object -> constant(field.getConstantValue()));
         } else if (!Source.isStatic(field)) {
             return machine.opened(
@@ -328,15 +331,16 @@ final class Expressions {
     }
 
     /**
-     * Evaluates an operand of a concatenation. Its {@code toString} is not executed: those of the core have checksums,
-     * and those of the JDK change nothing, and throw only for a subList.
+     * Evaluates a string concatenation's operand or an exception's argument for its side effects, and returns an
+     * unknown value. The operand's {@code toString} is not executed. The core's implementations are checksummed, and
+     * the JDK's change nothing and throw only for a stale {@code subList}; list views are rejected here.
      */
     Value text(ExpressionTree tree) {
         if (tree instanceof ParenthesizedTree inner) {
             return text(inner.getExpression());
         } else if (tree instanceof ConditionalExpressionTree choice
                 && (isString(choice.getTrueExpression()) || isString(choice.getFalseExpression()))) {
-            // Its type may be outside of the subset, but nothing is unboxed.
+            // The conditional's own type may be outside the subset, but with a String branch nothing is unboxed.
             return machine.choose(
                     condition(choice.getCondition()),
                     () -> text(choice.getTrueExpression()),

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import javax.lang.model.element.Element;
 
-/** One call of a method, constructor or lambda: its variables, and the targets of its jumps. */
+/** The stack frame of one method, constructor or lambda call: its local variables and its jump targets. */
 final class Frame {
     final Executor executor;
     final Map<Element, Cell> locals = new LinkedHashMap<>();
@@ -25,7 +25,7 @@ final class Frame {
     Value self;
     boolean isConstructor;
 
-    /** Receives the cells of all variables, which can be forgotten after the call. */
+    /** Collects the cell of every declared variable, so that the cells can be removed from the store after the call. */
     private final List<Cell> cells;
 
     Frame(Executor executor, Value self, Exit returns, List<Cell> cells) {
@@ -42,7 +42,10 @@ final class Frame {
         locals.put(variable, cell);
     }
 
-    /** Runs code whose end is the innermost of these targets, and returns the value with which it jumps there. */
+    /**
+     * Runs code with a new innermost jump target on {@code targets}, located at the end of the code. Returns the value
+     * that the jumps to that target carry.
+     */
     Value within(Deque<Exit> targets, Consumer<Exit> code) {
         return executor.machine.scope(exit -> {
             targets.push(exit);

@@ -26,14 +26,21 @@ import java.util.regex.Pattern;
 import javax.lang.model.element.Element;
 
 /**
- * The invariant that the plan gives for a loop: a formula of TLA+ about {@code done}, the number of rounds so far, and
- * the variables before the loop and now, {@code old} and {@code new}.
+ * A loop invariant that the plan supplies as a TLA+ formula. The formula may use {@code done}, the number of completed
+ * iterations; {@code old}, the variables before the loop; and {@code new}, the variables at the start of the current
+ * iteration.
  *
- * <p>Whatever the loop changes keeps its shape, such as "a list of AppendEntries", and may hold any numbers and strings
- * that the formula allows. {@link Loop} proves both, so neither the formula nor the shapes are trusted.
+ * <p>A formula constrains numbers and strings, but the symbolic executor also needs the <em>shape</em> of each value
+ * that the loop changes, such as "a list of AppendEntries". Trial runs of the loop body find the shapes. The invariant
+ * then says that each changed cell has its shape, filled with values that satisfy the formula. {@link Loop} proves all
+ * of this, so neither the formula nor the shapes are trusted.
  */
 final class GivenInvariant implements Loop.Invariant {
-    /** Each trial can show changes that depend on those which the last has found. */
+    /**
+     * The number of trial runs that look for changed cells. One is not enough for a body such as
+     * {@code if (seen) count++; seen = true;}. The first trial starts with {@code seen} false, and finds only that
+     * {@code seen} changes. The second treats {@code seen} as arbitrary, and finds that {@code count} changes.
+     */
     private static final int TRIALS = 3;
 
     private final Loop loop;
@@ -41,12 +48,16 @@ final class GivenInvariant implements Loop.Invariant {
     private final Bridge bridge;
     private final String operator;
     private final String formula;
+    /** The store on entry to the loop. */
     private final Map<Cell, Value> entry;
 
-    /** For each cell that the loop changes, a value that has all shapes of its content. */
+    /** For each cell that the loop changes, a value that covers the cell's shapes before and after an iteration. */
     private final Map<Cell, Value> shapes = new LinkedHashMap<>();
 
-    /** Where a part of a value is: the name of its function, and its arguments, which are rounds and indexes. */
+    /**
+     * Identifies one part of a changed value, such as the term of a list's k-th entry, by the uninterpreted function
+     * that stands for it. The function's arguments are iteration numbers, followed by list indexes and map keys.
+     */
     private record Part(String name, List<Term> arguments) {
         Part field(String field) {
             return new Part(name + "." + field, arguments);
@@ -66,7 +77,11 @@ final class GivenInvariant implements Loop.Invariant {
         this.entry = new LinkedHashMap<>(machine.store);
     }
 
-    /** The invariant of a loop that begins now, for a formula and the operator that it is the body of. */
+    /**
+     * Creates the invariant for a loop that is about to start.
+     *
+     * @param operator the generated TLA+ operator whose body is {@code formula}
+     */
     static GivenInvariant of(Loop loop, Bridge bridge, String operator, String formula) {
         GivenInvariant invariant = new GivenInvariant(loop, bridge, operator, formula);
         for (int trial = 0; trial < TRIALS; trial++) {
@@ -75,6 +90,7 @@ final class GivenInvariant implements Loop.Invariant {
         return invariant;
     }
 
+    /** Runs the loop body once as a trial, and records the shape of each cell that the body changes. */
     @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
     private void findShapes() {
         Term round = machine.values.symbols.variable("round", Kinds.INT);
@@ -103,7 +119,10 @@ final class GivenInvariant implements Loop.Invariant {
         return List.of("the invariant comes from \"" + loop.site.loopName() + "\" in the plan: " + formula);
     }
 
-    /** The variables that the formula names, as they are in a store. */
+    /**
+     * The value of {@code old} or {@code new}: a TLA+ record of the Java variables that the formula mentions, read from
+     * this store.
+     */
     private Translation variables(Map<Cell, Value> store) {
         Frame frame = loop.site.frame();
         Map<String, Translation> all = new LinkedHashMap<>();
@@ -127,6 +146,7 @@ final class GivenInvariant implements Loop.Invariant {
         }
     }
 
+    /** The contents of the changed cells at the start of an iteration; see {@link #shaped}. */
     private Map<Cell, Value> cells(Term round, Function<Cell, Value> found) {
         List<Term> rounds = Lists.join(loop.outer.numbers, List.of(round));
         Map<Cell, Value> cells = new LinkedHashMap<>();
@@ -138,10 +158,13 @@ final class GivenInvariant implements Loop.Invariant {
     }
 
     /**
-     * A value of a shape, with the terms that {@code found} has at the same places. Where it has none, there is a symbol
-     * of which nothing is known. So the result for {@link Value#NEVER} can be that for any other value.
+     * Builds a value that has the given shape, and takes its numbers, booleans and strings from {@code found}. Where
+     * {@code found} has no matching part, the result has an unconstrained symbol.
      *
-     * @param old the content before the loop; fields that the loop does not write keep it
+     * <p>To prove the invariant, {@link Loop} passes the cell's actual content. To assume the invariant, it passes
+     * {@link Value#NEVER}, so that every part is unconstrained and the result covers any content of this shape.
+     *
+     * @param old the content before the loop, which is kept for fields that the loop does not write
      */
     @SuppressWarnings("ReferenceEquality") // a field that was not written has the same content
     private Value shaped(Value shape, Value old, Value found, Part part) {
@@ -198,6 +221,7 @@ final class GivenInvariant implements Loop.Invariant {
         return shape;
     }
 
+    /** Whether two values have the same outermost shape, such as the same record type. */
     private static boolean areAlike(Value a, Value b) {
         if (a instanceof Rec x && b instanceof Rec y) {
             return x.type().equals(y.type());
@@ -212,7 +236,7 @@ final class GivenInvariant implements Loop.Invariant {
         return object instanceof Rec rec ? rec.fields().getOrDefault(name, NEVER) : NEVER;
     }
 
-    /** The same part of each value that a value may be. */
+    /** Applies a projection to each alternative of a value, and keeps the conditions that choose between them. */
     private static Value each(Value value, Function<Value, Value> part) {
         if (value instanceof Either either) {
             return new Either(either.condition(), each(either.yes(), part), each(either.no(), part));
@@ -220,6 +244,7 @@ final class GivenInvariant implements Loop.Invariant {
         return value.equals(NEVER) ? NEVER : part.apply(value);
     }
 
+    /** The term in {@code found} if it has this sort; otherwise the unconstrained symbol for {@code part}. */
     private Term term(Value found, String sort, Part part) {
         if (found instanceof Either either) {
             return Term.ite(either.condition(), term(either.yes(), sort, part), term(either.no(), sort, part));

@@ -34,33 +34,42 @@ import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Guesses a loop's invariant from what one round does: it counts, appends, fills an array, puts into a map, remembers
- * the last element, or searches. It is not trusted, since {@link Loop} proves each guess.
+ * Guesses a loop invariant from trial runs of one iteration. It recognizes loops that count, append, fill an array, put
+ * into a map, keep the last value, or search. A guess is not trusted: {@link Loop} proves it.
+ *
+ * <p>The guess gives the content of each changed cell in closed form, as a function of the iteration number, which is
+ * called {@code j} throughout. For example, after {@code n++} in a loop that starts with iteration 1, {@code n} is its
+ * entry value plus {@code j - 1}.
  */
 final class Guess implements Loop.Invariant {
     private final Loop loop;
     private final SymbolicMachine machine;
     private final Values values;
     private final Sequences sequences;
+    /** The number of the first iteration that was not unrolled. */
     private final Term first;
+    /** The variable that stands for the iteration number in trial runs. */
     private final Term.Variable round;
     private final Term.Variable anyServer;
+    /** The store at the start of iteration {@link #first}. */
     private final Map<Cell, Value> entry;
     private final Map<Cell, String> names;
 
-    /** For each cell that the loop changes, its content at the start of a round. */
+    /**
+     * For each cell that the loop changes, a function from an iteration's number to the cell's content at its start.
+     */
     private final Map<Cell, Function<Term, Value>> changed = new LinkedHashMap<>();
 
-    /** For the report, what is guessed of each variable. */
+    /** The guess for each variable in words, by variable name, for the report. */
     private final Map<String, String> words = new LinkedHashMap<>();
 
-    /** The test of the last round that was tried. */
+    /** The loop condition, as evaluated in the latest trial run. */
     private Term test = Term.TRUE;
 
-    /** What is known of a round after which the loop goes on. */
+    /** A formula that holds for every iteration after which the loop continues. */
     private Term goesOn = Term.TRUE;
 
-    /** What is known of the values that inner loops have found in a round. */
+    /** Facts about the symbols that one iteration introduces and stores, such as the result of an inner loop. */
     private Term found = Term.TRUE;
 
     private Guess(Loop loop, Term first) {
@@ -75,7 +84,7 @@ final class Guess implements Loop.Invariant {
         this.names = loop.site.names(entry);
     }
 
-    /** The invariant of a loop, from the round that begins now. */
+    /** Guesses the invariant of a loop whose iteration number {@code first} is about to start. */
     static Guess of(Loop loop, Term first) {
         Guess guess = new Guess(loop, first);
         guess.findNumbers();
@@ -109,7 +118,10 @@ final class Guess implements Loop.Invariant {
                         + CodeProof.PLAN_ADVICE;
     }
 
-    /** Counters and sums come first, since they are needed to see what a round does with the rest. */
+    /**
+     * Finds the integer variables that are counters or running sums. They are guessed first, because the guesses for
+     * the other cells depend on them.
+     */
     @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
     private void findNumbers() {
         Trial blind = tried(Map.of());
@@ -149,7 +161,9 @@ final class Guess implements Loop.Invariant {
         }
     }
 
-    /** Whether a round computes a number from its old value, in a way for which there is no guess. */
+    /**
+     * Whether an iteration computes {@code next} from {@code old} in a way that no pattern covers, as in a running sum.
+     */
     private boolean isSum(Term old, Term next) {
         boolean isKept = next instanceof Term.Apply ite
                 && ite.is("ite")
@@ -158,9 +172,10 @@ final class Guess implements Loop.Invariant {
         return counts(old, next) == null && parts.stream().anyMatch(part -> Term.contains(part, old::equals));
     }
 
+    /** Guesses the contents of the changed cells that {@link #findNumbers} has left, and the invariant's formulas. */
     @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
     private void findRest() {
-        // First the lists that grow, since a round may use their sizes.
+        // Guess the growing lists first, since an iteration may use their sizes.
         Trial counted = tried(at(changed, round));
         entry.forEach((cell, old) -> {
             if (old instanceof Seq x
@@ -182,7 +197,8 @@ final class Guess implements Loop.Invariant {
                 .filter(fact -> Term.contains(fact, inner::contains))
                 .filter(fact -> !Term.hasQuantifier(fact) && !Premises.hasLargeNumber(fact))
                 .toList());
-        // Why a round did not stop matters in a search, and only burdens the solver in a loop that builds something.
+        // A search needs to know why earlier iterations did not exit. In a loop that builds a collection, that only
+        // burdens the solver.
         boolean builds =
                 changed.keySet().stream().map(entry::get).anyMatch(old -> old instanceof Seq || old instanceof Table);
         goesOn = builds ? test : Term.and(test, Term.not(one.stops()));
@@ -196,7 +212,7 @@ final class Guess implements Loop.Invariant {
         return loop.tried(round, contents, condition -> test = condition);
     }
 
-    /** The terms in a value, with those of any one element. */
+    /** The SMT terms in a value. For a list or map, this includes the terms of one representative element. */
     private List<Term> terms(Value value) {
         if (value instanceof Prim prim) {
             return List.of(prim.term());
@@ -227,8 +243,9 @@ final class Guess implements Loop.Invariant {
     }
 
     /**
-     * What the rounds before j have found out about elements, as a search does. It is said once for each way in which a
-     * round computes a position, with that position as the bound variable, so that triggers can match it.
+     * The formula that all iterations before {@code j} satisfied the conjuncts of {@code goesOn} that read list
+     * elements; in a search, that no earlier element matched. Each conjunct is quantified over the list position that
+     * it reads, not over the iteration number, so that triggers can match the element.
      */
     private Term passed(Term goesOn, Term j) {
         List<Term> all = new ArrayList<>();
@@ -248,7 +265,7 @@ final class Guess implements Loop.Invariant {
         return Term.and(all);
     }
 
-    /** The elements of sequences in a term that depend on the round. */
+    /** The subterms that read a sequence element and depend on the iteration number. */
     private List<Term.Apply> elements(Term term) {
         List<Term.Apply> found = new ArrayList<>();
         if (term instanceof Term.Apply apply && term.free().contains(round)) {
@@ -260,7 +277,10 @@ final class Guess implements Loop.Invariant {
         return found;
     }
 
-    /** The content of a cell at the start of each round, if a round changes it from {@code old} to {@code next}. */
+    /**
+     * Guesses a value as a function of the iteration number, given that one iteration changes it from {@code old} to
+     * {@code next}.
+     */
     @SuppressWarnings("ReferenceEquality") // a field that was not written has the same content
     private Function<Term, Value> guess(Value old, Value next, String name) {
         if (old == next) {
@@ -293,7 +313,10 @@ final class Guess implements Loop.Invariant {
         return j -> isPrimitive ? Value.UNKNOWN : old;
     }
 
-    /** A number counts the elements of a list of servers that have a property, or it is computed anew in each round. */
+    /**
+     * Guesses an integer that either counts the servers in a list that satisfy a condition, or is overwritten in each
+     * iteration.
+     */
     private Function<Term, Value> number(Prim old, Prim next, String name) {
         Function<Term, Term> count = counts(old.term(), next.term());
         words.put(
@@ -304,7 +327,10 @@ final class Guess implements Loop.Invariant {
         return j -> new Prim(count == null ? remembered(old.term(), next.term(), j) : plus(old.term(), count.apply(j)));
     }
 
-    /** How many servers the rounds before each have counted; null if a round does something else with the number. */
+    /**
+     * Recognizes an update that adds 1 if the next server in a list satisfies a condition. Returns the count so far as
+     * a function of the iteration number, or null for any other update.
+     */
     private @Nullable Function<Term, Term> counts(Term old, Term next) {
         Term step = difference(next, old);
         if (step instanceof Term.Apply ite
@@ -320,10 +346,13 @@ final class Guess implements Loop.Invariant {
         return null;
     }
 
-    /** What the last round before j has assigned; or the last that has assigned anything, if a condition decides. */
+    /**
+     * The value of an overwritten variable at the start of iteration {@code j}: the value from the latest earlier
+     * iteration that assigned it, or {@code old} if none did.
+     */
     private Term remembered(Term old, Term next, Term j) {
         if (next instanceof Term.Apply ite && ite.is("ite") && ite.argument(2).equals(old)) {
-            // Rounds are counted by the position of their element, so that triggers can match it.
+            // Quantify over list positions instead of iteration numbers, so that triggers can match the elements.
             Term shift = elements(ite.argument(0)).stream()
                     .map(element -> in(element.argument(1), ZERO))
                     .findFirst()
@@ -336,7 +365,10 @@ final class Guess implements Loop.Invariant {
         return Term.ite(equal(j, first), old, in(next, minus(j, ONE)));
     }
 
-    /** Each round puts a value for the next server of a list into a map. */
+    /**
+     * Guesses a map into which each iteration puts a value for the next server in a list. Any other map is guessed to
+     * be unchanged.
+     */
     private Function<Term, Value> table(Table old, Table next, String name) {
         Set<Term> equations = new LinkedHashSet<>();
         terms(next).forEach(term -> collect(term, part -> key(part) != null, equations));
@@ -355,7 +387,10 @@ final class Guess implements Loop.Invariant {
         return j -> old;
     }
 
-    /** The round's element of a list of servers, if a formula compares {@link #anyServer} with that; otherwise null. */
+    /**
+     * If a formula equates {@link #anyServer} with this iteration's element of a server list, returns that element;
+     * otherwise null.
+     */
     private Term.@Nullable Apply key(Term formula) {
         return Term.applies(formula, "=")
                         && Term.solved(formula, anyServer) instanceof Term.Apply element
@@ -364,7 +399,7 @@ final class Guess implements Loop.Invariant {
                 : null;
     }
 
-    /** Whether the round chooses this element, from a list of servers that is the same in all rounds. */
+    /** Whether a term reads a fixed list of servers at a position that depends on the iteration number. */
     private boolean isNextServer(Term.Apply element) {
         return element.is("at.Server")
                 && element.free().contains(round)
@@ -381,11 +416,12 @@ final class Guess implements Loop.Invariant {
                 : minus(next, old);
     }
 
+    /** Instantiates a term from a trial run for iteration {@code j}. */
     private Term in(Term term, Term j) {
         return normal(Term.substitute(term, Map.of(round, j)));
     }
 
-    /** What a value of the tried round is in round j. */
+    /** Instantiates a value from a trial run for iteration {@code j}. */
     private Value in(Value value, Term j) {
         if (value instanceof Prim prim) {
             return new Prim(in(prim.term(), j));

@@ -12,18 +12,21 @@ import java.util.HashMap;
 import java.util.Map;
 import javax.lang.model.type.TypeMirror;
 
-/** The objects that outlive a call. They must be trees: nothing that can change is shared among them. */
+/**
+ * Takes deep copies of the objects that outlive a call, and checks that they form trees. A mutable object that is
+ * reachable by two paths is rejected, since RaftCode.tla cannot describe aliasing.
+ */
 final class Heap {
     private final SymbolicMachine machine;
 
-    /** For each object so far, the fields that lead to it. */
+    /** The field path by which each mutable object was first reached. */
     private final Map<Cell, String> paths = new HashMap<>();
 
     Heap(SymbolicMachine machine) {
         this.machine = machine;
     }
 
-    /** A value as it is now, with the contents of cells in place of references. */
+    /** A deep copy of a value, in which each reference is replaced by its cell's current content. */
     Value copy(Value value, String path) {
         if (value instanceof Ref ref) {
             String first = paths.computeIfAbsent(ref.cell(), cell -> path);
@@ -41,7 +44,10 @@ final class Heap {
         return value;
     }
 
-    /** Whether nothing that can change is reachable from a value. This is demanded of all elements of collections. */
+    /**
+     * Whether no mutable object, list view or lambda is reachable from a value. Collection elements must pass this
+     * test.
+     */
     static boolean isImmutable(Value value) {
         return !value.mayBe(one -> one instanceof Rec rec
                 ? !Source.fields(rec.type()).stream()
@@ -49,7 +55,10 @@ final class Heap {
                 : one instanceof Ref || one instanceof SubList || one instanceof ReadOnly || one instanceof Lambda);
     }
 
-    /** The same for a value of this type. An unknown one may be any object. */
+    /**
+     * Like {@link #isImmutable(Value)}, but an unknown value counts as mutable unless its type is primitive or
+     * {@code String}.
+     */
     static boolean isImmutable(Value value, TypeMirror type) {
         boolean isPlain =
                 type.getKind().isPrimitive() || Source.simpleName(type).equals("String");

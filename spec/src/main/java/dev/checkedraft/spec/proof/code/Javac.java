@@ -15,7 +15,10 @@ import javax.tools.JavaFileObject;
 import javax.tools.ToolProvider;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The JDK's compiler, for the Java files of a folder. They may use the JDK and the Checker Framework's annotations. */
+/**
+ * Runs the JDK's compiler on the Java files in a folder. The files may use only the JDK and the Checker Framework's
+ * annotations.
+ */
 public final class Javac {
     final JavacTask task;
     private final DiagnosticCollector<JavaFileObject> errors = new DiagnosticCollector<>();
@@ -32,7 +35,7 @@ public final class Javac {
                 null, manager, errors, Lists.join(options, moreOptions), null, manager.getJavaFileObjects(files));
     }
 
-    /** Compiles the Java files of a folder into another. Throws a {@link Refusal} if that fails. */
+    /** Compiles the Java files in {@code folder} into {@code classes}. Throws a {@link Refusal} if that fails. */
     public static void compile(Path folder, Path classes) throws IOException {
         Javac javac = new Javac(folder, List.of("-d", classes.toString()));
         boolean isCompiled = javac.task.call();
@@ -43,7 +46,7 @@ public final class Javac {
         }
     }
 
-    /** Refuses the sources if they have errors, with one line for each. */
+    /** Throws a {@link Refusal} with one line per compiler error, if there are any. */
     void checkErrors() {
         Refusal.throwFor(errors.getDiagnostics().stream()
                 .filter(one -> one.getKind() == Diagnostic.Kind.ERROR)

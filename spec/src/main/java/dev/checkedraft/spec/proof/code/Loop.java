@@ -13,20 +13,26 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A loop. Rounds that are sure to happen are unrolled, and the others are proved by induction. */
+/**
+ * Symbolically executes a loop by induction over its iterations, with a loop invariant. Unless the plan gives the
+ * invariant, leading iterations whose condition simplifies to true are unrolled first.
+ */
 final class Loop {
     private static final int MOST_UNROLLED = 100;
 
-    /** No loop has more rounds; so each ends. */
+    /** Every loop is proved to stay within this number of iterations, which shows that it terminates. */
     private static final Term MOST_ROUNDS = Term.number(1L << 31);
 
-    /** A claim about the start of each round. It is guessed or given, and then proved. */
+    /**
+     * A loop invariant: a claim about the start of each iteration. It is guessed or given by the plan, and then proved.
+     */
     interface Invariant {
         /**
-         * The claim about one round.
+         * The claim about the start of the iteration with this number.
          *
-         * @param found where the invariant leaves a choice, the contents of the cells to choose; {@link Value#NEVER}
-         *     for any
+         * @param found supplies the parts of a cell's content that the invariant does not determine. It returns the
+         *     actual content when the claim is proved, and {@link Value#NEVER}, meaning arbitrary, when the claim is
+         *     assumed
          */
         Claim at(Term round, Function<Cell, Value> found);
 
@@ -35,20 +41,20 @@ final class Loop {
     }
 
     /**
-     * What holds at the start of a round.
+     * The state at the start of one iteration, according to the invariant.
      *
      * @param cells the contents of the cells that the loop changes
-     * @param holds any other formula
+     * @param holds a formula that also holds then
      */
     record Claim(Map<Cell, Value> cells, Term holds) {}
 
     final SymbolicMachine machine;
     final Site site;
 
-    /** The round of an outer loop in which this one runs. */
+    /** The iteration of the enclosing loop in which this loop runs, or the top level if there is no such loop. */
     final Round outer;
 
-    /** The name of this loop in that round. */
+    /** A name for this loop that is unique within {@link #outer}. */
     final String name;
 
     private final String place;
@@ -56,10 +62,10 @@ final class Loop {
     private final Consumer<Term> body;
 
     /**
-     * Creates the loop of the machine's current statement.
+     * Creates the loop for the machine's current statement.
      *
-     * @param condition for the number of a round, from 1, the formula that it happens
-     * @param body runs the round with this number
+     * @param condition evaluates the loop condition before the iteration with a given number, counted from 1
+     * @param body runs the iteration with a given number
      */
     Loop(SymbolicMachine machine, Function<Term, Term> condition, Consumer<Term> body) {
         this.machine = machine;
@@ -99,7 +105,10 @@ final class Loop {
         return machine.purely("a loop condition", () -> condition.apply(round));
     }
 
-    /** What a round would do with these contents of some cells. The consumer gets its test. */
+    /**
+     * Runs one iteration as a trial, with some cells set to {@code contents}. Passes the loop condition's formula to
+     * {@code test}.
+     */
     Trial tried(Term round, Map<Cell, Value> contents, Consumer<Term> test) {
         return machine.trial(
                 contents,
@@ -119,8 +128,9 @@ final class Loop {
     }
 
     /**
-     * The invariant holds at first, and any round that goes on keeps it. So it holds in the last round, which fails its
-     * test or jumps out, and the run continues from there.
+     * Executes the iterations from number {@code first} on, by induction. The invariant must hold on entry, and each
+     * iteration that completes must preserve it. It therefore holds at the start of the last iteration, which fails the
+     * loop condition or jumps out, and execution continues from there.
      */
     private void induction(Term first, Invariant invariant) {
         Map<Cell, Value> entry = new LinkedHashMap<>(machine.store);
@@ -139,7 +149,10 @@ final class Loop {
                 }));
     }
 
-    /** Demands that the run is as the invariant says of a round. The cells that it omits are as before the loop. */
+    /**
+     * Demands that the current state satisfies the invariant for this iteration. Cells that the invariant omits must be
+     * unchanged since {@code entry}.
+     */
     private void check(Term first, Term round, Map<Cell, Value> entry, Invariant invariant, String what) {
         if (machine.values.isTrial) {
             return;

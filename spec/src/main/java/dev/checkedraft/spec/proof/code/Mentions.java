@@ -18,15 +18,21 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
 import tla2sany.semantic.SubstInNode;
 
-/** Finds the fields of Java objects that a formula of RaftCode.tla speaks of. They only explain a failed proof. */
+/**
+ * Finds the Java fields that a formula in RaftCode.tla refers to. The result only explains a failed proof, and does not
+ * affect the verdict.
+ */
 final class Mentions {
-    /** An expression, and what its names mean. */
+    /** A TLA+ expression, with the environment that gives its names their meanings. */
     record Expression(SemanticNode node, Environment env) {}
 
-    /** The Java values that formulas get, and their names. */
+    /**
+     * The Java values that are passed to formulas, with their names in a report, such as {@code node} and
+     * {@code result}.
+     */
     private final IdentityHashMap<Translation, String> roots = new IdentityHashMap<>();
 
-    /** The expression by which each variable is read from the objects after a call. */
+    /** For each spec variable, the expression that reads its next value from the Java objects after a call. */
     private Map<String, SemanticNode> readings = Map.of();
 
     private Environment ofReadings = Environment.of(Moment.BEFORE);
@@ -35,7 +41,9 @@ final class Mentions {
         roots.put(value, name);
     }
 
-    /** Takes note of a record that has a field for each variable that is read from the objects. */
+    /**
+     * Sets {@link #readings} from the body of {@code After} in RaftCode.tla, a record with one field per spec variable.
+     */
     void readBy(Expression after) {
         Expression record = resolved(after);
         if (Nodes.operator(record.node).equals("$RcdConstructor")) {
@@ -44,7 +52,9 @@ final class Mentions {
         }
     }
 
-    /** The paths, such as {@code ready.log.from}, in the order in which the formula has them. */
+    /**
+     * The paths of the Java fields that a formula refers to, such as {@code result.log.from}, in order of occurrence.
+     */
     Set<String> in(SemanticNode formula, Environment env) {
         Set<String> paths = new LinkedHashSet<>();
         visit(new Expression(formula, env), env.moment() == Moment.AFTER, paths);
@@ -69,7 +79,7 @@ final class Mentions {
         }
     }
 
-    /** The path of an expression that selects a part of a Java value; null for any other. */
+    /** The field path of an expression that selects part of a Java value; null for any other expression. */
     private @Nullable String path(Expression expression) {
         if (!(expression.node instanceof OpApplNode application)) {
             return null;
@@ -86,7 +96,10 @@ final class Mentions {
         return ((StringNode) Nodes.arguments(selection)[1]).getRep().toString();
     }
 
-    /** An expression without definitions at its top. A field of a record that is written out is its value. */
+    /**
+     * Expands LETs, instances, parameters and definitions at the top of an expression. A selection from a record
+     * constructor is replaced by the selected field's expression.
+     */
     private static Expression resolved(Expression expression) {
         SemanticNode node = expression.node;
         Environment env = expression.env;

@@ -18,8 +18,9 @@ import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 
 /**
- * Java's operators on numbers and booleans, by the names of javac's tree. No result may overflow, so numbers behave as
- * those of the spec. Operations on bits, and on unknown numbers, have an unknown result, which may overflow.
+ * Models Java's operators on numbers and booleans, which are named as in javac's {@code Tree.Kind}. Arithmetic is
+ * proved not to overflow, so that it matches the spec's unbounded integers. Bitwise operations, and arithmetic on
+ * unknown numbers, give an unknown result and are not checked for overflow.
  */
 record Operators(SymbolicMachine machine) {
     Value unary(String operator, Value operand, TypeMirror type) {
@@ -32,7 +33,7 @@ record Operators(SymbolicMachine machine) {
         };
     }
 
-    /** Applies an operator. The type is that of the result; for a comparison, that of an operand. */
+    /** Applies a binary operator. {@code type} is the result's type or, for a comparison, an operand's type. */
     Value binary(String operator, Value left, Value right, TypeMirror type) {
         if (!type.getKind().isPrimitive()) {
             throw new Refusal("+= on a string", "write s = s + ...");
@@ -42,7 +43,7 @@ record Operators(SymbolicMachine machine) {
         if (operator.equals("DIVIDE") || operator.equals("REMAINDER")) {
             machine.check(Term.not(equal(machine.term(right, Term.INT), ZERO)), "no division by zero");
         }
-        // A number that is unknown only in some runs can be compared in the others.
+        // A number that is unknown on only some paths can still be compared exactly on the other paths.
         boolean isUnknown = operator.matches(".*(THAN|EQUAL).*")
                 ? left.equals(UNKNOWN) || right.equals(UNKNOWN)
                 : left.mayBeUnknown() || right.mayBeUnknown();
@@ -68,7 +69,10 @@ record Operators(SymbolicMachine machine) {
         };
     }
 
-    /** A shift by a small constant multiplies or divides by a power of two, if the number is not negative. */
+    /**
+     * Models a shift by a constant from 0 to 30 as a multiplication or division by a power of two, and checks that the
+     * number is not negative. Any other shift has an unknown result.
+     */
     private Value shift(String operator, Value number, Term distance, TypeMirror type) {
         BigInteger bits = Arithmetic.constant(distance);
         if (bits == null || bits.signum() < 0 || bits.compareTo(BigInteger.valueOf(30)) > 0) {
@@ -89,7 +93,10 @@ record Operators(SymbolicMachine machine) {
         };
     }
 
-    /** A number as a value of this type, into which it must fit. */
+    /**
+     * Checks that a number fits into {@code type}, which must be {@code int} or {@code long}, and returns the number.
+     * An unknown number is not checked.
+     */
     Value fitting(Value number, TypeMirror type) {
         if (type.getKind() != TypeKind.INT && type.getKind() != TypeKind.LONG) {
             throw unsupported("a conversion", type);
@@ -106,7 +113,7 @@ record Operators(SymbolicMachine machine) {
         return constant != null && constant.signum() > 0;
     }
 
-    /** Division by a positive constant, which rounds towards zero. */
+    /** Java's division of {@code a} by the positive constant {@code b}, which rounds towards zero. */
     private Term quotient(Term a, Term b) {
         return machine.values.defined("quotient", Term.INT, quotient -> {
             Term rest = minus(a, times(b, quotient));

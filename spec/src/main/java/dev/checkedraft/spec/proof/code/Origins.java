@@ -28,14 +28,17 @@ import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeMirror;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The lines at which one call reads and writes each field. They only explain a failed proof. */
+/**
+ * Records the source lines at which one call reads and writes each field. The result only explains a failed proof, and
+ * does not affect the verdict.
+ */
 final class Origins {
     private static final Set<String> MUTATORS = Set.of("add", "addAll", "clear", "put", "remove");
 
-    /** The fields that RaftCode.tla does not describe in the objects that the call gets. */
+    /** The fields of the call's input objects that RaftCode.tla does not describe. */
     final Set<Element> undescribed = new HashSet<>();
 
-    /** What else a report on the call says. */
+    /** Extra report lines about the call, such as a variable that a guessed loop invariant leaves unconstrained. */
     final Set<String> remarks = new LinkedHashSet<>();
 
     private final Source source;
@@ -46,14 +49,14 @@ final class Origins {
     private final Map<Element, Set<String>> reads = new LinkedHashMap<>();
     private final Map<Element, Set<String>> writes = new HashMap<>();
 
-    /** For a component of a record, the fields whose values it gets. */
+    /** For each record component, the fields that the call passes directly as its constructor argument. */
     private final Map<Element, Set<Element>> copies = new HashMap<>();
 
     Origins(Source source) {
         this.source = source;
     }
 
-    /** Notes what a statement reads and writes, without the statements inside of it. */
+    /** Records the fields that a statement reads and writes, excluding its nested statements. */
     void executed(StatementTree statement) {
         Set<Element> named = new LinkedHashSet<>();
         if (seen.putIfAbsent(statement, named) == null) {
@@ -116,7 +119,7 @@ final class Origins {
         }
     }
 
-    /** The field that an expression names, also by its accessor; null if it names none. */
+    /** The field that an expression names, directly or through a record accessor; null if there is none. */
     private @Nullable Element field(Tree tree) {
         Element named = source.named(tree);
         if (named instanceof ExecutableElement method && method.getEnclosingElement() instanceof TypeElement owner) {
@@ -127,7 +130,10 @@ final class Origins {
         return named != null && named.getKind() == ElementKind.FIELD ? named : null;
     }
 
-    /** The field that holds a collection, or the list of which it is a view. */
+    /**
+     * The field that holds a collection, looking through views: {@code entries} for {@code entries.subList(a, b)}. Null
+     * if there is none.
+     */
     private @Nullable Element collection(Tree tree) {
         Element field = field(tree);
         return field == null
@@ -137,7 +143,10 @@ final class Origins {
                 : field;
     }
 
-    /** The field with this name of a class, or of a kind of a sealed interface. */
+    /**
+     * The field with this name in a class, or in a subtype of a sealed interface; null if there is none. A field that
+     * the call writes is preferred.
+     */
     private @Nullable Element fieldOf(@Nullable TypeElement type, String name) {
         if (type == null) {
             return null;
@@ -150,9 +159,9 @@ final class Origins {
     }
 
     /**
-     * Says which lines write a field; "" if the path names none.
+     * A report line that says where the call writes a field; "" if the path names no field.
      *
-     * @param path a name for a value of this type, and the fields that lead from there, such as {@code ready.log.from}
+     * @param path a name for a value of this type, followed by field names, such as {@code result.log.from}
      */
     String writers(TypeMirror type, String path) {
         List<String> names = List.of(path.split("\\."));
@@ -183,14 +192,17 @@ final class Origins {
                 + (parts.isEmpty() ? ": this call never writes it" : ": written as " + String.join("; ", parts));
     }
 
-    /** The class of a value or, if it is a collection, of its elements. */
+    /** The core class that a type denotes or, for a collection, the class of its elements; null for any other type. */
     private @Nullable TypeElement elementClass(TypeMirror type) {
         List<? extends TypeMirror> arguments =
                 type instanceof DeclaredType declared ? declared.getTypeArguments() : List.of();
         return arguments.isEmpty() ? source.ownClass(type) : elementClass(arguments.get(arguments.size() - 1));
     }
 
-    /** A sentence for each field that the call uses, and that neither RaftCode.tla nor this list has. */
+    /**
+     * A report line for each field that the call uses but RaftCode.tla does not describe, except for the fields named
+     * in {@code open}.
+     */
     List<String> undescribed(List<String> open) {
         return reads.keySet().stream()
                 .filter(field -> undescribed.contains(field) && !open.contains(Source.name(field)))
@@ -199,7 +211,7 @@ final class Origins {
                 .toList();
     }
 
-    /** Says which fields of a statement are not described; "" if there are none. */
+    /** A remark that lists the fields in a statement that RaftCode.tla does not describe; "" if there are none. */
     String undescribedIn(Tree statement) {
         List<String> names = seen.getOrDefault(statement, Set.of()).stream()
                 .filter(undescribed::contains)

@@ -10,8 +10,8 @@ import java.util.List;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * The formulas that the plan brings to the statement: policies, and invariants of loops. The plan is not trusted, so it
- * must not be able to define or assume anything by them.
+ * Reads RaftCode.tla together with the plan's loop invariants, and validates the plan's policies. The plan is not
+ * trusted, so neither may add a definition or an assumption to the statement.
  */
 final class PlanFormulas {
     private static final String MODULE = "LoopsOfThePlan";
@@ -19,9 +19,9 @@ final class PlanFormulas {
     private PlanFormulas() {}
 
     /**
-     * Reads the statement, and each invariant of the plan as an operator of a module that extends it.
+     * Parses RaftCode.tla. The plan's loop invariants become operators in a generated module that extends it.
      *
-     * @throws Refusal if an invariant is more than a formula, or a policy is not one of the statement's
+     * @throws Refusal if an invariant contains more than one formula, or a policy is not in {@code Policies}
      */
     static SpecTree readWithStatement(Path folder, CodePlan plan) throws IOException {
         SpecTree tree = plan.loops().isEmpty() ? SpecTree.read(folder, CodeProof.MODULE) : withInvariants(folder, plan);

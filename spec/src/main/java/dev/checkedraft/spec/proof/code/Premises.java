@@ -6,12 +6,13 @@ import dev.checkedraft.spec.proof.smt.Term;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the checks of one call may assume. The solver gets only a part of it, which makes it faster. */
+/** The clauses that the checks of one call may assume. Each query gets only some of them, to keep the solver fast. */
 final class Premises {
     /**
-     * A clause.
+     * A clause that a check may assume.
      *
-     * @param fact the number of the fact of the run that it is part of; -1 if it holds before the call
+     * @param fact the index in {@link SymbolicMachine#facts} of the fact that contains the clause; -1 for a
+     *     precondition
      */
     private record Premise(int fact, Term clause, boolean hasLargeNumber, boolean hasQuantifier) {}
 
@@ -30,7 +31,10 @@ final class Premises {
         all.add(new Premise(fact, clause, hasLargeNumber(clause), Term.hasQuantifier(clause)));
     }
 
-    /** Adds the premises of a check. Bounds such as 2^31 slow the solver down, and matter only for overflow. */
+    /**
+     * Adds to a query the premises that precede a check. Clauses with large constants such as 2^31 are optional,
+     * because they slow the solver down and matter only for overflow.
+     */
     void addTo(Query query, Check check, boolean withLargeNumbers) {
         for (Premise premise : all) {
             boolean isForgotten = premise.hasQuantifier && 0 <= premise.fact && premise.fact < check.forgotten();

@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Thrown for Java that the executor does not understand exactly. Nothing is proved of such a program. The message has a
- * line for each reason.
+ * Thrown when the core's sources or plan are rejected, usually for Java that the symbolic executor cannot model
+ * exactly. Nothing is proved about such a program. The message has one line per reason.
  */
 public final class Refusal extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class Refusal extends IllegalArgumentException {
     private final boolean isLocated;
 
     /**
-     * Creates a refusal whose place is not known yet.
+     * Creates a refusal of an unsupported construct. {@link #at} adds the source position later.
      *
      * @param what the construct
      * @param instead what to write instead
@@ -39,7 +39,7 @@ public final class Refusal extends IllegalArgumentException {
         }
     }
 
-    /** Runs code, and collects its reasons if it is refused. */
+    /** Runs code and, if it throws a refusal, adds that refusal's reasons to {@code reasons}. */
     static void collect(Collection<String> reasons, Runnable code) {
         try {
             code.run();
@@ -53,14 +53,17 @@ public final class Refusal extends IllegalArgumentException {
         return String.valueOf(getMessage()).lines().toList();
     }
 
-    /** The same refusal, with a remark on the fields of its statement, if it is about what is not described. */
+    /**
+     * Appends a remark about undescribed fields, if this refusal complains of something that RaftCode.tla does not
+     * describe and has no source position yet. Otherwise returns this refusal.
+     */
     Refusal about(String remark) {
         String message = String.valueOf(getMessage());
         boolean applies = !isLocated && !remark.isEmpty() && message.contains("describe");
         return applies ? new Refusal(message + " (" + remark + ")", false) : this;
     }
 
-    /** The same refusal with its place, such as {@code Raft.java:120}; unchanged if it has one. */
+    /** Prefixes a source position, such as {@code Raft.java:120}, unless this refusal already has one. */
     Refusal at(String place) {
         return isLocated ? this : new Refusal(place + ": " + getMessage());
     }

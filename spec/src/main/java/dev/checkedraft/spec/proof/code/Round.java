@@ -9,23 +9,29 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * One execution of a loop's body for a round that is a symbol, or of the code outside of all loops. It names the values
- * of which nothing is known, such as the number of rounds of an inner loop.
+ * The context in which the symbolic executor creates unconstrained values: one loop iteration with a symbolic number,
+ * or the top level outside all loops.
  *
- * <p>Each is a function of the numbers of the rounds around it, so that an invariant can speak of its value in earlier
- * rounds. No function is used twice in one execution, so each can stand for the values that a run really has.
+ * <p>At the top level, an unconstrained value is a fresh SMT constant. In a loop, it can differ between iterations, so
+ * it is an uninterpreted function of the enclosing iteration numbers. For example, if an inner loop runs {@code n(j)}
+ * times in outer iteration {@code j}, the outer invariant can refer to the previous count as {@code n(j - 1)}.
+ *
+ * <p>Each such value within one iteration gets a different function, so the functions can represent any real execution.
  */
 final class Round {
     private static final String MARK = ".in";
     private static final Pattern NAME = Pattern.compile(Pattern.quote(MARK) + "\\d");
 
-    /** The numbers of this round and of those around it, the outermost first. */
+    /** The numbers of the enclosing iterations and of this one, outermost first. Empty at the top level. */
     final List<Term> numbers;
 
     private final Symbols symbols;
     private final String loop;
 
-    /** The names so far. All rounds share them, so each execution of a body gets the same. */
+    /**
+     * The function names chosen so far. All iterations share this map, so every execution of a loop body gets the same
+     * names.
+     */
     private final Map<List<Object>, String> names;
 
     private final Map<List<String>, Integer> uses = new HashMap<>();
@@ -41,12 +47,15 @@ final class Round {
         return new Round(symbols, "", List.of(), new HashMap<>());
     }
 
-    /** A round of a loop in this one, which {@link #newName} has named. */
+    /** Creates the context for one iteration of a nested loop, whose name {@code inner} comes from {@link #newName}. */
     Round of(String inner, Term number) {
         return new Round(symbols, inner, Lists.join(numbers, List.of(number)), names);
     }
 
-    /** A name that this execution has not used yet. */
+    /**
+     * A name that this iteration has not used yet. The n-th call with the same arguments gets the same name in every
+     * iteration of the loop.
+     */
     String newName(String base, String place, String sort) {
         List<String> use = List.of(base, place, sort);
         int count = uses.getOrDefault(use, 0) + 1;
@@ -54,13 +63,14 @@ final class Round {
         return names.computeIfAbsent(List.of(loop, base, place, sort, count), key -> base + MARK + names.size());
     }
 
+    /** Creates an unconstrained value, which in a loop is a function of the iteration numbers. */
     Term fresh(String base, String place, String sort) {
         return numbers.isEmpty()
                 ? symbols.constant(base, sort)
                 : symbols.declared(newName(base, place, sort), numbers, sort);
     }
 
-    /** Whether a term is a value that a round has named. */
+    /** Whether a term is an unconstrained value that {@link #fresh} created inside a loop. */
     static boolean isOfRound(Term term) {
         return term instanceof Term.Apply apply
                 && NAME.matcher(apply.function()).find();

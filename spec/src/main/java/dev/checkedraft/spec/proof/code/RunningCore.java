@@ -19,10 +19,10 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /**
- * Checks that the classes of the package {@code core} on a class path come from the proved sources.
+ * Checks that the {@code core} package's classes on a class path were compiled from the proved sources.
  *
- * <p>The build compiles that package anew whenever a source or a class has changed, and then lists the checksums of
- * both. Compiling again here would not do: each version of javac writes other bytes.
+ * <p>The build recompiles that package whenever a source or class file changes, and stores the checksums of both. This
+ * class compares those checksums. Recompiling here would not work, because javac versions generate different bytes.
  */
 final class RunningCore {
     private static final String PACKAGE = "dev/checkedraft/core/";
@@ -38,7 +38,7 @@ final class RunningCore {
     }
 
     /**
-     * A line for each difference; none if all classes come from these sources.
+     * One report line per difference; empty if all classes were compiled from these sources.
      *
      * @param declared the classes that the sources declare, such as {@code Role$Leader}
      */
@@ -70,10 +70,10 @@ final class RunningCore {
                         "the classes were compiled from a different " + name + " than the one being proved"));
     }
 
-    /** The folders of a class path that have the package, and all of its jars. */
+    /** The places to search for the core's classes: the package's directories on the class path, and all jars. */
     private static Set<Path> roots(ClassLoader loader) throws IOException {
         Set<Path> roots = new LinkedHashSet<>();
-        // A jar need not list its folders.
+        // A jar need not have directory entries, so also look for a known class and for the manifest.
         for (String name : List.of(PACKAGE, PACKAGE + "RaftNode.class", JarFile.MANIFEST_NAME)) {
             for (URL url : Collections.list(loader.getResources(name))) {
                 if (url.getProtocol().equals("jar")) {
@@ -99,7 +99,7 @@ final class RunningCore {
         }
         try (JarFile jar = new JarFile(root.toFile())) {
             for (JarEntry entry : Collections.list(jar.entries())) {
-                // A jar may have other classes for later versions of Java.
+                // A multi-release jar can hold other copies of a class for later Java versions.
                 String name = entry.getName().replaceFirst("^META-INF/versions/\\d+/", "");
                 if (name.matches(PACKAGE + "[^/]*\\.class")) {
                     byte[] content = Source.present(jar.getInputStream(entry)).readAllBytes();

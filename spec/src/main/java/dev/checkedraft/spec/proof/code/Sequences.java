@@ -20,11 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The mathematics of lists: joining, searching, counting and sorting. The last two are reduced to Cardinality. */
+/**
+ * Operations on symbolic lists: concatenation, slicing, searching, counting and sorting. Counting and sorting are
+ * expressed through the cardinality of sets of servers. Positions start at 1.
+ */
 record Sequences(Values values) {
     private static final Kind.Seq OF_SERVERS = new Kind.Seq(Kinds.SERVER);
 
-    /** The elements after the first {@code from}, up to position {@code to}. */
+    /** The slice at positions {@code from + 1} to {@code to}, like {@code List.subList(from, to)}. */
     static Seq part(Seq all, Term from, Term to) {
         return new Seq(minus(to, from), k -> all.at(plus(k, from)));
     }
@@ -41,7 +44,7 @@ record Sequences(Values values) {
                 plus(a.size(), b.size()), k -> values.ite(atMost(k, a.size()), a.at(k), b.at(minus(k, a.size()))));
     }
 
-    /** The term for a string that is the name of a server. */
+    /** The term for a server name. Rejects a value that is not known to be a server name. */
     static Term server(Value value) {
         if (value instanceof Prim prim && prim.term().sort().equals(Kinds.SERVER.sort())) {
             return prim.term();
@@ -49,7 +52,7 @@ record Sequences(Values values) {
         throw new Refusal("a lookup whose key may not be a server name", "use a loop");
     }
 
-    /** The first position of a server in a list; 0 if it has none. */
+    /** The first position of a server in a list; 0 if the list does not contain the server. */
     Term indexOf(Seq list, Term server) {
         Term.Variable any = values.symbols.variable("server", Kinds.SERVER);
         Function<Term, Term> has = k -> list.at(k).equals(Value.NEVER) ? Term.FALSE : equal(server(list.at(k)), any);
@@ -64,7 +67,10 @@ record Sequences(Values values) {
         return Term.substitute(position, Map.of(any, server));
     }
 
-    /** The last position from {@code first} to {@code end} that has a property; if there is none, the one before first. */
+    /**
+     * The last position from {@code first} to {@code end} that satisfies {@code property}; {@code first - 1} if there
+     * is none.
+     */
     Term last(Term first, Term end, Function<Term, Term> property) {
         return values.defined("last", Term.INT, at -> {
             Term.Variable k = values.symbols.variable("k", Kinds.INT);
@@ -83,7 +89,7 @@ record Sequences(Values values) {
         return Term.apply("card", Term.INT, values.tla.values.term(values.set(set.has()), Kinds.SERVERS));
     }
 
-    /** The formula that a sequence of servers has these members, each once. Its order is left open. */
+    /** The formula that a sequence contains exactly the servers in {@code set}, once each, in any order. */
     Term lists(Term sequence, Members set) {
         Seq list = list(sequence);
         return Term.and(
@@ -106,7 +112,7 @@ record Sequences(Values values) {
         return equal(indexOf(list(sequence), server(list(sequence).at(k))), k);
     }
 
-    /** How many servers of a sequence have their first position among the first n, and a property there. */
+    /** The number of servers whose first position in a sequence is at most {@code n} and satisfies {@code property}. */
     private Term positions(Term sequence, Term n, Function<Term, Term> property) {
         return size(new Members(server -> {
             Term k = indexOf(list(sequence), server);
@@ -114,7 +120,10 @@ record Sequences(Values values) {
         }));
     }
 
-    /** {@link #positions}, together with what the solver needs to know of it: each position adds one or none. */
+    /**
+     * A symbol for {@link #positions}, whose definition includes two lemmas for the solver: the count is from 0 to
+     * {@code n}, and a new server at position {@code n} adds 1 if it satisfies {@code property} and otherwise 0.
+     */
     Term count(Term sequence, Term n, Function<Term, Term> property) {
         if (n.equals(ZERO)) {
             return ZERO;
@@ -131,8 +140,11 @@ record Sequences(Values values) {
     }
 
     /**
-     * Numbers in ascending order: each is so large that just enough numbers are at least as large. They are counted as
-     * the servers at the same positions of a sequence, which must be as long and have no duplicates.
+     * The numbers in ascending order. The element at position p is the greatest x such that more than {@code size - p}
+     * of the numbers are at least x.
+     *
+     * <p>The solver can count only servers, so each number is counted as the server at the same position in
+     * {@code sequence}. That sequence must have the same length and no duplicates.
      */
     Seq sorted(Function<Term, Term> numbers, Term sequence) {
         Term size = list(sequence).size();

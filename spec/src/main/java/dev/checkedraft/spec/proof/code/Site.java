@@ -8,18 +8,18 @@ import dev.checkedraft.spec.proof.code.Value.Ref;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A statement that is running, and the call in which it runs. */
+/** A statement that is being executed, with its stack frame. */
 record Site(Frame frame, StatementTree statement) {
     String place() {
         return frame.executor.source.place(statement);
     }
 
-    /** The name of a loop in the plan. */
+    /** The key under which the plan can give an invariant for this statement; "" if the statement is not a loop. */
     String loopName() {
         return frame.executor.source.loopName(statement);
     }
 
-    /** How the statement can name the cells of a store, such as {@code count} or {@code this.outbox}. */
+    /** Report names for the cells that this statement can reach, such as {@code count} or {@code this.outbox}. */
     Map<Cell, String> names(Map<Cell, Value> store) {
         Map<Cell, String> names = new HashMap<>();
         frame.locals.forEach((variable, cell) -> name(new Ref(cell), variable.toString(), store, names));

@@ -37,12 +37,12 @@ import javax.lang.model.util.Types;
 import org.checkerframework.checker.nullness.qual.NonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The Java files of a folder, as javac has parsed and typed them. */
+/** The Java files in a folder, parsed and type-checked by javac, with lookups on their syntax trees. */
 final class Source {
     final Elements elements;
     final Types types;
 
-    /** All classes, interfaces, records and enums, also the nested and local ones. */
+    /** All classes, interfaces, records and enums, including nested and local ones. */
     final List<TypeElement> classes = new ArrayList<>();
 
     /** All loops, in the order of the source. */
@@ -97,7 +97,7 @@ final class Source {
         return present(paths.get(tree));
     }
 
-    /** What a tree declares or names; null if it does neither. */
+    /** The element that a syntax tree node declares or refers to; null if there is none. */
     @Nullable
     Element named(Tree tree) {
         return trees.getElement(path(tree));
@@ -111,19 +111,22 @@ final class Source {
         return trees.getTypeMirror(path(tree));
     }
 
-    /** The source of a class, method or variable; null if it is not in the folder, or is implicit. */
+    /** The syntax tree that declares a class, method or variable; null if these sources have none. */
     @Nullable
     Tree declaration(Element element) {
         return declarations.get(element);
     }
 
-    /** The class of the folder that a type is; null if it is none. */
+    /** The class that a type denotes, if these sources declare it; otherwise null. */
     @Nullable
     TypeElement ownClass(TypeMirror type) {
         return types.asElement(type) instanceof TypeElement own && classes.contains(own) ? own : null;
     }
 
-    /** The kinds of a sealed interface, by name: javac's order depends on its version, and the obligations must not. */
+    /**
+     * The permitted subtypes of a sealed interface, sorted by name. javac's own order varies between versions, and the
+     * obligations must not.
+     */
     List<TypeElement> kinds(TypeElement type) {
         return type.getPermittedSubclasses().stream()
                 .map(kind -> present(ownClass(kind)))
@@ -131,7 +134,7 @@ final class Source {
                 .toList();
     }
 
-    /** The classes, methods and variables of the folder that a tree names. */
+    /** The classes, methods and variables from these sources that a syntax tree declares or refers to. */
     List<Element> used(Tree root) {
         List<Element> used = new ArrayList<>();
         paths.forEach((tree, path) -> {
@@ -145,7 +148,7 @@ final class Source {
         return used;
     }
 
-    /** Something that javac provides wherever it is asked for here. */
+    /** Asserts that a value is not null, where javac's API allows null but a compiled program always has a value. */
     static <T> @NonNull T present(@Nullable T part) {
         if (part == null) {
             throw new IllegalStateException("javac's syntax tree is incomplete");
@@ -175,14 +178,17 @@ final class Source {
                 .toList();
     }
 
-    /** The fields that each object of a class has. */
+    /** The instance fields that a class declares. */
     static List<VariableElement> fields(TypeElement type) {
         return ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
                 .filter(field -> !isStatic(field))
                 .toList();
     }
 
-    /** Such as {@code List}. It is not cut from the type's text, into which an annotation can put anything. */
+    /**
+     * A type's unqualified name, such as {@code List}. It is not parsed from the type's text, because a type annotation
+     * can put arbitrary text there.
+     */
     static String simpleName(TypeMirror type) {
         if (type instanceof ArrayType array) {
             return simpleName(array.getComponentType()) + "[]";
@@ -194,17 +200,20 @@ final class Source {
                 : type.getKind().name().toLowerCase(Locale.ROOT);
     }
 
-    /** Such as {@code subList(int,int)}. */
+    /** A method's name and parameter types, such as {@code subList(int,int)}. */
     static String signature(ExecutableElement method) {
         return method.getSimpleName() + typeNames(method.getParameters());
     }
 
-    /** Such as {@code (int,int)}. */
+    /** The variables' simple type names, formatted as a parameter list such as {@code (int,int)}. */
     static String typeNames(List<? extends VariableElement> variables) {
         return variables.stream().map(one -> simpleName(one.asType())).collect(Collectors.joining(",", "(", ")"));
     }
 
-    /** Such as {@code Message.RequestVote.<init>(long,String,String,long,long)}: the name without its package. */
+    /**
+     * A class's or member's name without its package, such as {@code
+     * Message.RequestVote.<init>(long,String,String,long,long)}.
+     */
     static String name(Element member) {
         String own = member instanceof ExecutableElement method
                 ? signature(method)
@@ -212,7 +221,7 @@ final class Source {
         return member.getEnclosingElement() instanceof TypeElement owner ? name(owner) + "." + own : own;
     }
 
-    /** Such as {@code Raft.java:120}. */
+    /** A syntax tree's file and line, such as {@code Raft.java:120}. */
     String place(Tree tree) {
         CompilationUnitTree unit = path(tree).getCompilationUnit();
         long start = Math.max(0, trees.getSourcePositions().getStartPosition(unit, tree));
@@ -220,19 +229,22 @@ final class Source {
                 + unit.getLineMap().getLineNumber(start);
     }
 
-    /** The names of the files of all classes, without the extension, such as {@code Role$Leader}. */
+    /** The binary names of all classes, without the package, such as {@code Role$Leader}. */
     Set<String> binaryNames() {
         return classes.stream()
                 .map(type -> elements.getBinaryName(type).toString().replaceFirst(".*\\.", ""))
                 .collect(Collectors.toSet());
     }
 
-    /** The class in which a tree is. */
+    /** The innermost class that contains a syntax tree. */
     Element owner(Tree tree) {
         return element(around(tree, ClassTree.class));
     }
 
-    /** Such as {@code Log.append(Entry)} for the first loop of a method, and with {@code #2} for the second. */
+    /**
+     * A loop's key in the plan: the method's name, such as {@code Log.append(Entry)}, followed by {@code #2} for its
+     * second loop, and so on. Returns "" if the tree is not a loop.
+     */
     String loopName(Tree loop) {
         Tree method = around(loop, MethodTree.class);
         List<Tree> all = loops.stream()
@@ -242,7 +254,7 @@ final class Source {
         return number == 0 ? "" : name(element(method)) + (number == 1 ? "" : "#" + number);
     }
 
-    /** The innermost tree of this class that contains another; the outermost class if there is none. */
+    /** The innermost node of the given kind that contains {@code tree}; the outermost class if there is none. */
     private Tree around(Tree tree, Class<?> kind) {
         Tree outermost = tree;
         for (Tree one : path(tree)) {
@@ -254,7 +266,7 @@ final class Source {
         return outermost;
     }
 
-    /** The {@link Tokens} of a tree; "" if it is implicit. */
+    /** A syntax tree's source text, normalized by {@link Tokens}; "" if javac generated the tree. */
     String tokens(Tree tree) {
         CompilationUnitTree unit = path(tree).getCompilationUnit();
         int start = (int) trees.getSourcePositions().getStartPosition(unit, tree);

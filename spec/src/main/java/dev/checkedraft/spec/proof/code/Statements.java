@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Executes statements. Any that is not listed here is refused. */
+/** Symbolically executes Java statements. Unsupported statements are rejected. */
 final class Statements {
     private final Frame frame;
     private final Source source;
@@ -66,7 +66,7 @@ final class Statements {
         } else if (tree instanceof ExpressionStatementTree statement) {
             expressions.value(statement.getExpression());
         } else if (tree instanceof VariableTree local) {
-            // Declared first, since its initializer may assign to it.
+            // Declare the variable before evaluating its initializer, which may assign to it.
             frame.declare(source.element(local), NEVER);
             frame.declare(source.element(local), valueOr(NEVER, local.getInitializer()));
         } else if (tree instanceof IfTree choice) {
@@ -133,9 +133,10 @@ final class Statements {
     }
 
     /**
-     * Executes a switch.
+     * Executes a switch statement or expression.
      *
-     * @param targets the jumps that end it: {@code break} in a statement, and {@code yield} in an expression
+     * @param targets the frame's targets for the jump that ends the switch: {@code break} in a statement, and
+     *     {@code yield} in an expression
      */
     Value cases(ExpressionTree selector, List<? extends CaseTree> cases, Deque<Exit> targets) {
         Value selected = expressions.value(selector);

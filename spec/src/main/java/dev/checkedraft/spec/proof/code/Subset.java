@@ -21,7 +21,10 @@ import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 
-/** The types and declarations that the executor understands. Statements and expressions are refused when they run. */
+/**
+ * Checks that types and declarations are in the supported Java subset. Statements and expressions are checked later,
+ * when they are executed.
+ */
 final class Subset {
     private static final Set<TypeKind> PLAIN =
             Set.of(TypeKind.INT, TypeKind.LONG, TypeKind.BOOLEAN, TypeKind.CHAR, TypeKind.VOID, TypeKind.NULL);
@@ -47,7 +50,9 @@ final class Subset {
         this.source = source;
     }
 
-    /** Refuses a type whose values the executor would not keep apart, such as a boxed number or an Object. */
+    /**
+     * Rejects a type whose values the symbolic executor cannot model exactly, such as a boxed number or {@code Object}.
+     */
     void checkType(TypeMirror type) {
         if (!isKnown(type)) {
             throw new Refusal(
@@ -68,7 +73,10 @@ final class Subset {
                 || (type instanceof ArrayType array && array.getComponentType().getKind() == TypeKind.LONG);
     }
 
-    /** Why declarations are refused, also those of code that no call runs: it must have no way to a node. */
+    /**
+     * The reasons why declarations are outside the subset. Code that no proved call executes is checked too, since it
+     * must have no way to reach a node.
+     */
     List<String> refusals() {
         List<String> reasons = new ArrayList<>();
         for (TypeElement type : source.classes) {
@@ -123,7 +131,7 @@ final class Subset {
         }
     }
 
-    /** Whether a field is {@code System.getLogger(name)}, for a literal name or that of a class. */
+    /** Whether a field is static and initialized by {@code System.getLogger}, with a string literal or a class name. */
     boolean isLogger(Element field) {
         return source.declaration(field) instanceof VariableTree tree
                 && Source.isStatic(field)

@@ -19,17 +19,20 @@ import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The state of a run on symbols. Both arms of each choice are executed, and their stores merged. A run yields {@link
- * #checks} to prove, and {@link #facts} that hold if the checks before them do and the call returns.
+ * The state of a symbolic execution: the store, the path condition and the pending jumps. Both branches of each
+ * conditional are executed, and their stores are merged.
+ *
+ * <p>An execution yields {@link #checks} to prove, and {@link #facts}. A fact holds provided that the checks before it
+ * hold and the call returns.
  */
 final class SymbolicMachine {
-    /** A variable or an object. */
+    /** A mutable location in the store: a local variable or an object. */
     static final class Cell {
-        /** How often it was written, in any arm of any choice. */
+        /** The number of writes to this cell so far, over all branches. It is used to detect side effects. */
         int writes;
     }
 
-    /** A place to which the run can jump: the end of a method, a loop, a round or a switch. */
+    /** A jump target: the end of a method, a loop, an iteration or a switch. */
     static final class Exit {
         private final Term entered;
         private final List<Arrival> jumps = new ArrayList<>();
@@ -39,22 +42,22 @@ final class SymbolicMachine {
         }
     }
 
-    /** One way to the point at which ways meet: its condition, and the value and the store that it brings. */
+    /** One path into a merge point, with its condition, its result value and its store. */
     record Arrival(Term condition, Value value, Map<Cell, Value> store) {}
 
     /**
-     * Something to prove.
+     * A goal to prove at one point of the execution.
      *
-     * @param place the line of the source
-     * @param facts how many of the facts the proof may use
-     * @param forgotten how many of these it uses only if they have no quantifier
-     * @param details what else a report says if it is not proved
-     * @param isWhole whether its clauses are one obligation
+     * @param place the source position, such as {@code Raft.java:120}
+     * @param facts the proof may assume this many of the machine's facts, counted from the first
+     * @param forgotten the quantified clauses in this many of the first facts are withheld from the solver
+     * @param details extra report lines, in case the goal is not proved
+     * @param isWhole whether the goal is one obligation, rather than one per clause
      */
     record Check(
             String place, String what, Term goal, int facts, int forgotten, List<String> details, boolean isWhole) {}
 
-    /** Leaves code at a point that no run passes: it has jumped, or the facts exclude it. */
+    /** Abandons the current path, because it has jumped or the facts make it unreachable. */
     private static final class Dead extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -69,31 +72,35 @@ final class SymbolicMachine {
     Map<Cell, Value> store = new LinkedHashMap<>();
     String place = "";
 
-    /** The statement that is running; null before the first. */
+    /** The statement that is being executed; null before the first statement. */
     @Nullable
     Site site;
 
-    /** Demands what must hold where the code throws an exception of this class; null if it must not throw. */
+    /**
+     * Called with an exception's class name at each {@code throw}, to demand what must hold there. Null if the code
+     * must not throw.
+     */
     @Nullable
     Consumer<String> onThrow;
 
-    /** See {@link Check}. */
+    /** The number of facts whose quantified clauses later checks do not get. It is set when a lemma replaces them. */
     int forgotten;
 
-    /** The round of the innermost loop that is being proved by induction. */
+    /** The current iteration of the innermost loop that is being executed by induction or in a trial run. */
     Round round;
 
     private final List<Exit> exits = new ArrayList<>();
 
-    /** The conditions of the choices around this point. */
+    /** The conjunction of the conditions of the enclosing branches. */
     private Term path = Term.TRUE;
 
-    /** Whether the code is run for all values of a bound variable at once. */
+    /** Whether execution is inside {@link #forAll}. */
     private boolean isForAll;
 
-    /** In a {@link #trial}, the exits that began before it, and the conditions under which it jumps there or throws. */
+    /** In a {@link #trial}, the number of {@link #exits} that were open when the trial began; otherwise 0. */
     private int outerExits;
 
+    /** In a {@link #trial}, the conditions under which the code throws, or jumps out of the trial. */
     private List<Term> stops = new ArrayList<>();
 
     SymbolicMachine(Values values) {
@@ -101,7 +108,7 @@ final class SymbolicMachine {
         this.round = Round.outsideOfLoops(values.symbols);
     }
 
-    /** The condition that the run gets here. */
+    /** The path condition: the enclosing branches were taken, and no earlier jump skips this point. */
     Term live() {
         List<Term> all = new ArrayList<>(List.of(path));
         for (Exit exit : exits.subList(outerExits, exits.size())) {
@@ -127,12 +134,12 @@ final class SymbolicMachine {
         store.put(cell, value);
     }
 
-    /** What a reference refers to; any other value is its own content. */
+    /** The content of a reference's cell. Any other value is returned unchanged. */
     Value content(Value value) {
         return value instanceof Ref ref ? read(ref.cell()) : value;
     }
 
-    /** Runs code, which is refused if it writes to a variable or object that exists already. */
+    /** Runs code that must have no side effects, and rejects it if it writes to an existing variable or object. */
     <T> T purely(String what, Supplier<T> code) {
         Map<Cell, Integer> writes = new LinkedHashMap<>();
         store.keySet().forEach(cell -> writes.put(cell, cell.writes));
@@ -145,7 +152,7 @@ final class SymbolicMachine {
 
     // ----------------------------------------------------------------------------------------------- checks and facts
 
-    /** Adds something to prove here. */
+    /** Adds a check that {@code goal} holds whenever execution reaches this point. */
     void demand(Term goal, String what) {
         demand(goal, what, List.of());
     }
@@ -161,7 +168,7 @@ final class SymbolicMachine {
         }
     }
 
-    /** As {@link #demand}; and if the goal is plainly false, the code that follows is not executed. */
+    /** Like {@link #demand}, but also abandons the current path if the goal is the constant FALSE. */
     void check(Term goal, String what) {
         demand(goal, what);
         if (goal.equals(Term.FALSE)) {
@@ -173,19 +180,22 @@ final class SymbolicMachine {
         Term.operands(fact, "and").forEach(part -> facts.add(closed(Term.implies(live(), part))));
     }
 
-    /** In a trial, the variable for the round stays free. */
+    /**
+     * Quantifies a formula universally over its free variables. A trial run skips this outside of {@link #forAll}, so
+     * that its iteration variable stays free.
+     */
     private Term closed(Term formula) {
         return values.isTrial && !isForAll ? formula : Term.forall(List.copyOf(formula.free()), formula);
     }
 
-    /** Assumes that no run gets here. */
+    /** Assumes that this point is unreachable, and returns the exception to throw to abandon the current path. */
     RuntimeException dead() {
         stops.add(live());
         assume(Term.FALSE);
         return new Dead();
     }
 
-    /** Throws an exception. Nothing catches it, so all that follows is about the runs that do not get here. */
+    /** Executes a {@code throw}. The core catches no exceptions, so execution continues only on the other paths. */
     void throwing(String exception) {
         Consumer<String> demands = onThrow;
         if (isForAll || demands == null) {
@@ -196,7 +206,7 @@ final class SymbolicMachine {
         throw dead();
     }
 
-    /** A new value, of which nothing is known. */
+    /** Creates an unconstrained value of this sort. */
     Term fresh(String name, String sort) {
         if (isForAll) {
             throw new Refusal("a loop or an unconstrained value in this lambda", "compute it outside the lambda");
@@ -204,7 +214,10 @@ final class SymbolicMachine {
         return round.fresh(name, place, sort);
     }
 
-    /** Runs code for all values of a bound variable that satisfy a condition. It must change nothing, and not throw. */
+    /**
+     * Runs code once for all values of a bound variable that satisfy {@code condition}. The code must not have side
+     * effects or throw.
+     */
     Value forAll(Term condition, Supplier<Value> code) {
         boolean before = isForAll;
         isForAll = true;
@@ -215,7 +228,7 @@ final class SymbolicMachine {
         }
     }
 
-    /** The term for a number or a boolean. */
+    /** Converts a number or boolean to a term of this sort. An unknown value becomes a fresh symbol. */
     Term term(Value value, String sort) {
         if (value instanceof Either either) {
             return Term.ite(either.condition(), term(either.yes(), sort), term(either.no(), sort));
@@ -237,12 +250,15 @@ final class SymbolicMachine {
         return merged(Lists.join(first, arm(Term.not(named), before, no)));
     }
 
-    /** Runs code if a condition holds. */
+    /** Runs code on the paths where {@code condition} holds, like an {@code if} without {@code else}. */
     Value under(Term condition, Supplier<Value> code) {
         return choose(condition, code, () -> NEVER);
     }
 
-    /** Runs code under a condition, and returns the way to its end, if there is one. */
+    /**
+     * Runs one branch from the store {@code start}. Returns the path that reaches the branch's end, or an empty list if
+     * there is none.
+     */
     private List<Arrival> arm(Term condition, Map<Cell, Value> start, Supplier<Value> code) {
         if (condition.equals(Term.FALSE) || Term.operands(live(), "and").contains(Term.not(condition))) {
             return List.of();
@@ -260,7 +276,10 @@ final class SymbolicMachine {
         }
     }
 
-    /** Continues after ways have met. A run that gets here has taken the first whose condition holds. */
+    /**
+     * Merges the paths that meet at one point into one store, and returns their merged value. The first path whose
+     * condition holds is the one taken.
+     */
     private Value merged(List<Arrival> arrivals) {
         if (arrivals.isEmpty()) {
             throw new Dead();
@@ -276,7 +295,7 @@ final class SymbolicMachine {
         return value;
     }
 
-    /** Does something with each object that a reference may refer to. It must not be null. */
+    /** Checks that a reference is not null, and runs code in a separate branch for each object that it may refer to. */
     Value each(Value reference, Function<Value, Value> code) {
         check(Term.not(reference.isNull()), "no NullPointerException");
         Value object = values.narrowed(reference, one -> !one.equals(Value.NULL));
@@ -287,14 +306,17 @@ final class SymbolicMachine {
         return code.apply(object);
     }
 
-    /** As {@link #each}, with the fields of a {@link Keyed} record. */
+    /** Like {@link #each}, but first expands a {@link Keyed} record into its fields. */
     Value opened(Value reference, Function<Value, Value> code) {
         return each(
                 reference,
                 one -> one instanceof Keyed keyed ? each(keyed.content().apply(keyed.key()), code) : code.apply(one));
     }
 
-    /** Runs code that may jump to its own end, and returns the value with which it does. */
+    /**
+     * Runs code that may jump to its own end, and merges the paths that arrive there. Returns the value that the jumps
+     * carry.
+     */
     Value scope(Consumer<Exit> code) {
         Exit exit = new Exit(live());
         exits.add(exit);
@@ -306,7 +328,7 @@ final class SymbolicMachine {
         }
     }
 
-    /** Jumps, with a value. */
+    /** Jumps to {@code exit} with a result value, and abandons the current path. */
     void leave(Exit exit, Value value) {
         if (exits.indexOf(exit) < outerExits) {
             throw dead();
@@ -317,7 +339,7 @@ final class SymbolicMachine {
         throw new Dead();
     }
 
-    /** Runs code as a whole, and returns the way to its end, if there is one. */
+    /** Runs code unconditionally. Returns the path that reaches its end, or an empty list if there is none. */
     List<Arrival> run(Runnable code) {
         return arm(Term.TRUE, store, () -> {
             code.run();
@@ -328,15 +350,18 @@ final class SymbolicMachine {
     // ------------------------------------------------------------------------------------------------------- trials
 
     /**
-     * What code would do.
+     * The outcome of a trial run.
      *
-     * @param stops the condition that it throws, or jumps out
-     * @param after the cells, if it does neither
-     * @param facts what is known afterwards
+     * @param stops the condition under which the code throws or jumps out
+     * @param after the store after the code, if it does neither
+     * @param facts the facts that the code added
      */
     record Trial(Term stops, Map<Cell, Value> after, List<Term> facts) {}
 
-    /** Runs code with other contents of some cells, and takes back all that it did. The result is not trusted. */
+    /**
+     * Runs code speculatively, with some cells set to {@code contents}, and then restores the machine's state. The
+     * result is not trusted: it is used only to find loop invariants.
+     */
     Trial trial(Map<Cell, Value> contents, Runnable code) {
         Map<Cell, Value> oldStore = store;
         Term oldPath = path;

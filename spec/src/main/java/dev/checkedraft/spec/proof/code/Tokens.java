@@ -4,16 +4,19 @@ import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Java without its comments and its layout. The text must compile. */
+/** Normalizes Java source by removing comments and layout, mainly for checksums. The source must compile. */
 final class Tokens {
-    /** An escape is replaced before anything else, so it may end a comment. It follows an even number of backslashes. */
+    /**
+     * Matches a Unicode escape, or a doubled backslash, whose second half cannot start an escape. Java replaces escapes
+     * before it tokenizes, so an escape can end a comment.
+     */
     private static final Pattern ESCAPE = Pattern.compile("\\\\\\\\|\\\\u+(\\p{XDigit}{4})");
 
     private static final String COMMENT = "//[^\\r\\n]*|/\\*.*?\\*/";
     private static final String LITERAL =
             "\"\"\"(?:[^\"\\\\]++|\\\\.|\"(?!\"\"))*+\"\"\"|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]++|\\\\.)*+'";
 
-    /** The operators whose parts could also stand beside each other. */
+    /** The operators that must stay single tokens, because {@code + +} and {@code - -} are also valid Java. */
     private static final String OPERATOR = "\\+\\+|--";
 
     private static final Pattern TOKEN = Pattern.compile(
@@ -21,7 +24,7 @@ final class Tokens {
 
     private Tokens() {}
 
-    /** The tokens, with one space between them. */
+    /** The tokens of this Java source, separated by single spaces. */
     static String of(String java) {
         String plain = ESCAPE.matcher(java).replaceAll(escape -> {
             String digits = escape.group(1);

@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.lang.model.element.TypeElement;
 
-/** What a Java variable holds, in terms of the symbols that stand for the input. */
+/** A symbolic Java value, built from SMT terms over the call's input. */
 @SuppressWarnings("ClassInitializationDeadlock") // only the thread that generates obligations uses values
 sealed interface Value {
     Value NULL = Special.NULL;
@@ -17,14 +17,14 @@ sealed interface Value {
     Value UNKNOWN = Special.UNKNOWN;
     Seq EMPTY = new Seq(Arithmetic.ZERO, k -> NEVER);
 
-    /** Values without parts. */
+    /** The symbolic values that contain no term. */
     enum Special implements Value {
         NULL,
-        /** No value, because no run gets here. */
+        /** The absence of a value, on a path that is never taken or in a variable that is not assigned yet. */
         NEVER,
         /**
-         * Any value of its type. As a number or a boolean, it may be another at each use. As a reference, it may be
-         * passed around, but not used.
+         * An arbitrary value of its type. An unknown number or boolean may differ at each use. An unknown reference may
+         * be passed around, but not dereferenced.
          */
         UNKNOWN,
         /** A {@link System.Logger}. */
@@ -32,8 +32,8 @@ sealed interface Value {
     }
 
     /**
-     * A number, a boolean, an enum constant or a string. A string is the name of a server, a client's value, or a word
-     * of the source; the term's sort says which.
+     * A number, boolean, enum constant or string. The term's sort tells whether a string is a server name, a client's
+     * value or a one-word literal.
      */
     record Prim(Term term) implements Value {}
 
@@ -54,36 +54,42 @@ sealed interface Value {
         }
     }
 
-    /** A record that stands for one value of the spec, its key. Its fields are looked at only when they are needed. */
+    /**
+     * A record that corresponds to a single spec value, its {@code key}, as a {@code Voters} does to a configuration.
+     * Its fields are computed from the key on demand.
+     */
     record Keyed(TypeElement type, Term key, Function<Term, Value> content) implements Value {}
 
-    /** A list that cannot be modified or, in a cell, the elements of an ArrayList or array. The first is at 1. */
+    /** An immutable list or, in a cell, the elements of an {@code ArrayList} or array. Positions start at 1. */
     record Seq(Term size, Function<Term, Value> element) implements Value {
         Value at(Term position) {
             return element.apply(position);
         }
     }
 
-    /** In a cell, a set of servers. */
+    /** The content of a set of servers, as a membership predicate. */
     record Members(Function<Term, Term> has) implements Value {
         Members with(Function<Term, Term> added) {
             return new Members(server -> Term.or(added.apply(server), has.apply(server)));
         }
     }
 
-    /** In a cell, a map from servers; {@link #NULL} where it has no key. */
+    /** The content of a map whose keys are servers. {@code get} returns {@link #NULL} for an absent key. */
     record Table(Function<Term, Value> get) implements Value {}
 
-    /** A reference to something that can change. Two references are aliases if they have the same cell. */
+    /** A reference to a mutable object. Two references are aliases if they have the same cell. */
     record Ref(SymbolicMachine.Cell cell) implements Value {}
 
-    /** A subList of an ArrayList, valid until the list is written again, and only in its own {@link SymbolicMachine#round}. */
+    /**
+     * A {@code subList} view of an {@code ArrayList}. It is valid until the list is next written, and only in the loop
+     * iteration that created it.
+     */
     record SubList(Ref list, Term from, Term to, int writes, Round round) implements Value {}
 
-    /** A view of a list, through which the list cannot be modified. */
+    /** An unmodifiable view of a list, from {@code Collections.unmodifiableList}. */
     record ReadOnly(Ref list) implements Value {}
 
-    /** In a {@link Heap#copy}, what a {@link Ref} referred to. */
+    /** The copied content of a mutable object, which replaces a {@link Ref} in a {@link Heap#copy}. */
     record Owned(Value content) implements Value {}
 
     /** The result of {@code getClass()}. */
@@ -91,17 +97,22 @@ sealed interface Value {
 
     record Lambda(Function<List<Value>, Value> body) implements Value {}
 
-    /** One of two values of different shapes. */
+    /**
+     * A choice between two values that cannot be merged, such as null and a record: {@code yes} if the condition holds,
+     * and otherwise {@code no}.
+     */
     record Either(Term condition, Value yes, Value no) implements Value {}
 
-    /** The formula that this value has such a shape. */
+    /**
+     * The formula that this value satisfies {@code shape}, which is tested on each alternative of an {@link Either}.
+     */
     default Term is(Predicate<Value> shape) {
         return this instanceof Either either
                 ? Term.ite(either.condition, either.yes.is(shape), either.no.is(shape))
                 : Term.bool(shape.test(this));
     }
 
-    /** Whether this value has such a shape for some input. */
+    /** Whether any alternative of this value satisfies {@code shape}. */
     default boolean mayBe(Predicate<Value> shape) {
         return this instanceof Either either ? either.yes.mayBe(shape) || either.no.mayBe(shape) : shape.test(this);
     }

@@ -29,12 +29,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Merges and compares values, and names terms. */
+/** Merges and compares symbolic values, and introduces SMT symbols for large terms. */
 final class Values {
     final Translator tla;
     final Symbols symbols;
 
-    /** Whether a {@link SymbolicMachine#trial} runs. Then terms get no names, so that {@link Guess} can see into them. */
+    /**
+     * Whether a {@link SymbolicMachine#trial} is running. Terms are then left unnamed, so that {@link Guess} can
+     * inspect their structure.
+     */
     boolean isTrial;
 
     Values(Translator tla) {
@@ -42,7 +45,10 @@ final class Values {
         this.symbols = tla.symbols;
     }
 
-    /** A constant that is defined to equal a term, which keeps formulas small. */
+    /**
+     * Replaces a large ground term by a constant that is defined to equal it, which keeps formulas small. Other terms
+     * are returned unchanged.
+     */
     Term named(Term term) {
         boolean isLarge = Term.applies(term, "ite")
                 || Term.applies(term, "and")
@@ -51,7 +57,10 @@ final class Values {
         return isLarge && !isTrial && term.free().isEmpty() ? tla.named("java", term) : term;
     }
 
-    /** A number that a size never exceeds: the greatest of the constants that it is a choice of, or else any int. */
+    /**
+     * An upper bound on a size that is a constant, or a choice between constants. Returns {@code Integer.MAX_VALUE} for
+     * any other size.
+     */
     int bound(Term size) {
         Symbols.Named name = size instanceof Term.Apply apply ? symbols.named(apply.function()) : null;
         if (name != null
@@ -64,18 +73,21 @@ final class Values {
         return constant == null || constant.bitLength() > 30 ? Integer.MAX_VALUE : constant.intValue();
     }
 
-    /** A value that has a property. There must be one, whatever the free variables of the property are. */
+    /**
+     * Introduces a symbol that is assumed to satisfy {@code property}. For soundness, such a value must exist for all
+     * values of the property's free variables.
+     */
     Term defined(String name, String sort, Function<Term, Term> property) {
         Term meaning = property.apply(Term.apply("?" + name, sort));
         return symbols.named(name, List.copyOf(meaning.free()), sort, meaning, property);
     }
 
-    /** The string with these letters; it differs from all others. */
+    /** The constant for a string literal or an enum constant. Constants with different text are distinct. */
     Prim word(String letters) {
         return new Prim(symbols.declared("\"" + letters + "\"", List.of(), Kinds.TEXT.sort()));
     }
 
-    /** The formula that all positions from 1 to {@code last} have a property. */
+    /** The formula that all positions from 1 to {@code last} satisfy {@code property}. */
     Term upTo(Term last, Function<Term, Term> property) {
         Term.Variable k = symbols.variable("k", Kinds.INT);
         return last.equals(ZERO)
@@ -88,7 +100,7 @@ final class Values {
         return Term.forall(List.of(server), property.apply(server));
     }
 
-    /** A set of servers, as a value of TLA+. */
+    /** The TLA+ set of servers that has this membership predicate. */
     Translation.Set set(Function<Term, Term> has) {
         return new Translation.Set(
                 Kinds.SERVER, true, one -> has.apply(tla.values.term(one, Kinds.SERVER)), null, Term.TRUE);
@@ -96,7 +108,7 @@ final class Values {
 
     // ------------------------------------------------------------------------------------------------------ merging
 
-    /** A value, given that it has this shape. */
+    /** Narrows a value that is known to satisfy {@code shape}, by dropping the alternatives that do not. */
     Value narrowed(Value value, Predicate<Value> shape) {
         if (!value.mayBe(shape.negate())) {
             return value;
@@ -139,14 +151,20 @@ final class Values {
 
     // ---------------------------------------------------------------------------------------------------- comparing
 
-    /** A formula which implies that a value is what is expected of it. Of an unknown one, nothing is. To prove only. */
+    /**
+     * A formula which implies that {@code actual} equals {@code expected}. An unknown expected value matches anything.
+     * The formula can be stronger than equality, so it may be proved but never assumed.
+     */
     Term same(Value actual, Value expected) {
         List<Term> parts = new ArrayList<>();
         same(actual, expected, "", (path, part) -> parts.add(part));
         return Term.and(parts);
     }
 
-    /** Gives the same formula in parts, each with the path of the field that it is about. */
+    /**
+     * Splits the formula of {@link #same(Value, Value)} by field, and passes each part to {@code parts} with the
+     * field's path.
+     */
     @SuppressWarnings("ReferenceEquality") // a shortcut for what has not changed
     void same(Value a, Value expected, String path, BiConsumer<String, Term> parts) {
         if (a == expected || expected == UNKNOWN) {
