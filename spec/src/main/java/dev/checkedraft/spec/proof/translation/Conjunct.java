@@ -14,12 +14,12 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SubstInNode;
 
 /**
- * A part of a formula that holds under a condition. The formula holds if all of its parts do.
+ * One conjunct of a formula, which must hold under a condition. The formula holds if all of its conjuncts do.
  *
- * @param condition translates the conditions of the IFs, CASEs and implications around the part
+ * @param condition translates, on demand, the conditions of the enclosing IFs, CASEs and implications
  */
 public record Conjunct(Supplier<Term> condition, SemanticNode node, Environment env) {
-    /** Splits a formula, through its definitions. Nothing is translated yet. */
+    /** Splits a formula into conjuncts, expanding the definitions that it uses. Nothing is translated yet. */
     public static List<Conjunct> of(Translator translator, SemanticNode formula, Environment env) {
         List<Conjunct> parts = new ArrayList<>();
         new Conjunct(() -> Term.TRUE, formula, env).split(translator, parts);
@@ -30,7 +30,7 @@ public record Conjunct(Supplier<Term> condition, SemanticNode node, Environment 
         return Term.implies(condition.get(), translator.formula(node, env));
     }
 
-    /** The value that this part gives to a variable after the step; null if it is no such equation. */
+    /** The translation of {@code e} if this conjunct is {@code variable' = e}; otherwise null. */
     public @Nullable Translation valueOf(String variable, Translator translator) {
         boolean assigns = Nodes.operator(node).equals("=")
                 && Nodes.operator(Nodes.arguments(node)[0]).equals("'")
@@ -68,7 +68,7 @@ public record Conjunct(Supplier<Term> condition, SemanticNode node, Environment 
                 given(() -> Term.not(translator.formula(args[0], env)), args[2]).split(translator, parts);
             }
         } else if (name.equals("$Case") && Nodes.isOther(Nodes.arguments(args[args.length - 1])[0])) {
-            // Whichever arm TLA+ chooses among those that apply, it holds.
+            // Require every arm whose guard is true, since TLA+ may choose any of them.
             List<Supplier<Term>> arms = new ArrayList<>();
             for (SemanticNode arm : args) {
                 SemanticNode guard = Nodes.arguments(arm)[0];

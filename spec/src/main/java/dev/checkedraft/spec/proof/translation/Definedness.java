@@ -28,12 +28,14 @@ import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
 /**
- * Generates the condition under which an expression does not depend on anything that TLA+ leaves unspecified: an entry or
- * slice beyond the end of a sequence, a function applied outside its domain, a missing field of a record, a CHOOSE without
- * candidates, a CASE without exactly one arm, or the elements of a value that is no configuration. A part need not be
- * defined where an earlier part already decides the formula.
+ * Generates an expression's well-definedness condition: the expression must not depend on a value that TLA+ leaves
+ * unspecified. Such values include an entry or slice beyond the end of a sequence, a function applied outside its
+ * domain, a missing record field, a CHOOSE without candidates, a CASE without exactly one true arm, and the elements of
+ * a log value that is not a configuration. Formulas are read from left to right, so an operand need not be defined
+ * where an earlier operand decides the result.
  *
- * <p>It follows the syntax tree, since the translation simplifies, and may drop a part that has no value.
+ * <p>This class walks the syntax tree rather than the translated term, because simplification may drop an undefined
+ * subexpression.
  */
 public final class Definedness {
     /** The operators that have a value for all arguments of their types. */
@@ -46,13 +48,18 @@ public final class Definedness {
     private final Set<String> total;
     private final Map<String, Term> ofTotal = new LinkedHashMap<>();
 
-    /** The uses of total operators whose conditions are in {@link #ofTotal}. */
+    /** The uses of total operators whose conditions are already in {@link #ofTotal}. */
     private final Set<List<Object>> seen = new HashSet<>();
 
-    /** The conditions that are given, or already demanded, where the walk is. Most occur many times. */
+    /** The conditions that are assumed or already required at the walk's current position. They are not repeated. */
     private Set<Term> known = new HashSet<>();
 
-    /** @param total the operators whose conditions are left to {@link #ofTotal} */
+    /**
+     * Creates a generator of well-definedness conditions.
+     *
+     * @param total the operators that are proved well-defined once, for all arguments, instead of at each use; see
+     *     {@link #ofTotal()}
+     */
     public Definedness(Translator translator, Set<String> total) {
         this.translator = translator;
         this.total = total;
@@ -63,12 +70,12 @@ public final class Definedness {
         return new LinkedHashMap<>(ofTotal);
     }
 
-    /** The condition that an expression has a value. */
+    /** The condition that an expression is well-defined. */
     public Term ofWhole(SemanticNode node, Environment env) {
         return alone(() -> of(node, env));
     }
 
-    /** The condition that the sets are defined to whose elements a node binds names. */
+    /** The condition that the sets over which a quantifier ranges are well-defined. */
     Term ofBounds(OpApplNode node, Environment env) {
         return alone(() -> sets(node.getBdedQuantBounds(), env));
     }
@@ -77,7 +84,10 @@ public final class Definedness {
         return within(new HashSet<>(), condition);
     }
 
-    /** A condition that is demanded only where a premise holds. */
+    /**
+     * The formula that {@code premise} implies {@code condition}. The condition is generated with the premise's
+     * conjuncts marked as known.
+     */
     private Term given(Term premise, Supplier<Term> condition) {
         Set<Term> more = new HashSet<>(known);
         more.addAll(Term.operands(premise, "and"));
@@ -94,7 +104,7 @@ public final class Definedness {
         }
     }
 
-    /** A condition, without its conjuncts that are known. */
+    /** Drops a condition's conjuncts that are already {@link #known}, and marks the others as known. */
     private Term demanded(Term condition) {
         return Term.and(
                 Term.operands(condition, "and").stream().filter(known::add).toList());
@@ -106,7 +116,7 @@ public final class Definedness {
         } else if (node instanceof SubstInNode instance) {
             return of(instance.getBody(), Environment.substituted(instance, env));
         } else if (!(node instanceof OpApplNode)) {
-            // A number, a string or an @.
+            // A number, a string or an @ is always defined.
             return Term.TRUE;
         }
         try {
@@ -122,7 +132,7 @@ public final class Definedness {
             return of(
                     lazy.node, Environment.parameters(lazy.parameters, node.getArgs(), lazy.env.at(env.moment()), env));
         } else if (bound != null || !(node.getOperator() instanceof OpDefNode)) {
-            // A bound name, a variable or a constant.
+            // A bound name, a variable or a constant is always defined.
             return Term.TRUE;
         }
         OpDefNode definition = Nodes.ownDefinition(node);
@@ -147,7 +157,7 @@ public final class Definedness {
         for (SymbolNode parameter : definition.getParams()) {
             Translation argument = translator.eval(args[parameters.size()], env);
             Kind kind = translator.values.kind(argument);
-            // This refuses a record that has the fields of the type, but other values in them.
+            // Called only to reject a record that has the type's field names, but values of other types.
             translator.values.term(argument, kind);
             kinds.add(kind);
             Variable variable = translator.symbols.variable(parameter.getName().toString(), kind);
@@ -208,7 +218,10 @@ public final class Definedness {
 
     // --------------------------------------------------------------------------------------------------------- logic
 
-    /** The condition that each part is defined if all before it have the value {@code goesOn}. */
+    /**
+     * The condition for a short-circuiting operator: each operand is well-defined if all earlier operands equal
+     * {@code goesOn}.
+     */
     private Term inOrder(List<SemanticNode> parts, boolean goesOn, Environment env) {
         Term first = of(parts.get(0), env);
         if (parts.size() == 1) {
@@ -245,7 +258,10 @@ public final class Definedness {
         return Term.and(Term.and(defined), Term.or(guards));
     }
 
-    /** In whichever order the elements are tried, the body must be defined for each. */
+    /**
+     * The condition for a construct that binds names. Its sets must be well-defined, and so must its body for every
+     * element, since elements have no evaluation order.
+     */
     private Term forEach(OpApplNode node, Environment env) {
         return Term.and(
                 sets(node.getBdedQuantBounds(), env),
@@ -255,7 +271,8 @@ public final class Definedness {
 
     private Term hasCandidate(OpApplNode node, Environment env) {
         ChooseExpression choice = new ChooseExpression(translator, node, env);
-        // The condition has new variables each time, so it is known by what is chosen. No spec has this name.
+        // The condition gets fresh variables each time, so detect repeats by the chosen value. No TLA+ name can clash
+        // with "new.chosen".
         Term chosen = Term.apply("new.chosen", Term.BOOL, ((Scalar) choice.translate()).term());
         return known.add(chosen) ? choice.hasCandidate() : Term.TRUE;
     }
@@ -264,7 +281,7 @@ public final class Definedness {
 
     private Term hasField(Translation record, SemanticNode name) {
         String field = ((StringNode) name).getRep().toString();
-        // This refuses a field that no such record has.
+        // Called only to reject a field that no record of this type has.
         translator.values.field(record, field);
         if (!(record instanceof Scalar scalar && scalar.kind() instanceof Kind.Rec union)) {
             return Term.TRUE;
@@ -286,7 +303,7 @@ public final class Definedness {
         } else if (function instanceof Mapping mapping) {
             return mapping.domain().has(argument);
         }
-        // This refuses all but a tuple and the number of one of its parts.
+        // Called only to reject anything but a tuple with a constant index in range.
         translator.at(function, argument);
         return Term.TRUE;
     }
@@ -307,7 +324,7 @@ public final class Definedness {
         Translation function = translator.eval(args[0], env);
         for (int k = 1; k < args.length; k++) {
             SemanticNode[] pair = Nodes.arguments(args[k]);
-            // Outside of the domain, nothing is changed.
+            // An EXCEPT outside the function's domain changes nothing, so the new value need not be defined there.
             Term applies = Term.TRUE;
             Translation old = function;
             for (SemanticNode step : Nodes.arguments(pair[0])) {
@@ -339,7 +356,9 @@ public final class Definedness {
         return Term.and(of(node, env), demanded(TypedValues.isSet(translator.eval(node, env))));
     }
 
-    /** The condition that an expression is defined, and is a set if the other is one. */
+    /**
+     * The condition that {@code node} is well-defined and, if {@code other} is a set, that {@code node} is a set too.
+     */
     private Term like(SemanticNode node, SemanticNode other, Environment env) {
         return like(node, translator.eval(other, env), env);
     }

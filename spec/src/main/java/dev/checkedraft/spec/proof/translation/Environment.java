@@ -18,8 +18,10 @@ import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
 /**
- * The environment of an expression: the meanings of its names, and the state, before or after a step, to which it
- * refers.
+ * The context in which an expression is translated: an immutable linked list of name bindings, and the state that the
+ * expression's variables refer to.
+ *
+ * @param at the value of {@code @} inside an EXCEPT; otherwise null
  */
 public record Environment(
         @Nullable Environment outer,
@@ -33,16 +35,16 @@ public record Environment(
         AFTER
     }
 
-    /** A definition or argument that is translated on use. */
+    /** A LET definition, operator argument or instance substitution, which is translated only when it is used. */
     public static final class Lazy {
         public final SemanticNode node;
         public final Environment env;
         public final SymbolNode[] parameters;
-        /** The name if it is a LET definition; null if it is an argument. */
+        /** The name of the LET definition; null for an argument or a substitution. */
         final @Nullable String name;
 
         final Map<Moment, Translation> known = new EnumMap<>(Moment.class);
-        /** The variables whose value after the step it depends on. */
+        /** The variables whose next-state values this expression reads. */
         final Set<String> read = new HashSet<>();
 
         Lazy(SemanticNode node, Environment env, SymbolNode[] parameters, @Nullable String name) {
@@ -61,7 +63,10 @@ public record Environment(
         return new Environment(this, symbol, meaning, moment, at);
     }
 
-    /** An {@code @} is known only in the state of its EXCEPT, so a primed one is refused. */
+    /**
+     * This environment with its variables referring to the given state. Changing the state drops the value of
+     * {@code @}, so a primed {@code @} is rejected.
+     */
     public Environment at(Moment other) {
         return other == moment ? this : new Environment(outer, name, value, other, null);
     }
@@ -82,8 +87,8 @@ public record Environment(
     }
 
     /**
-     * The constants and variables that instances of modules replace, and by which expressions, as the numbers of SANY's
-     * nodes; null if such an expression has a parameter, so that its node does not tell its meaning.
+     * A cache key for the INSTANCE substitutions in effect: the SANY node IDs of each replaced symbol and its
+     * replacement. Null if a replacement depends on a parameter, because its node ID then does not determine its value.
      */
     @Nullable
     List<Integer> substitutions() {
@@ -123,7 +128,12 @@ public record Environment(
         return inner;
     }
 
-    /** The environment inside a definition, when it is used with these arguments. */
+    /**
+     * Binds an operator's parameters to its arguments, which are translated lazily.
+     *
+     * @param definition the environment in which the operator is defined
+     * @param use the environment in which the arguments are written
+     */
     public static Environment parameters(
             SymbolNode[] parameters, SemanticNode[] arguments, Environment definition, Environment use) {
         Environment inner = definition;

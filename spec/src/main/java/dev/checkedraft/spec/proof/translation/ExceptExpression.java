@@ -26,7 +26,7 @@ final class ExceptExpression {
         return function;
     }
 
-    /** A function after one change, {@code ![a][b] = e}. */
+    /** Applies one EXCEPT clause, {@code ![a][b] = e}, to a function or record. */
     Translation changed(Translation function, SemanticNode change, Environment env) {
         SemanticNode[] pair = Nodes.arguments(change);
         return changed(function, Nodes.arguments(pair[0]), 0, pair[1], env);

@@ -109,7 +109,7 @@ final class SetTranslator {
 
     // ---------------------------------------------------------------------------------------------------------- sets
 
-    /** The type of a set's elements, of which there must be some. */
+    /** A set's element type. Rejects a set whose element type is unknown, such as {@code {}}. */
     private static Kind element(Translation.Set set, String of) {
         Kind element = set.element();
         if (element == null || element.equals(Kinds.UNKNOWN)) {
@@ -183,7 +183,8 @@ final class SetTranslator {
         Translation.Set set = values.set(part);
         Kind kind = set.element();
         if (!TypedValues.isSet(part).equals(Term.TRUE)) {
-            // The open value below is a function of which sets of servers are in the whole, so it may contain no more.
+            // If the left side is not a set, the result is unspecified, but depends only on which sets of servers the
+            // right side contains. So the right side must have no other type of element.
             kind = Kinds.join(kind, whole.element());
         }
         Term isSubset = kind == null ? Term.TRUE : values.all("x", kind, x -> Term.implies(set.has(x), whole.has(x)));
@@ -259,13 +260,18 @@ final class SetTranslator {
 
     // -------------------------------------------------------------------------------------------------------- binding
 
-    /** Bound identifiers, with the variables or constants that represent them and the formula that they are in their sets. */
+    /**
+     * The result of binding a quantifier's identifiers.
+     *
+     * @param terms the SMT variables or constants that represent the identifiers
+     * @param guard the formula that each identifier is in its set
+     */
     private record Binding<T extends Term>(Environment env, List<T> terms, Term guard) {}
 
     /**
-     * The environment in which the identifiers bound by an existential quantifier are constants.
+     * Skolemizes an existential quantifier: returns an environment that binds its identifiers to fresh constants.
      *
-     * @param guard receives the formula that they are in their sets
+     * @param guard receives the formula that the constants are in their sets
      */
     Environment instance(OpApplNode node, Environment env, Consumer<Term> guard) {
         Binding<Term> bound = bind(node, env, (name, kind) -> {
@@ -330,7 +336,8 @@ final class SetTranslator {
     /**
      * The formula that a condition holds for all values of the identifiers that a node binds.
      *
-     * @param condition gets the formula that they are in their sets
+     * @param condition builds the condition from the formula that the identifiers are in their sets, and the
+     *     environment that binds them
      */
     Term forEach(OpApplNode node, Environment env, BiFunction<Term, Environment, Term> condition) {
         Binding<Variable> bound = bind(node, env, values::variables);
@@ -358,7 +365,7 @@ final class SetTranslator {
         });
     }
 
-    /** The environment in which the only bound identifier has this value. */
+    /** Extends an environment by binding a node's only bound identifier to {@code value}. */
     static Environment with(OpApplNode node, Translation value, Environment env) {
         return env.with(onlyIdentifier(node), value);
     }

@@ -27,19 +27,20 @@ public final class TranslatedSpec {
     public final Kinds kinds;
     private final Set<String> named;
     private final Translator.Factory translators;
-    /** The types of the variables, in the order of their declaration. */
+    /** The types of the variables, sorted by variable name. */
     private final Map<String, Kind> variables = new LinkedHashMap<>();
 
     /**
-     * Creates a spec whose variables have the types given by these operators.
+     * Prepares a spec for translation.
      *
-     * @param named operators that get symbols of their own
+     * @param typing the operators, such as {@code TypeOK}, from which the variables' types are read
+     * @param named the operators that get their own SMT symbols instead of being inlined
      */
     public TranslatedSpec(SpecTree tree, List<String> typing, Set<String> named) {
         this(tree, typing, named, Translator::new);
     }
 
-    /** Creates a spec with other translators. */
+    /** Prepares a spec with a custom translator factory, which tests use to inject bugs. */
     TranslatedSpec(SpecTree tree, List<String> typing, Set<String> named, Translator.Factory translators) {
         this.tree = tree;
         this.named = named;
@@ -96,7 +97,7 @@ public final class TranslatedSpec {
         return translator;
     }
 
-    /** A translator for formulas about any two states, whether a step leads from one to the other or not. */
+    /** A translator for formulas about two arbitrary states, which need not be related by a step. */
     public Translator states() {
         Translator translator = state();
         variables.forEach((name, kind) ->
@@ -104,7 +105,10 @@ public final class TranslatedSpec {
         return translator;
     }
 
-    /** The values of all variables after a step, for some arguments each. The solver finds contradictions only among terms. */
+    /**
+     * Ground terms for the consistency check: each variable's next value at sample arguments. The solver instantiates
+     * quantifiers only for terms that occur in a query, so it could otherwise miss a contradiction.
+     */
     public List<Term> samples(Translator translator) {
         Map<String, Term> arguments = new HashMap<>();
         List<Term> samples = new ArrayList<>();
@@ -123,7 +127,8 @@ public final class TranslatedSpec {
         });
         for (String quorum : List.of("ElectionQuorum", "CommitQuorum")) {
             if (tree.knows(quorum)) {
-                // An ASSUME about all of its domain may be contradictory for the sizes that bySize adds.
+                // bySize extends the function to all integers. An ASSUME about its whole domain may be contradictory
+                // for the added sizes.
                 samples.add(Term.apply(quorum, Term.INT, Term.number(0)));
                 samples.add(Term.apply(quorum, Term.INT, Term.number(-1)));
             }
@@ -186,7 +191,10 @@ public final class TranslatedSpec {
         }
     }
 
-    /** The meanings of the constants. A value is anything that an entry can contain, including the no-op. */
+    /**
+     * The built-in translations of the spec's constants. The sort Value covers everything that a log entry can contain,
+     * including the no-op and configurations.
+     */
     private static final Map<String, Translation> CONSTANTS = Map.of(
             "Server", new Translation.Set(Kinds.SERVER, true, TranslatedSpec::isServer),
             "Nil", new Scalar(TypedValues.NIL, Kinds.VOTE),
@@ -199,7 +207,10 @@ public final class TranslatedSpec {
             "Configurations", values("isConfiguration"),
             "OnAppend", Translation.bool(Term.apply("OnAppend", Term.BOOL)));
 
-    /** What the translation assumes of constants, in the words of the ASSUMEs that must say so. */
+    /**
+     * For each constant, the facts that the translation takes for granted. A spec must state each of them as an ASSUME,
+     * in these words.
+     */
     public static final Map<String, List<String>> ASSUMED = Map.of(
             "Server", List.of("IsFiniteSet(Server)", "Server # {}"),
             "Nil", List.of("Nil \\notin Server"),
@@ -209,8 +220,9 @@ public final class TranslatedSpec {
             "CommitQuorum", List.of("1..Cardinality(Server) \\subseteq DOMAIN CommitQuorum"));
 
     /**
-     * A quorum size for each number of voters. It is extended to all integers, which changes nothing, since no set of voters
-     * has another size. So only an ASSUME can speak of its domain.
+     * Translates a constant that maps a number of voters to a quorum size. The function is extended to all integers,
+     * which is harmless because no voter set has one of the added sizes. The extension would show in DOMAIN, so only an
+     * ASSUME may use the function's domain.
      */
     private static Translation bySize(String name) {
         return new Translation.Mapping(

@@ -19,7 +19,7 @@ public sealed interface Translation {
      * A function, or a sequence represented as one.
      *
      * @param at the value for each argument in the domain
-     * @param isOpen whether {@code at} says nothing of other arguments, as TLA+ does not
+     * @param isOpen whether {@code at} already yields an unconstrained value outside the domain, as TLA+ requires
      */
     record Mapping(Set domain, Function<Translation, Translation> at, boolean isOpen) implements Translation {
         Mapping(Set domain, Function<Translation, Translation> at) {
@@ -32,10 +32,13 @@ public sealed interface Translation {
     }
 
     /**
-     * A set, represented by its membership predicate. The element type is null only for the empty set.
+     * A set, represented by its membership predicate.
      *
-     * @param isSet the condition under which the other components describe the value. It is TRUE, except for a conditional
-     *     with an entry's value in one arm.
+     * @param element the element type; null only for the empty set
+     * @param finite whether the set is known to be finite
+     * @param interval the bounds, if the set has the form {@code a..b}; otherwise null
+     * @param isSet the condition under which the value really is a set. It is TRUE, except for a conditional with a log
+     *     entry's value in one arm, since only configurations are sets
      */
     record Set(
             @Nullable Kind element,
@@ -59,7 +62,7 @@ public sealed interface Translation {
     record Interval(Term low, Term high) {}
 
     record Rec(Map<String, Translation> fields) implements Translation {
-        /** The record with these fields, whose values are computed in this order. */
+        /** Builds a record by computing a value for each of these fields, in the map's iteration order. */
         static <T> Rec of(Map<String, T> fields, BiFunction<String, T, Translation> value) {
             Map<String, Translation> values = new LinkedHashMap<>();
             fields.forEach((name, field) -> values.put(name, value.apply(name, field)));

@@ -33,7 +33,10 @@ import tla2sany.semantic.StringNode;
 import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
-/** Translates expressions of the spec to SMT-LIB. Each variable has one value before a step and another after it. */
+/**
+ * Translates TLA+ expressions to SMT terms. A translator holds one symbolic value for each variable before a step, and
+ * another after it.
+ */
 public class Translator {
     /** Creates translators; tests use it to create faulty ones. */
     public interface Factory {
@@ -50,22 +53,22 @@ public class Translator {
     public final TypedValues values;
     /** The prepared clauses of the claims and assumptions used in proofs, by name. */
     public final Map<String, List<Term>> prepared = new HashMap<>();
-    /** The meanings of the names that became constants during the walk through a step. */
+    /** The values of a step's local names, such as action parameters and LET definitions, for use in a plan's hints. */
     final Map<String, Translation> constantNames = new HashMap<>();
 
     /** Operators that get a symbol of their own, instead of being expanded where they are used. */
     private final Set<String> named;
 
-    /** The named operators so far. A proof uses each of them hundreds of times. */
+    /** A cache of translated named operators. A proof uses each of them hundreds of times. */
     private final Map<Use, Operator> operators = new HashMap<>();
 
     private final Map<String, Translation> before = new HashMap<>();
     private final Map<String, Translation> after = new HashMap<>();
     private final Map<String, Translation> constants;
-    /** Whether an assumption on constants is translated. */
+    /** Whether an ASSUME is being translated. Only an ASSUME may take the DOMAIN of a constant. */
     boolean isAssumption;
 
-    /** The variables whose value after the step was read, see {@link #takeRead}. */
+    /** The variables whose next-state values have been read since the last {@link #takeRead}. */
     private Set<String> read = new HashSet<>();
 
     public Translator(Kinds kinds, Map<String, Translation> constants, Set<String> named) {
@@ -133,7 +136,10 @@ public class Translator {
         }
     }
 
-    /** Translates an expression of a plan. It may mention one query's constants, so its LET names stay its own. */
+    /**
+     * Translates an expression from a plan without adding its LET names to {@link #constantNames}. Their values may
+     * mention constants that exist in only one query.
+     */
     public Translation evalApart(SemanticNode node, Environment env) {
         Set<String> known = Set.copyOf(constantNames.keySet());
         try {
@@ -247,7 +253,10 @@ public class Translator {
         throw Nodes.unknown(node, "the operator " + name);
     }
 
-    /** Translates a definition. A LET definition without free variables becomes a constant with its name. */
+    /**
+     * Translates a lazy definition or argument, at most once per state. A LET definition whose value is a compound
+     * ground term becomes an SMT constant with the definition's name.
+     */
     private Translation force(Lazy lazy, Moment moment) {
         Translation known = lazy.known.get(moment);
         if (known == null) {
@@ -281,8 +290,8 @@ public class Translator {
     }
 
     /**
-     * Translates an operator to a symbol with the same name: a function of its parameters and, if it is a set, of a
-     * possible element.
+     * Translates a use of a named operator to an application of its own SMT symbol. If the operator defines a set, the
+     * symbol is a membership predicate, with the element as an extra argument.
      */
     private Translation named(String name, OpDefNode definition, Environment env) {
         List<Kind> kinds = new ArrayList<>();
@@ -302,7 +311,8 @@ public class Translator {
         // Within an instance of a module, the meaning of an operator also depends on the substitutions.
         List<Integer> substitutions = env.substitutions();
         if (substitutions == null) {
-            // It depends on a parameter of the instance, which would be no argument of the symbol.
+            // A substitution depends on a parameter, which the symbol would not take as an argument. Inline the
+            // operator.
             return eval(definition.getBody(), env);
         }
         Use use = new Use(definition.getUid(), substitutions, kinds, env.moment(), isAssumption);
@@ -322,7 +332,10 @@ public class Translator {
         return operator.applied.apply(arguments);
     }
 
-    /** A parameter of a named operator. It stands for the argument's value in one state, and says nothing of the other. */
+    /**
+     * The binding of a named operator's parameter. It stands for the argument's value in one state only, so the
+     * operator's body cannot prime it.
+     */
     private record Parameter(Translation value, Moment moment) {}
 
     /** Ends the translation of a named operator that primes a parameter. Such an operator is expanded where it is used. */
@@ -330,15 +343,15 @@ public class Translator {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Everything on which the symbol for a named operator depends. */
+    /** The cache key for a named operator: everything on which its symbol depends. */
     private record Use(
             int definition, List<Integer> substitutions, List<Kind> parameters, Moment moment, boolean isAssumption) {}
 
     /**
      * A named operator that has been translated.
      *
-     * @param applied its value for some arguments
-     * @param read the variables whose value after the step it depends on
+     * @param applied applies the operator's symbol to arguments
+     * @param read the variables whose next-state values the operator reads
      */
     private record Operator(Function<List<Term>, Translation> applied, Set<String> read) {}
 
@@ -430,7 +443,10 @@ public class Translator {
         return Nodes.operator(node).equals("$SetEnumerate");
     }
 
-    /** SANY overlooks a prime in an unused argument. With one, a state formula would have two different translations. */
+    /**
+     * The environment under a prime. Rejects a second prime, which SANY overlooks in an unused argument, and which
+     * would give a state formula two different translations.
+     */
     private static Environment primed(Environment env) {
         if (env.moment() == Moment.AFTER) {
             throw new UntranslatableException("a prime in a state formula or a primed expression");
@@ -452,7 +468,7 @@ public class Translator {
         return values.ite(names ? named("IF", condition) : condition, yes, no);
     }
 
-    /** Translates CASE. Its value is open if the conditions of two arms hold, or of none and there is no OTHER. */
+    /** Translates CASE. Its value is unconstrained if two guards hold, or if none holds and there is no OTHER. */
     private Translation cases(OpApplNode node, Environment env) {
         SemanticNode[] arms = node.getArgs();
         SemanticNode[] last = Nodes.arguments(arms[arms.length - 1]);
@@ -503,7 +519,7 @@ public class Translator {
             case "+", "-", "*" ->
                 Translation.integer(Term.apply(name, Term.INT, integer(args[0], env), integer(args[1], env)));
             case "-." -> Translation.integer(Term.apply("-", Term.INT, Term.number(0), integer(args[0], env)));
-            // They agree with those of SMT-LIB if the divisor is positive, and otherwise have no value.
+            // TLA+'s \div and % agree with SMT-LIB's div and mod for a positive divisor, and are unspecified otherwise.
             case "\\div", "%" -> {
                 Term divisor = integer(args[1], env);
                 Term value = Term.apply(name.equals("%") ? "mod" : "div", Term.INT, integer(args[0], env), divisor);

@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Creates, compares and converts values according to their types. */
+/** Creates, compares and converts translated TLA+ values according to their types. */
 public final class TypedValues {
     static final Term NIL = Term.apply("nil", "Vote");
 
@@ -36,7 +36,10 @@ public final class TypedValues {
 
     // ----------------------------------------------------------------------------------------------------- SMT terms
 
-    /** A value of this type, represented by new functions of these arguments whose names start with {@code name}. */
+    /**
+     * An arbitrary value of this type, represented by uninterpreted functions of {@code arguments}. The functions'
+     * names start with {@code name}.
+     */
     public Translation reified(Kind kind, String name, List<Term> arguments) {
         BiFunction<Translation, Kind, List<Term>> with = (value, type) -> Lists.join(arguments, flat(value, type));
         if (kind instanceof Kind.SetOf set) {
@@ -57,19 +60,19 @@ public final class TypedValues {
     }
 
     /**
-     * The condition that a value has this type, as far as its sort does not say so: a function is defined for all arguments,
-     * unless the type is that of partial functions, and a server is not Nil.
+     * The part of a value's type condition that its SMT sort does not guarantee: a total function is defined for all
+     * arguments, a server is not Nil, and a value used as a set really is a set.
      */
     Term fits(Translation value, Kind kind) {
         if (kind instanceof Kind.SetOf) {
             return isSet(value);
         }
         if (!(kind instanceof Kind.Fun function)) {
-            // An equation converts any other value to the type, or refuses it.
+            // Other values need no condition: the equation that assigns one converts it to the type or rejects it.
             return value instanceof Scalar || value instanceof Translation.Set ? isOf(value, kind) : Term.TRUE;
         }
         if (!(value instanceof Mapping mapping)) {
-            // It is << >>.
+            // The only other value that can equal a function is << >>, the empty function.
             return function.partial() ? Term.TRUE : Term.FALSE;
         }
         return all("x", function.argument(), x -> {
@@ -79,7 +82,10 @@ public final class TypedValues {
         });
     }
 
-    /** The formula that a value is one of all that a type has: only of Nil is it false, which is no server. */
+    /**
+     * The formula that a value belongs to a type. It is TRUE unless the type is Server and the value may be Nil. A
+     * value that cannot be converted to the type is rejected.
+     */
     private Term isOf(Translation value, Kind kind) {
         if (kind.equals(Kinds.SERVER)
                 && value instanceof Scalar vote
@@ -90,7 +96,7 @@ public final class TypedValues {
         return Term.TRUE;
     }
 
-    /** The terms that represent a value of this type. */
+    /** Flattens a value of this type into terms: one per tuple component, or a single term for any other type. */
     public List<Term> flat(Translation value, Kind kind) {
         if (kind instanceof Kind.Tuple tuple) {
             if (!(value instanceof Translation.Tuple parts)
@@ -105,7 +111,7 @@ public final class TypedValues {
         return List.of(term(value, kind));
     }
 
-    /** The value of this type represented by these terms. */
+    /** The inverse of {@link #flat}: builds a value of this type from the next terms of an iterator. */
     public static Translation unflat(Kind kind, Iterator<? extends Term> terms) {
         if (kind instanceof Kind.Tuple tuple) {
             return new Translation.Tuple(
@@ -114,16 +120,12 @@ public final class TypedValues {
         return new Scalar(terms.next(), kind);
     }
 
-    /** Variables for a bound identifier of this type. */
+    /** Fresh SMT variables for a bound identifier of this type, one per flattened component. */
     public List<Variable> variables(String name, Kind kind) {
         return kind.flat().stream().map(part -> symbols.variable(name, part)).toList();
     }
 
-    /**
-     * Applies a formula to a value.
-     *
-     * @param formula creates the formula from variables that represent a value of this type
-     */
+    /** Builds a formula over fresh variables of this type, and then substitutes {@code value} for the variables. */
     Term of(Translation value, Kind kind, Function<List<Variable>, Term> formula) {
         List<Variable> variables = variables("e", kind);
         List<Term> terms = flat(value, kind);
@@ -175,8 +177,8 @@ public final class TypedValues {
     }
 
     /**
-     * Converts the sets and functions in a value to terms. Otherwise they are translated again for each argument, and an
-     * undefined one need not behave like a single value.
+     * Converts the sets and functions in a value to single terms. Otherwise their expressions are translated anew for
+     * each argument, and an undefined expression could get a different unconstrained value each time.
      */
     public Translation fixed(Translation value) {
         if (value instanceof Translation.Rec record) {
@@ -220,8 +222,8 @@ public final class TypedValues {
     }
 
     /**
-     * The condition under which {@link #set} is right about a value: that of an entry has sets of voters only if it is a
-     * configuration.
+     * The condition that a value is a set, so that {@link #set} describes it correctly. A log entry's value is a set
+     * only if it is a configuration.
      */
     static Term isSet(Translation value) {
         if (value instanceof Translation.Set set) {
@@ -234,7 +236,10 @@ public final class TypedValues {
                 : Term.TRUE;
     }
 
-    /** A set in the form of its elements: of the servers in it or, if it is a configuration, of its sets of voters. */
+    /**
+     * Views a value as a set with a membership predicate. A term of sort Servers contains servers, and a configuration
+     * contains sets of voters.
+     */
     Translation.Set set(Translation value) {
         if (value instanceof Translation.Set set) {
             return set;
@@ -358,7 +363,7 @@ public final class TypedValues {
             return Term.equal(term(x, kind), term(y, kind));
         }
         if (a instanceof Scalar x && isEveryone(b)) {
-            // An equation of terms, by which quantifiers are removed.
+            // Use a plain equation between terms, which can eliminate a quantified variable.
             return Term.equal(x.term(), term(b, x.kind()));
         }
         if (a instanceof Translation.Set || b instanceof Translation.Set) {
@@ -420,7 +425,7 @@ public final class TypedValues {
         return kind == null ? Term.TRUE : all("x", kind, value -> Term.equal(a.has(value), b.has(value)));
     }
 
-    /** A formula that holds for all values of a type. */
+    /** The formula that {@code body} holds for all values of a type. */
     public Term all(String name, Kind kind, Function<Translation, Term> body) {
         if (kind.equals(Kinds.UNKNOWN)) {
             throw new UntranslatableException("a set whose elements have no known type");
@@ -484,14 +489,15 @@ public final class TypedValues {
         }
         if (arm instanceof Translation.Tuple tuple
                 && (other instanceof Translation.Tuple || !tuple.parts().isEmpty())) {
-            // No translation has another type: these arms are rejected wherever the condition does not simplify.
+            // No conversion is needed: a conditional with these arms is rejected unless its condition is constant, so
+            // no other translation of it has a different type.
             return arm;
         }
         Kind kind = kindOfArms(arm, other);
         return new Scalar(term(arm, kind), kind);
     }
 
-    /** A value that is {@code value} under a condition, and otherwise open. */
+    /** A value that equals {@code value} if the condition holds, and is otherwise unconstrained. */
     Translation given(Term condition, Translation value) {
         if (condition.equals(Term.TRUE)) {
             return value;
@@ -522,7 +528,10 @@ public final class TypedValues {
         return Term.ite(condition, value, symbols.open(value.sort(), free));
     }
 
-    /** The type of a value; {@link Kinds#UNKNOWN} if it cannot be determined, which gives way to any other type. */
+    /**
+     * The type of a value. If it cannot be determined, the result is {@link Kinds#UNKNOWN}, which unifies with any
+     * type.
+     */
     Kind kind(Translation value) {
         if (value instanceof Scalar scalar) {
             return scalar.kind();
