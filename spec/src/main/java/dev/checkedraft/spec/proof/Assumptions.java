@@ -13,8 +13,8 @@ import tla2sany.semantic.SemanticNode;
 /** Checks that a proof assumes no more about constants than the module of each theorem does. */
 final class Assumptions {
     /**
-     * The assumptions that a proof module may add, with the constants that they define. The translator cannot divide, so
-     * the size of a majority has to be a constant. Such a size exists for every number of servers.
+     * The ASSUMEs that a proof module may add, each with the constants that it defines. They give the size of a
+     * majority, which exists for every number of servers, so they exclude no behavior.
      */
     private static final Map<String, List<String>> DEFINITIONS = Map.of(
             "\\A n \\in DOMAIN ElectionQuorum : /\\ 2 * ElectionQuorum[n] > n /\\ 2 * (ElectionQuorum[n] - 1) <= n"
@@ -29,7 +29,7 @@ final class Assumptions {
 
     private Assumptions() {}
 
-    /** The hypotheses that the translation adds to these theorems. */
+    /** The type hypotheses that the translation adds to these theorems, such as {@code Majority \in Int}. */
     static List<String> implicit(SpecTree proof, List<Theorem> theorems) {
         return theorems.stream()
                 .flatMap(theorem -> proof.of(theorem.module).constants().stream())
@@ -39,7 +39,7 @@ final class Assumptions {
                 .toList();
     }
 
-    /** Checks that the plan's module states what the translation and the plan assume. */
+    /** Checks that the plan's module has every ASSUME that the translation or the plan relies on. */
     static void checkStated(SpecTree tree, Plan plan) throws IOException {
         List<String> unstated = unstated(tree);
         if (!unstated.isEmpty()) {
@@ -54,7 +54,10 @@ final class Assumptions {
         }
     }
 
-    /** Checks that a theorem's own module states them too, unless they only define constants of the proof. */
+    /**
+     * Checks that a theorem's own module has the ASSUMEs that the translation relies on, and those named in
+     * {@code used}. An ASSUME from {@link #DEFINITIONS} is exempt if it defines only constants that the module lacks.
+     */
     static void checkFor(Theorem theorem, SpecTree proof, List<String> used) {
         SpecTree spec = proof.of(theorem.module);
         List<String> unstated = unstated(spec);

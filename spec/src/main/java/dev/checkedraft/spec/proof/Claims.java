@@ -27,26 +27,32 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.Subst;
 import tla2sany.semantic.SubstInNode;
 
-/** What a proof may use: the claims of its plan, and those of the proof that it builds on. */
+/**
+ * The claims that a proof may use: those in its plan, and those that it inherits from a base plan. Reading a plan also
+ * checks that no claim's proof is circular.
+ */
 final class Claims {
     private final Path file;
     private final Plan plan;
-    /** The plan that this one builds on, if this one's module extends the other's. */
+    /** The base plan, if this plan's module EXTENDS the base's module; otherwise null. */
     private final @Nullable Plan extended;
-    /** The plan that this one builds on, if this one's module has an instance of the other's. */
+    /** The base plan, if this plan's module has an INSTANCE of the base's module; otherwise null. */
     private final @Nullable Plan instantiated;
-    /** The claims that are proved elsewhere, by the names that they have in this plan's module. */
+    /** The inherited claims, by their names in this plan's module. */
     private final Map<String, Claim> taken;
-    /** For each claim about steps that is taken from a module extended, the relation of whose steps it is proved. */
+    /**
+     * For each step claim that is inherited through EXTENDS, the next-state relation for which it was proved. The claim
+     * may be used only for steps of that relation.
+     */
     private final Map<String, String> provedOf;
 
-    /** The assumptions under which the inherited claims are proved, by their names in the other module. */
+    /** The ASSUMEs under which the inherited claims are proved, by their names in the base plan's module. */
     private final List<String> inheritedAssumptions;
 
-    /** The claims whose entries have no sort, and are yet to be completed. */
+    /** The names of the claims whose entries have no sort, and are left to {@link PlanSearch}. */
     private final Set<String> unplanned;
 
-    /** What the inherited plans name, by the names in this plan's module. */
+    /** The operators and assumptions that the inherited plans refer to, by their names in this plan's module. */
     private final List<String> inheritedNames;
 
     private Claims(Claims other, Plan plan) {
@@ -119,14 +125,14 @@ final class Claims {
         Map<String, String> provedOf = new HashMap<>();
         for (Base from : own.inherits()) {
             if (!from.plan().matches("\\w+Induction")) {
-                // No command would prove it.
+                // Commands prove only plans with such names, so any other plan would be inherited without being proved.
                 throw new IOException(
                         file + ": \"inherits\" lists " + from.plan() + ", expected a name like RaftInduction");
             }
             Claims other = read(folder, from.plan());
             boolean hasHistory = !other.plan.history().isEmpty();
             if (hasHistory && !own.onlyAddsClaimsTo(other.plan)) {
-                // Its claims hold only together with steps that its next-state relation does not contain.
+                // The base's claims depend on history updates that are not part of its next-state relation.
                 throw new IOException(
                         file + ": cannot inherit from " + from.plan() + ", which declares history variables,"
                                 + " unless it extends that module, repeats its \"init\", \"next\" and \"history\", and only adds claims");
@@ -137,7 +143,7 @@ final class Claims {
                 if (from.as().isEmpty() && claim.sort() == Sort.STEP && !isOfAllSteps) {
                     provedOf.put(claim.name(), other.provedOf.getOrDefault(claim.name(), other.plan.next()));
                 }
-                // What holds of only some steps of an instance is of no use.
+                // Through an INSTANCE, skip a step claim that holds for only some of the base's steps.
                 if (from.as().isEmpty() || !other.provedOf.containsKey(claim.name())) {
                     taken.put(from.as() + claim.name(), claim.in(from.as()));
                 }
@@ -156,12 +162,12 @@ final class Claims {
         plan.claims().forEach(claim -> names.add(claim.name()));
         plan.refinements().forEach(refinement -> names.add(refinement.name()));
         if (names.contains(Obligation.CONSISTENT)) {
-            // Obligations of that name pass if the solver finds no proof.
+            // An obligation with this name passes if the solver finds no proof.
             throw new IOException(file + ": the name " + Obligation.CONSISTENT + " is reserved: choose another");
         }
     }
 
-    /** A claim without a sort is about steps if it has a prime, and otherwise an invariant. */
+    /** Fills in the missing sorts: a state predicate becomes an invariant, and any other formula a step claim. */
     private static Plan withSorts(Plan plan, SpecTree tree) {
         List<Claim> claims = new ArrayList<>();
         for (Claim claim : plan.claims()) {
@@ -178,19 +184,25 @@ final class Claims {
                 .toList();
     }
 
-    /** Whether a search may use a fact, which may have a prime. With all facts of a large proof, the solver loses its way. */
+    /**
+     * Whether a search may use a fact, primed or not. A large plan restricts the choice with {@code offered}, because
+     * too many facts overwhelm the solver.
+     */
     boolean offers(String fact) {
         return plan.offered().isEmpty() || plan.offered().contains(stateOf(fact)) || unplanned.contains(stateOf(fact));
     }
 
-    /** The claims that the plan which this one extends adds to those that it builds on itself; none if it builds on none. */
+    /**
+     * The names of the extended plan's own claims, if that plan itself inherits from another; otherwise empty. These
+     * are typically lemmas added on top of a safety proof.
+     */
     List<String> lastAdded() {
         return extended == null || extended.inherits().isEmpty()
                 ? List.of()
                 : extended.claims().stream().map(Claim::name).toList();
     }
 
-    /** The same with another entry for a claim, which is checked like one that is read. */
+    /** A copy in which {@code entry} replaces the claim of the same name. The new plan is checked for circular uses. */
     Claims with(Claim entry) {
         List<Claim> claims = new ArrayList<>(plan.claims());
         claims.replaceAll(claim -> claim.name().equals(entry.name()) ? entry : claim);
@@ -211,28 +223,34 @@ final class Claims {
         return claims;
     }
 
-    /** The plan, with all that it shares with the one it extends. */
+    /** The plan, merged with the settings of the plan that it extends. */
     Plan plan() {
         return plan;
     }
 
-    /** All claims, those taken first. */
+    /** All claims, with the inherited ones first. */
     List<Claim> all() {
         return Lists.join(List.copyOf(taken.values()), plan.claims());
     }
 
-    /** Whether the plan has exactly the steps of its base, whose proof shows that they are well-typed and well-defined. */
+    /**
+     * Whether this plan extends a base plan that has the {@code history} key, and so must have exactly the base's
+     * steps. The base's proof already shows that those steps are well-typed and well-defined.
+     */
     boolean sharesSteps() {
         return extended != null && !extended.history().isEmpty();
     }
 
-    /** The steps of which the claims are proved. */
+    /** The next-state relation for which the claims are proved. */
     ActionPath.Relation relation() {
         String known = extended == null ? "" : extended.next();
         return new ActionPath.Relation(plan.next(), plan.actions(), known, plan.history());
     }
 
-    /** The assumptions on which the claims depend. Those of a refinement count if claims are inherited through it. */
+    /**
+     * The names of the ASSUMEs on which the claims depend. If claims are inherited through a refinement, this includes
+     * the refinement's assumptions.
+     */
     List<String> assumed() {
         List<String> names = new ArrayList<>(plan.assumptions());
         if (instantiated == null) {
@@ -243,7 +261,7 @@ final class Claims {
         return names.stream().distinct().toList();
     }
 
-    /** Checks that the inherited claims are those that the other plan proves. */
+    /** Checks that each inherited claim means in this module what it meant in the base plan's proof. */
     void checkInherited(SpecTree tree) {
         if (!extended().isEmpty() && tree.variables(extended()).isEmpty()) {
             throw new UntranslatableException(file + ": " + plan.root() + " does not extend " + extended());
@@ -256,38 +274,47 @@ final class Claims {
         if (base != null) {
             ProofModules.checkInstance(tree, instance(), base);
         }
-        // A claim that is LOCAL there could be defined anew by a proof that builds on this one.
+        // Require each inherited claim to be visible here. A later proof could otherwise redefine a LOCAL one.
         taken.keySet().forEach(tree::definition);
     }
 
-    /** The assumptions of the module of which this one has an instance, which are to be shown. */
+    /**
+     * The instantiated module's ASSUMEs, which this proof must prove before it can inherit claims. Empty if there is no
+     * such instance.
+     */
     List<String> assumptions() {
         return instantiated == null
                 ? List.of()
                 : inheritedAssumptions.stream().map(name -> instance() + name).toList();
     }
 
-    /** The initial predicate of the proof that this one builds on, if that is of a module extended by this one's. */
+    /**
+     * The extended plan's initial predicate, which this plan's initial states must be proved to satisfy. Empty if there
+     * is no extended plan, or this plan {@link #sharesSteps}.
+     */
     List<String> initial() {
         return extended == null || sharesSteps() ? List.of() : List.of(extended.init());
     }
 
-    /** The module of the proof that this one extends; "" if there is none. */
+    /** The module of the base plan that this plan extends; "" if there is none. */
     String extended() {
         return extended == null ? "" : extended.root();
     }
 
-    /** The operators and assumptions that this plan and the inherited ones name. */
+    /** The operators and assumptions that this plan and the inherited plans refer to by name. */
     List<String> names() {
         return Lists.join(inheritedNames, List.copyOf(plan.names()));
     }
 
-    /** The prefix of the inherited claims; "" if they have none. */
+    /** The prefix of the inherited claims' names, such as {@code Any!}; "" if they have none. */
     String instance() {
         return plan.inherits().stream().map(Base::as).findFirst().orElse("");
     }
 
-    /** Checks that the claims taken hold after this step: it is one of the module extended, or changes nothing there. */
+    /**
+     * Checks that a step preserves the claims that are inherited through EXTENDS. It must be a step of the base's
+     * next-state relation, or leave all of the base's variables unchanged.
+     */
     void check(ActionPath step, SpecTree tree) {
         if (extended == null) {
             return;
@@ -307,7 +334,9 @@ final class Claims {
         }
     }
 
-    /** What may be used of a step: what a module extended shows of its steps holds only if this is one of them. */
+    /**
+     * Removes from {@code help} the inherited step claims that were proved for a relation that this step does not take.
+     */
     Help of(ActionPath step, Help help) {
         List<String> uses = help.uses().stream()
                 .filter(use -> !provedOf.containsKey(use) || step.passed.contains(provedOf.get(use)))
@@ -316,19 +345,24 @@ final class Claims {
     }
 
     /**
-     * What is known of two states when a formula about both is to be well-defined. What another proof shows of its steps is
-     * not, unless this plan {@link #sharesSteps}: there may be steps besides.
+     * The facts that may be assumed when proving that a formula about two states is well-defined. Inherited step claims
+     * are left out unless this plan {@link #sharesSteps}, because it may have steps that they do not cover.
      */
     List<String> definedInStep() {
         return Lists.join(plan.defined(), withoutTakenSteps(plan.definedAfter()));
     }
 
-    /** The facts for showing that a step's guards are well-defined. Actions of an instance need those of its own proof. */
+    /**
+     * The facts for proving that a step's guards are well-defined, including those that an instantiated plan uses for
+     * its own actions.
+     */
     List<String> forGuards() {
         return withInherited(plan.defined(), Plan::defined);
     }
 
-    /** The same for the new values. These facts hold only of a step that satisfies all its guards. */
+    /**
+     * The facts for proving that a step's new values are well-defined. They hold only if all of the step's guards do.
+     */
     List<String> forEffects() {
         return withInherited(definedInStep(), base -> Lists.join(base.defined(), base.definedAfter()));
     }
@@ -349,7 +383,10 @@ final class Claims {
                 : List.of();
     }
 
-    /** Whether the base has shown a claim about steps to be well-defined, and true of exactly this plan's steps. */
+    /**
+     * Whether this is an inherited step claim that the base has proved well-defined and true for exactly this plan's
+     * steps.
+     */
     boolean isTakenOfAllSteps(String name) {
         return sharesSteps() && taken.containsKey(name) && isStep(name) && !provedOf.containsKey(name);
     }
@@ -360,7 +397,7 @@ final class Claims {
                 .toList();
     }
 
-    /** A claim of this proof or of the one that it builds on; null if there is none with this name. */
+    /** The own or inherited claim with this name; null if there is none. */
     @Nullable
     Claim find(String name) {
         Claim inherited = taken.get(name);
@@ -388,8 +425,9 @@ final class Claims {
     }
 
     /**
-     * Checks that no claim depends on itself, directly or indirectly. All claims about the state before a step may be
-     * used.
+     * Checks that the plan refers only to claims of the right sorts, and that no proof is circular. An invariant or
+     * step claim may use any claim about the pre-state, which is the induction hypothesis. Any other use must name an
+     * earlier claim.
      */
     private void check() throws IOException {
         Set<String> states = new HashSet<>();
@@ -422,7 +460,7 @@ final class Claims {
                 boolean known = states.contains(name) || (!primed && steps.contains(name));
                 boolean ofStep = primed || steps.contains(name);
                 if (known && ofStep && claim.sort() == Sort.CONSEQUENCE) {
-                    // There may be no step from that state.
+                    // A consequence must hold in every state, even in one that has no successor.
                     throw new IOException(file + ": " + claim.name() + " is a state predicate, but uses " + use
                             + ", which is an action formula");
                 }

@@ -8,8 +8,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Prevents circular definedness proofs of state claims. Two translations of an undefined claim may disagree, so a claim must
- * be well-defined before it is assumed in a translation other than the one that proved it.
+ * Prevents circular well-definedness proofs of state claims. The facts under the plan's {@code defined} key are assumed
+ * in well-definedness proofs, so they and the claims that they rest on may assume only earlier facts.
+ *
+ * <p>This matters because each translation gives an undefined expression its own arbitrary value. An ill-defined claim
+ * could be true in the translation that proved it, and false in another translation that assumes it.
  */
 final class DefinednessOrder {
     private final List<String> names;
@@ -32,8 +35,8 @@ final class DefinednessOrder {
                 prerequisites.addAll(uses);
                 needed.addAll(uses);
             } else {
-                // Primed invariants and step claims are proved in the same path's translation, but may use
-                // consequences.
+                // A primed invariant or a step claim is proved in the same translation as this claim, so it is no
+                // prerequisite itself. But its proof may use consequences that are.
                 for (Claim other : plan.claims()) {
                     if (uses.contains(other.name() + (other.sort() == Sort.STEP ? "" : "'"))) {
                         needed.add(other.name());
@@ -43,12 +46,15 @@ final class DefinednessOrder {
         }
     }
 
-    /** Whether the facts under {@code defined} hold in a state only once this claim is known to be well-defined there. */
+    /**
+     * Whether a claim is listed under {@code defined}, or the proof of such a fact relies on it in the same state. Its
+     * well-definedness proof may then assume only earlier facts.
+     */
     boolean isPrerequisite(String claim) {
         return prerequisites.contains(claim);
     }
 
-    /** The facts that are inherited, or that precede a claim in the plan. */
+    /** The given facts that are inherited, or that precede {@code claim} in the plan. */
     List<String> before(String claim, List<String> facts) {
         List<String> rest = names.subList(names.indexOf(claim), names.size());
         return facts.stream().filter(fact -> !rest.contains(fact)).toList();

@@ -19,23 +19,26 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Finds out why a claim is not proved for an action: facts are missing from its entry, or a small state breaks it. */
+/**
+ * Explains why a claim is not proved for an action. It looks for facts that are missing from the claim's plan entry,
+ * and otherwise for a small counterexample to induction.
+ */
 public final class Diagnosis {
     /**
-     * What was found.
+     * The result of a diagnosis.
      *
-     * @param entry what the plan needs for the proof to go through; null if nothing was found to suffice
-     * @param counterexample a state from which the claim is broken; null if none was found
-     * @param without the sizes in which there is no such state, in words
+     * @param entry a change to the plan that makes the proof succeed; null if none was found
+     * @param counterexample a counterexample to induction; null if none was found
+     * @param without descriptions of the state sizes that were searched exhaustively without finding a counterexample
      */
     public record Finding(@Nullable Repair entry, @Nullable InductionFailure counterexample, List<String> without) {}
 
     /**
-     * A change of a claim's entry for one action.
+     * A change to a claim's plan entry, for one action.
      *
      * @param uses the facts to add
      * @param shown the variables to remove from {@code hides}
-     * @param opens the operators to open
+     * @param opens the operators to add to {@code opens}
      */
     public record Repair(List<String> uses, List<String> shown, List<String> opens) {
         public boolean isEmpty() {
@@ -55,7 +58,7 @@ public final class Diagnosis {
         this.unsupported = unsupported;
     }
 
-    /** The claim or refinement with this name, as the spec has it; empty if it is neither, such as TYPES. */
+    /** The source lines of the claim or refinement with this name; empty for a built-in claim such as TYPES. */
     public List<String> text(String name) {
         Refinement refinement = refinement(name);
         String operator = refinement == null ? name : refinement.next();
@@ -63,12 +66,12 @@ public final class Diagnosis {
     }
 
     /**
-     * Diagnoses a claim or refinement.
+     * Diagnoses a failed claim or refinement.
      *
-     * @param open its obligations for one action that are not proved; not those of the initial state
+     * @param open its unproved obligations for one action, which must not be {@code Init}
      * @param verdicts all results of the run
      * @param failedElsewhere the claims that have failed in the proofs of other modules
-     * @return null if they are those of no claim
+     * @return null if the obligations belong to a built-in claim such as TYPES
      */
     public @Nullable Finding of(List<Obligation> open, List<ProofVerdict> verdicts, Set<String> failedElsewhere)
             throws IOException {
@@ -85,7 +88,10 @@ public final class Diagnosis {
         return repair != null ? new Finding(repair, null, List.of()) : counterexample(name, List.of(action), isOpen);
     }
 
-    /** For each of these actions, the first obligation of a claim that the related facts do not prove, if there is one. */
+    /**
+     * Tries to prove a claim from the facts that are related to it. Returns the first unproved obligation of each
+     * action that has one.
+     */
     public List<Obligation> openSteps(String name, List<String> actions) {
         Claim claim = trials.known.find(name);
         if (claim == null) {
@@ -99,7 +105,9 @@ public final class Diagnosis {
                 .toList();
     }
 
-    /** The planned facts, other than types, that read only variables of a claim. */
+    /**
+     * The facts with complete plan entries, other than type invariants, that read only variables that this claim reads.
+     */
     public List<String> relatedFacts(String name) {
         List<String> unplanned =
                 trials.known.unplanned().stream().map(Claim::name).toList();
@@ -114,7 +122,10 @@ public final class Diagnosis {
                 .toList();
     }
 
-    /** Searches only for a state that breaks a claim, by one of these actions. */
+    /**
+     * Searches for a counterexample to a claim's induction step by one of these actions, without trying to repair its
+     * plan entry.
+     */
     public Finding counterexample(String name, List<String> actions) throws IOException {
         return counterexample(name, actions, obligation -> true);
     }
@@ -125,7 +136,7 @@ public final class Diagnosis {
             throw new IllegalArgumentException("unknown claim " + name);
         }
         List<String> facts = invariants(trials.factsBefore(name, claim.sort()), claim.sort());
-        // Without witnesses, since another one might do.
+        // Drop the plan's witnesses: a counterexample must refute the claim for every witness.
         Claim plain = claim.plain().using(facts);
         Claim opened = plain.opening(trials.known.plan().closed());
         IntFunction<List<Obligation>> open = open(
@@ -167,7 +178,10 @@ public final class Diagnosis {
                 .toList();
     }
 
-    /** Leaves out the consequences, which follow from the others; but one of them may rest on any earlier claim. */
+    /**
+     * The facts to assume in a counterexample search. Normally these are only the invariants, which imply the
+     * consequences. If the failed claim is itself a consequence, all supported facts are kept.
+     */
     private List<String> invariants(List<String> facts, @Nullable Sort of) {
         return supported(facts).stream()
                 .filter(fact -> of == Sort.CONSEQUENCE
@@ -176,7 +190,11 @@ public final class Diagnosis {
                 .toList();
     }
 
-    /** For a number of servers, the obligations at those positions at which there is no proof for any number. */
+    /**
+     * Selects the obligations to search for a counterexample. For a given number of servers, the result has those
+     * obligations of {@code fixed} whose counterparts in {@code general} are unproved, or all of them if the two lists
+     * differ in length.
+     */
     private IntFunction<List<Obligation>> open(
             List<Obligation> general, Predicate<Obligation> isOpen, IntFunction<List<Obligation>> fixed) {
         List<Integer> positions = IntStream.range(0, general.size())
@@ -191,7 +209,10 @@ public final class Diagnosis {
         };
     }
 
-    /** Tries more facts; then also without hiding anything. */
+    /**
+     * Searches for a plan entry that proves a claim for an action. It tries the pre-state facts and then all facts,
+     * each first as the entry stands and then with no hidden variables or closed operators. Returns null if all fail.
+     */
     private @Nullable Repair repair(Claim claim, String action, ProvedFacts proved) {
         Help help = claim.helpFor(action);
         List<String> before = Lists.join(help.uses(), trials.factsBefore(claim.name(), claim.sort()));
@@ -216,18 +237,18 @@ public final class Diagnosis {
         return null;
     }
 
-    /** The facts that a proof uses, all of which are proved; null if there is no such proof. */
+    /** The facts in the unsatisfiable cores of a proof that uses only proved facts; null if there is no such proof. */
     private static @Nullable Set<String> provedCore(
             List<String> facts, ProvedFacts proved, Function<List<String>, List<Obligation>> obligations) {
         try {
             Set<String> core = UsedFacts.ofAll(obligations.apply(facts));
-            // Checking a fact can take a proof, so only those in the core are checked.
+            // Checking a fact can take a whole proof, so check only the facts in the unsatisfiable core.
             List<String> unproved = core == null
                     ? List.of()
                     : core.stream().filter(fact -> !proved.contains(fact)).toList();
             return unproved.isEmpty() ? core : provedCore(without(facts, unproved), proved, obligations);
         } catch (UntranslatableException e) {
-            // Some fact cannot be said of this step.
+            // One of the facts cannot be translated for this step.
             return null;
         }
     }

@@ -24,17 +24,17 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * An obligation for a small cluster, without quantifiers, so that the solver can find a model of it. A quantifier becomes
- * a conjunction or disjunction over a few values. An axiom about all sequences or sets is instantiated for those that
- * occur. Terms are their text in SMT-LIB.
+ * Turns an obligation into a quantifier-free query about a small cluster, so that the solver can find a model, which is
+ * a candidate counterexample. Each quantifier is expanded over a small domain. An axiom about all sequences or sets is
+ * instantiated only for the terms that occur. Terms are represented as SMT-LIB text.
  *
- * <p>This is not exact, and need not be: TLC checks each state that comes of it.
+ * <p>The result is only an approximation. That is safe, because TLC checks every candidate.
  */
 final class Grounding {
     /**
-     * The size of the states to search.
+     * The bounds on the states to search.
      *
-     * @param most the greatest term, index and length
+     * @param most the maximum term, log index and sequence length
      */
     record Size(int servers, int most, int messages) {
         @Override
@@ -44,12 +44,15 @@ final class Grounding {
         }
     }
 
-    /** Thrown if the formula would be too large for the solver, or quantifies over a sort without a few values. */
+    /** Thrown if the ground formula would be too large, or quantifies over a sort that has no small domain. */
     static final class TooLarge extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
 
-    /** An axiom to instantiate for each application of a function, whose arguments are these of its variables. */
+    /**
+     * An axiom to instantiate for each application of some function. The application's arguments become the values of
+     * {@code variables}, in order.
+     */
     private record Rule(List<String> variables, SExpression axiom) {}
 
     private record Application(String function, List<String> arguments, String text) {}
@@ -57,10 +60,12 @@ final class Grounding {
     private static final int MOST_CHARACTERS = 8_000_000;
     private static final int MOST_INSTANCES = 5_000;
 
-    /** Numbers of servers, which {@link Size#most} does not bound. */
+    /** The functions whose values count servers, and so are not bounded by {@link Size#most}. */
     private static final Set<String> SIZES = Set.of("card", "Majority", "ElectionQuorum", "CommitQuorum");
 
-    /** The sorts whose quantifiers are expanded in axioms, too. */
+    /**
+     * The sorts that are small enough to expand even in axioms. An axiom's other variables are bound by a {@link Rule}.
+     */
     private static final Set<String> SMALL = Set.of(Term.INT, Term.BOOL, "Server", "Message");
 
     final Size size;
@@ -69,17 +74,20 @@ final class Grounding {
     private final StringBuilder assertions = new StringBuilder();
     private final Map<String, String> resultSorts = new LinkedHashMap<>();
     private final Map<String, List<String>> domains = new HashMap<>();
-    /** The sorts of which each term must equal a value of the domain. */
+    /**
+     * The uninterpreted sorts whose domains are lists of constants. Each term of such a sort must equal one of the
+     * constants.
+     */
     private final Set<String> enumerated = new HashSet<>();
 
     private final Map<String, SExpression> datatypes = new HashMap<>();
     private final Map<String, List<Rule>> rules = new HashMap<>();
     private final Set<String> seen = new HashSet<>();
     private final Deque<Application> unfinished = new ArrayDeque<>();
-    /** The terms whose values are wanted, with the constants that equal them. */
+    /** For each term whose value is to be read from the model, the constant that is asserted to equal it. */
     private final Map<String, String> shown = new HashMap<>();
 
-    /** @param obligation for a fixed number of servers */
+    /** Grounds an obligation, which must have been generated for {@code size.servers()} servers. */
     Grounding(Obligation obligation, Size size) {
         this.size = size;
         domains.put(Term.BOOL, List.of("true", "false"));
@@ -104,7 +112,10 @@ final class Grounding {
         breakSymmetry();
     }
 
-    /** Without this, the solver would try each state under all permutations of the servers and of the messages. */
+    /**
+     * Adds symmetry-breaking constraints, so that the solver does not try each state under every permutation of the
+     * servers and the messages.
+     */
     private void breakSymmetry() {
         List<String> servers = constants("Server");
         List<String> messages = constants("Message");
@@ -122,7 +133,7 @@ final class Grounding {
         }
     }
 
-    /** The constants of a sort that have occurred. */
+    /** The constants of this sort that occur in the formulas grounded so far. */
     private List<String> constants(String sort) {
         List<String> constants = new ArrayList<>();
         for (Application term : unfinished) {
@@ -133,7 +144,7 @@ final class Grounding {
         return constants;
     }
 
-    /** The k-th term is one of the first k values. */
+    /** Asserts, for each k, that the k-th term equals one of the sort's first k values. */
     private void amongFirst(List<String> terms, String sort) {
         for (int k = 0; k < terms.size() && k < domain(sort).size(); k++) {
             assume(isOneOf(terms.get(k), domain(sort).subList(0, k + 1)));
@@ -164,7 +175,7 @@ final class Grounding {
         } else if (command.part(1).word().equals("Message")) {
             enumerate("Message", size.messages);
         } else if (command.part(1).word().equals("Value")) {
-            // The no-op, a client's value, and two more, which may be configurations.
+            // Four log values: the no-op, a client's value, and two more that may be configurations.
             enumerate("Value", 4);
         }
     }
@@ -197,7 +208,7 @@ final class Grounding {
         return resultSorts.containsKey(function);
     }
 
-    /** The strings of the spec, with their quotation marks. */
+    /** The string constants that the obligation declares, with their quotation marks. */
     List<String> strings() {
         List<String> strings = new ArrayList<>(resultSorts.keySet());
         strings.removeIf(name -> !name.startsWith("\""));
@@ -208,7 +219,9 @@ final class Grounding {
         return domains.containsKey(sort);
     }
 
-    /** The values of a sort. */
+    /**
+     * The values over which a sort's quantifiers are expanded. Throws {@link TooLarge} if the sort has no such list.
+     */
     List<String> domain(String sort) {
         List<String> known = domains.get(sort);
         if (known != null) {
@@ -246,7 +259,10 @@ final class Grounding {
     // ---------------------------------------------------------------------------------------------------------
     // formulas
 
-    /** Keeps an axiom as a rule, if a term of its triggers has all its variables of large sorts as arguments. */
+    /**
+     * Registers an axiom as a {@link Rule} if it can be one, and returns whether it did. Some term in the axiom's
+     * triggers must take only variables as arguments, including all variables whose sorts are not {@link #SMALL}.
+     */
     private boolean isRule(SExpression axiom) {
         if (!(axiom instanceof Group && axiom.head().equals("forall") && axiom.part(2) instanceof Group marked)
                 || !marked.head().equals("!")) {
@@ -313,12 +329,15 @@ final class Grounding {
         return apply(function, arguments);
     }
 
-    /** The operand that decides a conjunction or disjunction; "" for any other function. */
+    /** The absorbing operand of a function: "false" for {@code and}, "true" for {@code or}, and "" for any other. */
     private static String decisive(String function) {
         return function.equals("and") ? "false" : function.equals("or") ? "true" : "";
     }
 
-    /** A quantifier over those of its variables that have no value yet. */
+    /**
+     * Expands a quantifier into a conjunction or disjunction, over those of its variables that {@code values} does not
+     * bind.
+     */
     private String expanded(SExpression quantifier, Map<String, String> values) {
         Map<String, String> sorts = variables(quantifier);
         sorts.keySet().removeAll(values.keySet());
@@ -338,7 +357,10 @@ final class Grounding {
         return all;
     }
 
-    /** Applies a function, and simplifies what is known. */
+    /**
+     * Builds a function application, with constant folding. A new application of a declared function is queued for
+     * {@link #finish}.
+     */
     private String apply(String function, List<String> arguments) {
         String decisive = decisive(function);
         if (!decisive.isEmpty()) {
@@ -381,7 +403,7 @@ final class Grounding {
         }
     }
 
-    /** Bounds the terms that have occurred, and instantiates the rules for them. */
+    /** Bounds each queued application to its domain, and instantiates the rules for it, until the queue is empty. */
     private void finish() {
         while (!unfinished.isEmpty()) {
             Application term = unfinished.remove();
@@ -400,7 +422,7 @@ final class Grounding {
     // -----------------------------------------------------------------------------------------------------------
     // models
 
-    /** Applies a function, which is declared if the obligation does not mention it. */
+    /** Applies a function, and first declares it if the obligation does not. */
     String term(String function, List<String> sorts, List<String> arguments, String sort) {
         if (resultSorts.putIfAbsent(function, sort) == null) {
             String signature = String.join(" ", sorts.stream().map(Term::symbol).toList());
@@ -410,7 +432,7 @@ final class Grounding {
         return apply(function, arguments);
     }
 
-    /** Asks for the value of a term; returns its key in the result of {@link #solve}. */
+    /** Requests a term's value from the model. Returns the value's key in the result of {@link #solve}. */
     String show(String term, String sort) {
         return shown.computeIfAbsent(term, first -> {
             String constant = "shown." + shown.size();
@@ -423,8 +445,8 @@ final class Grounding {
     /**
      * The solver's answer.
      *
-     * @param values those asked for, if there is a model
-     * @param isDecided false if the solver has reached its limit
+     * @param values the model's values by constant name, see {@link #show}; null if there is no model
+     * @param isDecided false if the solver gave up, as it does at its effort limit
      */
     record Answer(@Nullable Map<String, String> values, boolean isDecided, long effort) {}
 
@@ -434,7 +456,7 @@ final class Grounding {
             Solver solver = context.mkSimpleSolver();
             Params params = context.mkParams();
             params.add("rlimit", limit);
-            // Twice as fast as the default on these formulas.
+            // This arithmetic solver is twice as fast as the default on these formulas.
             params.add("arith.solver", 2);
             solver.setParameters(params);
             solver.add(Prover.parse(declarations.toString() + assertions, context));

@@ -11,12 +11,13 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A counterexample to induction, as confirmed by TLC: a state in which all invariants of a proof hold, and a step from it
- * that breaks a claim. Perhaps no run reaches that state.
+ * A counterexample to induction, confirmed by TLC: a state that satisfies all of a proof's invariants, and a step from
+ * it that violates a claim. The state may be unreachable.
  *
- * @param constants those that the state depends on and does not show, such as {@code Initial}
- * @param refutes whether the claim is certainly false, because the state before is an initial one
- * @param step the action with its arguments; null if the claim is to follow in each state, and is false in this one
+ * @param constants the constants that are needed to interpret the state, such as {@code Initial}
+ * @param before the variables before the step
+ * @param refutes whether the claim is certainly false, because {@code before} is an initial state
+ * @param step the action with its arguments; null if the claim is a consequence that is already false in {@code before}
  * @param after the variables after the step
  */
 public record InductionFailure(
@@ -28,7 +29,7 @@ public record InductionFailure(
         FailingPart failure) {
     private static final int WIDTH = 120;
 
-    /** The state, the step with its changes, and what is false. */
+    /** The report: the state, the step with the variables that it changes, and the part of the claim that is false. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(step == null ? "the state:" : "before:");

@@ -3,16 +3,16 @@ package dev.checkedraft.spec.proof;
 import java.util.List;
 
 /**
- * A proof obligation: a set of formulas for the solver to refute.
+ * A proof obligation: one SMT query, which the solver must find unsatisfiable.
  *
- * @param claim the claim, or one of those in {@link Obligations} that every plan has
- * @param action the action of the step; "Init" for the initial state, "" if there is no step
+ * @param claim the name of the plan's claim, or of a built-in claim such as TYPES; see {@link Obligations}
+ * @param action the step's action; "Init" for the initial state, "" if there is no step
  * @param way the conditions that select one path through the action, as written in the spec
- * @param step the number of the path among all; -1 if there is no step
- * @param part the number of the obligation among those of its claim and path
- * @param uses the claims assumed, as listed in the plan
+ * @param step the path's index among all paths through the next-state relation; -1 if there is no step
+ * @param part the obligation's number among those of the same claim and path
+ * @param uses the assumed claims, as listed in the plan
  * @param goal the formula to prove
- * @param text the obligation in SMT-LIB 2; it is proved if this is unsatisfiable, but see {@link #CONSISTENT}
+ * @param text the query in SMT-LIB 2. For {@link #CONSISTENT} alone, an unsatisfiable query is a failure
  */
 public record Obligation(
         String claim,
@@ -23,7 +23,10 @@ public record Obligation(
         List<String> uses,
         String goal,
         String text) {
-    /** The claim that the assumptions about a path have no contradiction. It is proved if no solver finds one. */
+    /**
+     * The vacuity check: the claim that a path's assumptions are not contradictory. It passes if the solver finds no
+     * contradiction.
+     */
     public static final String CONSISTENT = "CONSISTENT";
 
     public Obligation {
@@ -35,7 +38,10 @@ public record Obligation(
         return claim.equals(CONSISTENT);
     }
 
-    /** Whether another is to be refuted, too, for the same claim and path: then most of their assumptions are the same. */
+    /**
+     * Whether two obligations belong to the same claim and path, and so have most of their assumptions in common.
+     * Always false for a consistency check.
+     */
     boolean isLike(Obligation other) {
         return !isOfConsistency() && claim.equals(other.claim) && action.equals(other.action) && step == other.step;
     }

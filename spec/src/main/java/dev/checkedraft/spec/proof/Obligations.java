@@ -29,24 +29,31 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Generates the obligations from which the claims of a plan follow. */
+/**
+ * Generates a plan's proof obligations. An invariant must hold initially and after each path through the next-state
+ * relation, a step claim must hold for each path, and a consequence must follow from earlier claims in any state. The
+ * built-in claims in {@link #OF_SPEC} check that the translation is sound for this spec.
+ */
 final class Obligations {
-    /** The claim that no formula has a value that TLA+ leaves unspecified. */
+    /** The claim that no formula depends on a value that TLA+ leaves unspecified. */
     private static final String DEFINED = "DEFINED";
 
     /** The claim that each variable gets a value of its type. */
     private static final String TYPES = "TYPES";
 
-    /** The claim that a path, of which the plan says so, is impossible. */
+    /** The claim that no step takes a path that the plan lists under {@code impossible}. */
     private static final String IMPOSSIBLE = "IMPOSSIBLE";
 
     /** The claim that some arm of a CASE applies. */
     private static final String CASE = "CASE";
 
-    /** The claims that every plan has. */
+    /** The built-in claims, which the prover adds to every plan. */
     static final Set<String> OF_SPEC = Set.of(DEFINED, TYPES, IMPOSSIBLE, CASE, Obligation.CONSISTENT);
 
-    /** The claim and step to which obligations belong, with fields as in {@link Obligation}, and their translator. */
+    /**
+     * What a group of obligations is about: a claim and a path, with components as in {@link Obligation}, and the
+     * translator for their formulas.
+     */
     private record Place(
             String claim, String action, List<String> way, int step, List<String> uses, Translator translator) {
         static Place initial(String claim, Translator translator) {
@@ -61,13 +68,13 @@ final class Obligations {
             return new Place(claim, step.action(), step.conditions, number, uses, step.translator);
         }
 
-        /** The same place, with one thing more to say about it. */
+        /** A copy with one more label in {@code way}, such as the variable whose type is being checked. */
         Place with(String condition) {
             return new Place(claim, action, Lists.join(way, List.of(condition)), step, uses, translator);
         }
     }
 
-    /** So many conjuncts are shown together. */
+    /** The maximum number of conjuncts that {@link #showTogether} puts into one obligation. */
     private static final int TOGETHER = 8;
 
     private final Claims known;
@@ -77,15 +84,15 @@ final class Obligations {
     private final Theory theory;
     private final List<ActionPath> steps;
     private final Predicate<String> chosen;
-    /** The chosen claims and refinements. */
+    /** The plan's claims that {@link #chosen} selects. */
     private final List<Claim> claims;
 
     private final List<Refinement> refinements;
-    /** Whether to write the obligations' texts, which takes most of the time. */
+    /** Whether to generate each obligation's SMT-LIB text, which takes most of the time. */
     private final boolean withText;
 
     private final List<Obligation> all = new ArrayList<>();
-    /** The number of obligations for each claim and step. */
+    /** The number of obligations so far for each claim and path. */
     private final Map<List<Object>, Integer> parts = new HashMap<>();
 
     Obligations(
@@ -111,7 +118,10 @@ final class Obligations {
         this.withText = withText;
     }
 
-    /** The obligations for these actions, which include "Init" and "". */
+    /**
+     * All obligations for the selected actions. "Init" selects those for the initial state, and "" those that involve
+     * no step.
+     */
     List<Obligation> all(Predicate<String> actions) {
         if (actions.test("Init")) {
             init();
@@ -136,7 +146,10 @@ final class Obligations {
         return all;
     }
 
-    /** Of these, only those of the chosen claims and refinements, and not those of the initial state. */
+    /**
+     * The obligations of the chosen claims and refinements for the selected actions. Unlike {@link #all(Predicate)}, it
+     * omits the initial state and the built-in claims.
+     */
     List<Obligation> ofClaims(Predicate<String> actions) {
         if (actions.test("")) {
             consequences();
@@ -260,9 +273,9 @@ final class Obligations {
     // ------------------------------------------------------------------------------------------ claims about steps
 
     /**
-     * Adds the obligations that the values which a step gives to variables have their types. The solver assumes of a
-     * function that it is defined for all arguments of its type, so an equation with another function would contradict that,
-     * and everything would follow.
+     * Adds the obligations that each new value has its variable's type. The translation assumes that a function
+     * variable is defined on its whole argument type. Assigning a function with another domain would contradict that,
+     * and make every claim provable.
      */
     private void types(ActionPath step, Place at) {
         Consumer<Query> assumed = assuming(step.translator, step.guardsBefore, at.uses);
@@ -272,7 +285,10 @@ final class Obligations {
         });
     }
 
-    /** Withholds the other new values. An equation may be a contradiction until its {@link #TYPES} is proved. */
+    /**
+     * Hides the equations of all primed variables except these. An equation may be contradictory until its
+     * {@link #TYPES} obligation is proved.
+     */
     private Consumer<Query> onlyEquationsOf(List<String> variables) {
         return query -> spec.variables().keySet().stream()
                 .filter(variable -> !variables.contains(variable))
@@ -280,8 +296,8 @@ final class Obligations {
     }
 
     /**
-     * Adds the obligation that what the proofs for a path assume has no contradiction: with one, everything would be proved of
-     * a step that goes this way.
+     * Adds the vacuity check for a path: its guards and all facts that its proofs use must not be contradictory, or
+     * every claim would be provable for the path.
      */
     private void consistent(ActionPath step, int number) {
         Set<String> uses = new LinkedHashSet<>();
@@ -298,7 +314,7 @@ final class Obligations {
         add(at, "", assuming(step.translator, step.guards, at.uses).andThen(samples));
     }
 
-    /** Adds the obligation that no step goes this way. */
+    /** Adds the obligation that no step takes this path. */
     private void impossible(String claim, ActionPath step, int number) {
         add(Place.of(claim, step, number, plan.unreachable()), "false", query -> {
             onlyEquationsOf(List.of()).accept(query);
@@ -308,7 +324,8 @@ final class Obligations {
     }
 
     private void step(ActionPath step, int number) {
-        // The comparison pays off only where most variables are UNCHANGED, including the histories.
+        // Looking for untouched invariants pays off only if most variables are UNCHANGED, including the history
+        // variables.
         boolean skipsUntouched = step.isKnown() || !plan.history().isEmpty();
         for (Claim claim : claims) {
             Help help = known.of(step, claim.helpFor(step.action()));
@@ -340,7 +357,10 @@ final class Obligations {
         }
     }
 
-    /** Whether a step leaves an invariant as it is, word for word. Most steps of an extended module do. */
+    /**
+     * Whether an invariant translates to the same formula before and after a step, so that the step trivially preserves
+     * it.
+     */
     private boolean isUntouched(Claim claim, Translator translator) {
         return claim.sort() == Sort.INVARIANT
                 && Symbols.canonical(formula(translator, claim.name(), Moment.AFTER))
@@ -348,7 +368,7 @@ final class Obligations {
     }
 
     /**
-     * Adds the obligations that a step is a step of the other spec, by the action and with the witnesses in the plan.
+     * Adds the obligations that a step refines the other spec, using the action and the witnesses that the plan gives.
      */
     private void refined(Refinement refinement, ActionPath step, int number) {
         Translator translator = step.translator;
@@ -389,14 +409,18 @@ final class Obligations {
     // ------------------------------------------------------------------------------------------------ definedness
 
     /**
-     * Adds the obligations that the claims about a state are well-defined or, for any two states of which {@code uses} hold,
-     * those about steps. A claim about steps is assumed only once it is shown to be well-defined: it is proved in each
-     * path's own translation, which may give an undefined part another value. For state claims, see {@link DefinednessOrder}.
+     * Adds the obligations that the claims are well-defined, assuming {@code uses}: the parts about one state or, if
+     * {@code ofSteps}, the parts about two states.
+     *
+     * <p>A step claim is assumed here only after its own well-definedness obligations. It is proved in each path's own
+     * translation, which may give an undefined expression a different value than this translation does. For state
+     * claims, see {@link DefinednessOrder}.
      */
     private void defined(boolean ofSteps, Translator translator, List<String> uses) {
         Definedness definedness = new Definedness(translator, plan.total());
         DefinednessOrder order = new DefinednessOrder(plan);
-        // Quorums stay closed: the axioms on the sizes of sets would be tried on every three sets that they count.
+        // Keep the quorum operators closed, or the solver would instantiate the cardinality axioms for every triple of
+        // sets that they count.
         List<String> counting = plan.closed().stream()
                 .filter(name -> spec.tree.knows(name) && Nodes.uses(spec.tree.definition(name), List.of("Cardinality")))
                 .toList();
@@ -407,10 +431,10 @@ final class Obligations {
             if (chosen.test(DEFINED) || chosen.test(claim.name())) {
                 boolean isPrerequisite = !ofSteps && order.isPrerequisite(claim.name());
                 List<String> assumed = isPrerequisite ? order.before(claim.name(), facts) : facts;
-                // Operators are proved total from all facts, so a prerequisite cannot rely on that.
+                // The proof that an operator is total assumes all facts, so a prerequisite must not rely on it.
                 Definedness conditions = isPrerequisite ? new Definedness(translator, Set.of()) : definedness;
                 Place at = Place.inState(DEFINED, translator, assumed).with(claim.name());
-                // The initial condition of a claim about steps must have a value even if no step follows.
+                // A step claim's initial condition must be well-defined even in a state that has no successor.
                 TemporalFormula formula = temporal(claim.name());
                 List<TemporalFormula.Part> conjuncts = ofSteps ? formula.always() : formula.initial();
                 List<Term> defined = conjuncts.stream()
@@ -444,7 +468,10 @@ final class Obligations {
         }
     }
 
-    /** Inherited claims are about the values that the instance substitutes, so these must exist in every state. */
+    /**
+     * Adds the obligations that the expressions which an inherited INSTANCE substitutes are well-defined in every
+     * state, since the inherited claims are about their values.
+     */
     private void substitutesAreDefined() {
         Translator state = spec.state();
         Definedness definedness = new Definedness(state, Set.of());
@@ -454,7 +481,10 @@ final class Obligations {
         showTogether(Place.initial(DEFINED, state).with("INSTANCE"), defined, query -> {});
     }
 
-    /** Every path needs this, also one that no step takes: an undefined guard may be why it seems impossible. */
+    /**
+     * Adds the obligations that a path's guards on the current state are well-defined. Even an impossible path needs
+     * them, because an undefined guard may be why the path seems impossible.
+     */
     private void guardsAreDefined(ActionPath step, Place at) {
         showTogether(
                 at,
@@ -463,8 +493,9 @@ final class Obligations {
     }
 
     /**
-     * Adds the obligations that the rest of a path is well-defined. Each stage assumes only what the earlier stages have
-     * shown to be translated exactly. Otherwise a guard could exclude the very case in which it has no value.
+     * Adds the obligations that a path's next-state guards, and then its remaining new values, are well-defined. Each
+     * stage assumes only what earlier stages have proved well-defined. Otherwise a guard could exclude the very case in
+     * which it is undefined.
      */
     private void restIsDefined(ActionPath step, Place at, List<String> factsOfStep) {
         showTogether(at, List.of(step.laterGuardsAreDefined()), assuming(step.translator, step.guardsBefore, at.uses));
@@ -473,7 +504,7 @@ final class Obligations {
 
     // -------------------------------------------------------------------------------------------------- assumptions
 
-    /** Adds assumptions on constants. */
+    /** Adds the named ASSUMEs to a query. */
     private void assume(Query query, Translator translator, List<String> names) {
         for (String name : names) {
             query.addAll(
@@ -482,7 +513,10 @@ final class Obligations {
         }
     }
 
-    /** Assumes the guards of a step, and claims about the state before it or, with a prime, after it. */
+    /**
+     * A function that adds these guards and facts to a query. A fact is about the pre-state or, if its name is primed,
+     * the post-state.
+     */
     private Consumer<Query> assuming(Translator translator, List<Term> guards, List<String> uses) {
         return query -> {
             guards.forEach(guard -> query.addAll(Query.prepared(guard), "the step"));
@@ -527,7 +561,10 @@ final class Obligations {
         show(at, NormalForm.goals(formula), assumed, List.of(), List.of(), Map.of());
     }
 
-    /** Adds an obligation for several conjuncts each: they are so easy that reading it takes most of the time. */
+    /**
+     * Adds obligations for these formulas, with several conjuncts in each. It is meant for goals so easy that parsing
+     * the query costs more than solving it.
+     */
     private void showTogether(Place at, List<Term> formulas, Consumer<Query> assumed) {
         List<Term> goals = NormalForm.goals(Term.and(formulas));
         for (int from = 0; from < goals.size(); from += TOGETHER) {
@@ -537,7 +574,8 @@ final class Obligations {
     }
 
     /**
-     * Adds an obligation for each goal and each case. Hints and cases can refer to {@code names}.
+     * Adds an obligation for each goal in each case of a case split. The expressions in {@code hints} and {@code cases}
+     * can refer to {@code names}, and to the goal's Skolem constants.
      */
     private void show(
             Place at,

@@ -17,27 +17,30 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What to prove of a spec, in which order, and with which hints for the solver. It is read from a file next to the
- * spec. An error in the plan cannot make a wrong proof pass, since it only selects which proved claims a proof may use.
+ * A proof plan, as read from a JSON file: what to prove about a spec, in which order, and with which hints for the
+ * solver. A wrong plan cannot make a false claim pass, since a plan only selects the proved claims that each proof may
+ * use.
  *
- * @param inherits the proof that this one builds on; at most one
+ * @param inherits the base plan whose claims this plan inherits; at most one
  * @param module the module that defines the claims
  * @param init the operator for the initial states
  * @param next the operator for the next-state relation
- * @param history the default step of the history variables, see {@link ActionPath.Relation}; "" if {@code next} has them
- * @param actions the operators whose disjuncts name the actions
- * @param assumptions the assumptions on constants that every proof uses
- * @param kinds the operators that give the type of each variable
- * @param named the operators that keep their own symbols in SMT-LIB, instead of being expanded
- * @param closed the operators whose definitions no proof of a claim uses, unless it opens them
- * @param unreachable the claims that show that some arm of every CASE applies, and that the impossible paths are so
+ * @param history the default update of the history variables, see {@link ActionPath.Relation}; "" if {@code next}
+ *     updates them
+ * @param actions the operators whose disjuncts give the actions their names
+ * @param assumptions the ASSUMEs that every obligation uses
+ * @param kinds the type invariants, from which the variables' types are read
+ * @param named the operators that get their own SMT symbols instead of being inlined
+ * @param closed the named operators whose definitions are withheld from a claim's proof, unless the claim opens them
+ * @param unreachable the claims from which to prove that every CASE has an applicable arm, and that the
+ *     {@code impossible} paths cannot be taken
  * @param impossible the paths that no step takes, such as "Restart where role[i] = Leader"
- * @param defined the claims that show that no formula has a value that TLA+ leaves unspecified
- * @param definedAfter further claims for that purpose, for formulas about the state after a step
- * @param total the named operators that are well-defined for all arguments, which is shown once instead of at each use
+ * @param defined the claims from which to prove that formulas are well-defined
+ * @param definedAfter further claims for the well-definedness of formulas about the state after a step
+ * @param total the named operators that are proved well-defined once, for all arguments, instead of at each use
  * @param offered the claims that {@link PlanSearch} may use, besides those that it is to prove; all if empty
- * @param refinements the specs that this one refines; at most one
- * @param claims the claims, ordered so that each uses only earlier ones about the same state
+ * @param refinements the specs that this spec refines; at most one
+ * @param claims the claims, ordered so that each uses only earlier claims, apart from the induction hypothesis
  */
 record Plan(
         List<Base> inherits,
@@ -63,27 +66,29 @@ record Plan(
         List<Claim> claims) {
 
     /**
-     * Another proof, whose claims hold here too and are not proved again. There are two ways to see to that. If this
-     * module extends the other's, each step is one of the other's, or changes none of its variables. If it has an
-     * instance of the other's module, a refinement shows that each step is one of the other's.
+     * A base plan, whose claims are inherited instead of being proved again. If this plan's module extends the base's,
+     * each step must be a step of the base or leave its variables unchanged. If the module instantiates the base's, a
+     * refinement must show that each step is a step of the base.
      *
-     * @param plan the other plan
-     * @param as the name of the instance, with a "!"; "" if this module extends the other's
+     * @param plan the base plan's name
+     * @param as the name of the INSTANCE, followed by "!"; "" if this plan's module extends the base's
      */
     record Base(String plan, String as) {}
 
-    /** The modules that the plan names, with a refinement's first. */
+    /** The modules that the plan names: the refinement's module, if it has its own, and then the plan's. */
     List<String> modules() {
         Stream<String> others = refinements.stream().map(Refinement::module).filter(name -> !name.isEmpty());
         return Stream.concat(others, Stream.of(module)).toList();
     }
 
-    /** The module to load, which must extend the others. */
+    /** The module to parse: the first of {@link #modules}, which must extend the others. */
     String root() {
         return modules().get(0);
     }
 
-    /** This plan, with what it shares with the plan of the module that it extends. */
+    /**
+     * This plan, merged with the settings of the plan whose module it extends. Claims and refinements are not merged.
+     */
     Plan with(Plan base) {
         return new Plan(
                 inherits,
@@ -106,7 +111,10 @@ record Plan(
                 claims);
     }
 
-    /** Whether this plan extends another, and has exactly its steps, histories and types. */
+    /**
+     * Whether this plan has exactly the initial states, steps, history variables and types of {@code base}, and
+     * inherits through no INSTANCE.
+     */
     boolean onlyAddsClaimsTo(Plan base) {
         return inherits.stream().allMatch(from -> from.as.isEmpty())
                 && List.of(init, next, history).equals(List.of(base.init, base.next, base.history))
@@ -114,7 +122,7 @@ record Plan(
                         .allMatch(Collection::isEmpty);
     }
 
-    /** The same plan with other entries. */
+    /** A copy of this plan with different refinements and claims. */
     Plan with(List<Refinement> otherRefinements, List<Claim> otherClaims) {
         return new Plan(
                 inherits,
@@ -168,12 +176,15 @@ record Plan(
     }
 
     /**
-     * The action of the other spec that corresponds to an action of this one.
+     * Maps an action of this spec to the action of the refined spec that it implements.
      *
-     * @param because the reason, for people to read
-     * @param witnesses values for its parameters, where they do not have the same names, and for what it says to exist
-     * @param hints terms to make known to the solver
-     * @param cases a case distinction, as in {@link Help}
+     * @param action the action of this spec
+     * @param is the action of the refined spec
+     * @param because an explanation for readers of the plan
+     * @param witnesses expressions for the refined action's parameters and existentially quantified variables; a
+     *     parameter defaults to the step's value of the same name
+     * @param hints terms to make known to the solver, so that triggers can match them
+     * @param cases a case split, as in {@link Help}
      */
     record Match(
             String action,
@@ -183,7 +194,10 @@ record Plan(
             List<String> hints,
             List<String> cases) {}
 
-    /** The operators and assumptions that the plan names, outside its expressions. */
+    /**
+     * The operators and ASSUMEs that the plan refers to by name, not counting the names inside its
+     * {@link #expressions}.
+     */
     Set<String> names() {
         Set<String> all = new LinkedHashSet<>(List.of(init, next, history));
         Stream.of(actions, assumptions, kinds, named, closed, total).forEach(all::addAll);
@@ -195,7 +209,7 @@ record Plan(
         return all;
     }
 
-    /** All TLA+ expressions of the plan. */
+    /** The TLA+ expressions in the plan: all witnesses, hints and cases. */
     Set<String> expressions() {
         Set<String> all = new LinkedHashSet<>();
         for (Claim claim : claims) {
@@ -210,7 +224,7 @@ record Plan(
         return all;
     }
 
-    /** The type of a claim. */
+    /** What a claim is about, and how it is proved. */
     enum Sort {
         /** Holds in every state, by induction. */
         INVARIANT,
@@ -223,16 +237,15 @@ record Plan(
     /**
      * A claim to prove.
      *
-     * @param name the operator that defines it
-     * @param sort null in an entry that leaves its sort and its uses to {@link PlanSearch}; {@link Claims} has no such
-     *     entry
-     * @param uses what its proof may use: invariants and consequences of the state before the step or, with a prime,
-     *     after it; and claims about the step
-     * @param hides variables whose change in the step is hidden from the solver, which knows only the claims used about
-     *     them
-     * @param opens the closed operators whose definitions the proof uses
-     * @param witnesses for names bound by existential quantifiers in the claim, an expression each
-     * @param help additional help for single actions
+     * @param name the operator that defines the claim
+     * @param sort null in an entry that leaves its sort and uses to {@link PlanSearch}; {@link Claims} fills in a sort
+     * @param uses the facts that the proof may assume: state claims about the pre-state or, with a prime, the
+     *     post-state; and step claims
+     * @param hides the variables whose new values are withheld from the solver, which then knows only what {@code uses}
+     *     says about them
+     * @param opens the closed operators whose definitions the proof needs
+     * @param witnesses an expression for each of some existentially quantified variables in the claim
+     * @param help settings for individual actions
      */
     record Claim(
             String name,
@@ -269,17 +282,17 @@ record Plan(
             return new Claim(name, sort, uses, hides, operators, witnesses, help);
         }
 
-        /** The claim with this help instead of its own, which then alone says what is used and hidden. */
+        /** A copy with these per-action settings, and without default {@code uses} or {@code hides}. */
         Claim helpedBy(List<Help> other) {
             return new Claim(name, sort, List.of(), List.of(), opens, witnesses, other);
         }
 
-        /** The claim without anything that helps the solver. */
+        /** A copy without uses, hidden variables, witnesses or per-action settings. It keeps {@code opens}. */
         Claim plain() {
             return new Claim(name, sort, List.of(), List.of(), opens, Map.of(), List.of());
         }
 
-        /** The claim as a module calls it that has an instance of this one's. */
+        /** This claim as seen through an INSTANCE: its name gets the instance's prefix. */
         Claim in(String instance) {
             return new Claim(instance + name, sort, uses, hides, opens, witnesses, help);
         }
@@ -312,7 +325,7 @@ record Plan(
         }
     }
 
-    /** Reads a plan, without the one that it builds on, see {@link Claims}. */
+    /** Reads one plan file. {@link Claims#read} also reads the plans that it inherits from. */
     static Plan read(Path file) throws IOException {
         return JsonFile.read(file, Plan.class);
     }

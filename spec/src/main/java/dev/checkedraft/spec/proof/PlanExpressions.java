@@ -19,21 +19,25 @@ import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpDefNode;
 
 /**
- * The TLA+ expressions in a plan. They are wrapped in operators of a module that extends the spec, with the names of a
- * step as parameters, and then translated like the spec itself.
+ * Parses and translates a plan's TLA+ expressions: its hints, cases and witnesses. Each expression becomes an operator
+ * in a generated module that extends the spec. Names that the spec does not define, such as an action's arguments,
+ * become that operator's parameters.
  *
- * @param operators for each expression, the operator that it is wrapped in
+ * @param operators the name of the generated operator for each expression
  */
 record PlanExpressions(SpecTree tree, Map<String, String> operators) {
     private static final Pattern NAME = Pattern.compile("(?<![.!\\w\"\\\\])[A-Za-z]\\w*(?![\\w\"])");
     private static final Set<String> WORDS = Set.of("IF", "THEN", "ELSE", "LET", "IN", "TRUE", "FALSE", "DOMAIN");
 
-    /** Parses a plan's module, whose own tree is {@code plain}, together with its expressions. */
+    /**
+     * Parses a plan's module together with the plan's expressions. {@code plain} is the module's syntax tree without
+     * them.
+     */
     static PlanExpressions read(Path folder, Plan plan, SpecTree plain) throws IOException {
         String module = plan.root();
         Set<String> expressions = plan.expressions();
         plain.checkCharacters();
-        // A plan that inherits these names looks them up without the expressions.
+        // Look these names up in the module without the expressions, as a plan that inherits them will.
         List.of(plan.init(), plan.next()).forEach(name -> ProofModules.checkHasNoParameters(plain.definition(name)));
         plan.claims().forEach(claim -> ProofModules.checkHasNoParameters(plain.definition(claim.name())));
         if (expressions.isEmpty()) {
@@ -68,7 +72,7 @@ record PlanExpressions(SpecTree tree, Map<String, String> operators) {
         }
     }
 
-    /** Translates an expression, given the constants that its names refer to. */
+    /** Translates one of the plan's expressions, with its free names bound to {@code constants}. */
     Translation meaning(String expression, Translator translator, Map<String, Translation> constants) {
         OpDefNode definition = tree.definition(String.valueOf(operators.get(expression)));
         Environment env = Environment.of(Environment.Moment.BEFORE);

@@ -26,16 +26,17 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Remembers which groups of queries Z3 has proved, so that an edit costs only those that it changes. Thread-safe.
+ * A persistent cache of the groups of queries that Z3 has proved, so that after an edit only the changed queries are
+ * solved. Thread-safe.
  *
  * <p>An entry is an HMAC of the queries' exact text, Z3's version, and the prover's code and settings. Every run still
- * translates the specs and the core, so there are no dependencies to track. The secret key is kept outside the cache, so
- * a line that is damaged, or was written without the key, matches no query. Appends therefore need no lock.
+ * translates the specs and the core, so there are no dependencies to track. The secret key is kept outside the cache,
+ * so a line that is damaged, or was written without the key, matches no query. Appends therefore need no lock.
  */
 public final class ProofCache {
     static final String FILE = "proved-queries.txt";
 
-    /** A larger file is discarded. */
+    /** The maximum size of the cache file. A larger file is deleted when the cache is opened. */
     static final int MAX_BYTES = 16 << 20;
 
     private static final String ALGORITHM = "HmacSHA256";
@@ -43,7 +44,7 @@ public final class ProofCache {
     private static final int ENTRY_LENGTH = 64;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** The code that decides whether a query counts as proved. */
+    /** The classes that decide whether a query counts as proved. Their bytecode is part of every entry's HMAC key. */
     private static final List<Class<?>> DECIDING =
             List.of(Prover.class, ProofCache.class, ProofVerdict.class, Obligation.class);
 
@@ -105,7 +106,7 @@ public final class ProofCache {
         }
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);
-        // Only its owner can read a temporary file.
+        // A temporary file is readable only by its owner, which protects the key.
         Path draft = Files.createTempFile(file.resolveSibling("."), "secret", ".new");
         try {
             Files.move(Files.write(draft, secret), file, StandardCopyOption.ATOMIC_MOVE);
@@ -116,8 +117,8 @@ public final class ProofCache {
     }
 
     /**
-     * Reuses the proof of a group, or calls the solver. Only whole groups are stored, so that an obligation shares its
-     * solver with the same others whatever the cache has.
+     * Reuses a group's proof, or else calls the solver. Only fully proved groups are stored, so the cache never changes
+     * which obligations share a solver.
      */
     List<ProofVerdict> prove(List<Obligation> group, int limit, int seed, Supplier<List<ProofVerdict>> solver) {
         String entry = entry(group, limit, seed);
@@ -129,10 +130,10 @@ public final class ProofCache {
         List<ProofVerdict> verdicts = solver.get();
         if (verdicts.stream().filter(ProofVerdict::isProved).count() == group.size()) {
             try {
-                // The first line break ends any line that a crash has torn.
+                // The leading line break ends any partial line that a crash has left.
                 Files.writeString(file, "\n" + entry + "\n", CREATE, APPEND, NOFOLLOW_LINKS);
             } catch (IOException e) {
-                // The next run proves the group again.
+                // Losing an entry is harmless: the next run proves the group again.
             }
         }
         return verdicts;

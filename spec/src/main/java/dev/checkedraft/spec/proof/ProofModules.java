@@ -44,7 +44,8 @@ final class ProofModules {
         Set<Integer> visited = new HashSet<>();
         for (ModuleNode module : tree.modules()) {
             if (module.getInnerModules().length > 0) {
-                // It could take the name of a standard or proved module, which would hide its uses.
+                // A nested module could take the name of a standard or proved module, and so change what that name
+                // refers to.
                 throw Nodes.unknown(module.getInnerModules()[0], "a nested MODULE (move it to its own file)");
             }
             Stream.of(module.getInstances()).forEach(one -> checkIsPlain(one, module, used, known.instance()));
@@ -55,7 +56,10 @@ final class ProofModules {
         checkNamesAreUnique(tree, used);
     }
 
-    /** The operators that a plan with the key history may add to an action. */
+    /**
+     * The operators whose names end in {@code History}, which a plan with the {@code history} key may conjoin to
+     * actions.
+     */
     private static Set<String> histories(SpecTree tree) {
         return tree.definitions().stream()
                 .map(definition -> definition.getName().toString())
@@ -63,7 +67,10 @@ final class ProofModules {
                 .collect(Collectors.toSet());
     }
 
-    /** A name in a plan needs a single definition, since an inherited proof may have used one that is unused here. */
+    /**
+     * Rejects a name with two definitions if the proof depends on it. An inherited proof could otherwise have used one
+     * definition, and this proof the other.
+     */
     private static void checkNamesAreUnique(SpecTree tree, UsedText used) {
         Map<String, OpDefNode> seen = new HashMap<>();
         for (ModuleNode module : tree.modules()) {
@@ -112,8 +119,8 @@ final class ProofModules {
     }
 
     /**
-     * Checks that the meaning of each definition of a module depends on no bound name. A selector such as
-     * {@code F(0)!:!Op} breaks that, and so does an instance that has parameters or is in a LET.
+     * Rejects constructs that make a module-level definition depend on a bound name: a subexpression selector such as
+     * {@code F(0)!:!Op}, an INSTANCE with parameters, or an INSTANCE in a LET.
      */
     private static void checkScopes(SemanticNode node, Set<Integer> inScope, Set<Integer> seen) {
         OpDefNode applied = Nodes.ownDefinition(node);
@@ -135,9 +142,10 @@ final class ProofModules {
     }
 
     /**
-     * Checks that an instance is directly of the module whose claims are inherited, and keeps its constants.
+     * Checks that an INSTANCE directly instantiates the base plan's module, and leaves its constants unchanged. Only
+     * {@code OnAppend} may be set to TRUE or FALSE.
      *
-     * @param instance its name, with a "!"
+     * @param instance the name of the instance, followed by "!"
      */
     static void checkInstance(SpecTree tree, String instance, Plan base) {
         checkHasNoParameters(tree.definition(instance + base.next()));
@@ -152,7 +160,7 @@ final class ProofModules {
         }
     }
 
-    /** Checks a definition that a plan names as a whole formula. */
+    /** Rejects a definition with parameters, where the plan uses its name as a complete formula. */
     static void checkHasNoParameters(OpDefNode definition) {
         if (definition.getArity() > 0) {
             throw new UntranslatableException(Nodes.place(definition) + ": " + definition.getName()

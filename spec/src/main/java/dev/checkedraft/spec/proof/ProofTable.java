@@ -34,7 +34,7 @@ public record ProofTable(List<String> columns, Map<String, Map<String, String>> 
         return new ProofTable(List.copyOf(columns), rows);
     }
 
-    /** The lines of the table. */
+    /** Formats verdicts as a table with one row per claim, after a legend of the numbered columns. */
     public static List<String> lines(List<ProofVerdict> verdicts) {
         ProofTable table = of(verdicts);
         List<String> lines = new ArrayList<>();

@@ -8,17 +8,16 @@ package dev.checkedraft.spec.proof;
  * @param reason why it is not proved, in the solver's words; empty if it is
  */
 public record ProofVerdict(Obligation obligation, Result result, double seconds, long effort, String reason) {
-    /** The possible results. */
     public enum Result {
         /** The claim is proved. */
         PROVED,
-        /** An earlier run proved the same query: see {@link ProofCache}. */
+        /** An earlier run proved the same query; see {@link ProofCache}. */
         REUSED,
         /** The solver exhausted its triggers without a proof. The claim may be false. */
         OPEN,
         /** The solver reached its limit. */
         LIMIT,
-        /** The assumptions about a path contradict each other, so that everything could be proved of it. */
+        /** A path's assumptions are contradictory, so any claim about the path would be vacuously provable. */
         CONTRADICTION
     }
 

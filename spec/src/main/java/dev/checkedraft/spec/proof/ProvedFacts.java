@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Decides which facts the advice for a failed claim may use. From a false one, the solver could prove anything. */
+/**
+ * Decides which facts {@link Diagnosis} may suggest for a failed claim. It must suggest only proved facts, since the
+ * solver could prove anything from a false one.
+ */
 final class ProvedFacts {
     private final Trials trials;
     private final String failedClaim;
@@ -17,6 +20,8 @@ final class ProvedFacts {
     private final Map<String, Boolean> decided = new HashMap<>();
 
     /**
+     * Prepares to check facts for the claim and action of the obligation {@code failed}.
+     *
      * @param verdicts the results of the run, which may have been limited to one claim or action
      * @param failedElsewhere the claims that have failed in the proofs of other modules
      */
@@ -28,7 +33,10 @@ final class ProvedFacts {
         this.failedElsewhere = failedElsewhere;
     }
 
-    /** Whether a fact has failed nowhere and is proved for the action, as is all that it follows from in that step. */
+    /**
+     * Whether a fact may be suggested: it has not failed anywhere, it is proved for the action, and so are the facts
+     * from which it follows in that step. This may run the solver.
+     */
     boolean contains(String fact) {
         Boolean isProved = decided.get(fact);
         if (isProved == null) {

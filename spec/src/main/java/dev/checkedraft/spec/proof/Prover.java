@@ -43,28 +43,33 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public record Prover(
         int threads, int limit, int seed, @Nullable ProofCache cache) {
-    /** A few obligations of RaftSnapshots and RaftCode take up to about a quarter of this, and all others less than a tenth. */
+    /**
+     * The default effort limit per obligation. A few obligations of RaftSnapshots and RaftCode take up to about a
+     * quarter of it, and all others less than a tenth.
+     */
     public static final int LIMIT = 10_000_000;
 
     /**
-     * The most obligations in a group, which share a solver, and the most groups that share a Z3 context. Reading the
-     * assumptions takes as long as a small proof, and so does creating a context.
+     * The maximum number of obligations in a group, which share a solver, and of groups that share a Z3 context.
+     * Sharing pays off because parsing the assumptions takes as long as a small proof, and so does creating a context.
      */
     private static final int TOGETHER = 32;
 
-    /** The part of the limit that an obligation may spend in the solver of its group. */
+    /** In its group's shared solver, an obligation gets the effort limit divided by this number. */
     private static final int IN_GROUP = 10;
 
-    /** The part of the limit that is spent on the search for a contradiction, which is found at once if there is one. */
+    /**
+     * A consistency check gets the effort limit divided by this number, since a contradiction is usually found at once.
+     */
     private static final int CONTRADICTIONS = 200;
 
-    /** How often an obligation that stays open is tried again. */
+    /** The number of retries, each with another random seed, for an obligation that is not proved. */
     private static final int TRIES = 2;
 
     /** What the dynamic linker says of a system that is too old, such as {@code version `GLIBC_2.34' not found}. */
     private static final Pattern LIBRARY = Pattern.compile("version `([^']+)' not found");
 
-    /** What it says of a library on a file system that is mounted with noexec. */
+    /** The dynamic linker's message for a library on a file system that is mounted with noexec. */
     private static final String NO_EXEC = "failed to map segment";
 
     /** A prover without a cache. */
@@ -131,7 +136,10 @@ public record Prover(
         });
     }
 
-    /** An obligation that cannot be proved; empty if all can. The search stops there, since each failure may take long. */
+    /**
+     * Finds an obligation that is not proved; empty if all are proved. It stops early after a failure, since each
+     * failure can be slow.
+     */
     public Optional<Obligation> anyUnproved(List<Obligation> obligations) throws InterruptedException {
         AtomicBoolean hasFailed = new AtomicBoolean();
         List<ProofVerdict> failures = inThreads(batches(obligations), batch -> {
@@ -158,7 +166,10 @@ public record Prover(
         }
     }
 
-    /** As {@link #prove(List, Consumer)}, but those of each step only as far as {@link #proveUntilLimit} does. */
+    /**
+     * Like {@link #prove(List, Consumer)}, but skips a step's remaining obligations once one of them reaches the effort
+     * limit.
+     */
     public List<ProofVerdict> proveEachStepUntilLimit(List<Obligation> obligations, Consumer<ProofVerdict> seen)
             throws InterruptedException {
         Map<Integer, List<Obligation>> steps = new TreeMap<>();
@@ -193,8 +204,8 @@ public record Prover(
     }
 
     /**
-     * Discharges obligations in one thread, and stops at the first that reaches the limit: those that follow from the same
-     * mistake would each take as long.
+     * Discharges obligations in the calling thread, and stops at the first that reaches the effort limit. The same
+     * mistake would probably make the later ones just as slow.
      */
     public List<ProofVerdict> proveUntilLimit(List<Obligation> obligations) {
         List<ProofVerdict> verdicts = new ArrayList<>();
@@ -235,7 +246,9 @@ public record Prover(
                 : cache.prove(group, limit, seed, () -> solve(group, context, untilLimit));
     }
 
-    /** Discharges a group. An obligation that the group's solver leaves open gets solvers of its own. */
+    /**
+     * Discharges a group of obligations. Those that the group's shared solver does not prove are retried separately.
+     */
     private List<ProofVerdict> solve(List<Obligation> group, Context context, boolean untilLimit) {
         Map<Integer, ProofVerdict> proved = group.size() > 1 ? proveTogether(group, context) : Map.of();
         List<ProofVerdict> verdicts = new ArrayList<>();
@@ -254,10 +267,10 @@ public record Prover(
     }
 
     /**
-     * Tries a group with one solver, which reads the common assertions only once. It has exactly the assertions of an
-     * obligation when it checks that one.
+     * Tries a group with one incremental solver, which parses the common assertions only once. Each obligation's own
+     * assertions are pushed and popped, so that each check sees exactly that obligation.
      *
-     * @return the verdicts of those that are proved, by their index in the group
+     * @return the verdicts of the proved obligations, by index in the group
      */
     private Map<Integer, ProofVerdict> proveTogether(List<Obligation> group, Context context) {
         List<List<String>> texts = group.stream()
@@ -289,8 +302,9 @@ public record Prover(
     }
 
     /**
-     * Whether the common lines have the declarations of all their symbols. A constant's sort may differ between the
-     * obligations, and without a declaration Z3 has its own meaning for some names, such as {@code pi}.
+     * Whether the lines common to a group declare all symbols that they use. A constant may have different sorts in
+     * different obligations, so that its declaration is not common. Z3 would then use its built-in meaning for some
+     * names, such as {@code pi}.
      */
     private static boolean declaresAll(Set<String> common, List<String> whole) {
         String text = String.join("\n", common);
@@ -302,8 +316,8 @@ public record Prover(
     }
 
     /**
-     * Tries other random choices. Whether Z3 finds a proof can depend on them, and on what its context has seen before. A
-     * proof is one whoever finds it.
+     * Retries an unproved obligation in a fresh context with other random seeds, since Z3's success can depend on both.
+     * A proof is valid whichever attempt finds it. Returns {@code open} if all retries fail.
      */
     private ProofVerdict again(Obligation obligation, ProofVerdict open) {
         for (int more = 1; more <= TRIES; more++) {
@@ -364,7 +378,9 @@ public record Prover(
         return count == null ? 0 : Integer.toUnsignedLong(count.getUIntValue());
     }
 
-    /** Removes the commands that Z3's parser for a single solver rejects. */
+    /**
+     * Removes {@code set-logic} and {@code check-sat} from a query, since Z3's API for parsing assertions rejects them.
+     */
     static String commands(String text) {
         String first = "(set-logic ALL)\n";
         String last = "(check-sat)\n";

@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Searches small states for a counterexample to induction. The solver proposes a state, and TLC decides. */
 final class SmallStates {
-    /** In the order in which they are tried. An election among n servers needs room for n messages. */
+    /** The state sizes to search, in order. An election among n servers needs room for n messages. */
     private static final List<Size> SIZES = List.of(
             new Size(3, 1, 4),
             new Size(3, 2, 5),
@@ -29,32 +29,39 @@ final class SmallStates {
             new Size(3, 3, 5),
             new Size(5, 2, 7));
 
-    /** That there is no counterexample says little unless at least so many of the sizes are exhausted. */
+    /**
+     * A search without a counterexample is reported only if this many sizes, the first in {@link #SIZES}, were searched
+     * exhaustively.
+     */
     private static final int LEAST_TELLING = 2;
 
-    /** The solver's effort for one obligation and size, and for a whole search. */
+    /** The solver's effort limit for one obligation and size. */
     private static final int LIMIT = Prover.LIMIT;
 
+    /** The solver's effort limit for a whole search. */
     private static final long TOTAL = 4L * Prover.LIMIT;
 
-    /** What reading a query costs, as effort: the solver does not count it. */
+    /** The effort that is charged for building and parsing each query, which the solver does not count. */
     private static final int READING = Prover.LIMIT / 25;
 
     private static final Set<String> SHOWN_CONSTANTS = Set.of("Initial", "Configurations", "OnAppend");
 
     /**
-     * What to search for.
+     * The counterexample to search for.
      *
-     * @param formula the operator that is to be false: after the step, of the step, or in the state if there is none
-     * @param facts the invariants that hold before the step
-     * @param obligations for a number of servers, the obligations that may have a model
+     * @param formula the name of the operator that must be false
+     * @param isOfStep whether {@code formula} is about a step; otherwise it is evaluated after the step or, if there is
+     *     no step, in the state itself
+     * @param facts the invariants that must hold before the step
+     * @param obligations for a given number of servers, the obligations that may have a model
      */
     record Question(String formula, boolean isOfStep, List<String> facts, IntFunction<List<Obligation>> obligations) {}
 
     /**
      * The result of a search.
      *
-     * @param without the sizes in which there is no counterexample, in words; none if the search leaves that in doubt
+     * @param found the counterexample; null if there is none
+     * @param without descriptions of the sizes that have no counterexample; empty if the search was inconclusive
      */
     record Result(@Nullable InductionFailure found, List<String> without) {}
 
@@ -62,7 +69,7 @@ final class SmallStates {
     private final Path folder;
     private @Nullable Evaluator tlc;
 
-    /** A second evaluator, since the first keeps its replacement of Nat for all states. */
+    /** A second TLC evaluator with the real Nat. The first evaluator permanently replaces Nat by a finite set. */
     private @Nullable Evaluator withRealNat;
 
     private long spent;
@@ -118,7 +125,7 @@ final class SmallStates {
                 return new Attempt(null, answer.isDecided(), false);
             }
             Map<String, TlaValue> values = reader.read(model);
-            // The specs quantify over Nat, which TLC cannot. No number in these two states is greater.
+            // The specs quantify over Nat, which TLC cannot enumerate. This range covers every number in both states.
             values.put("Nat", numbers(2 * size.most() + 2));
             return new Attempt(simplest(question, obligation.action(), values), true, true);
         } catch (Grounding.TooLarge e) {
@@ -132,7 +139,7 @@ final class SmallStates {
         return new TlaValue.Set(numbers);
     }
 
-    /** The counterexample in this state, with as much as possible of it as in the initial state; null if there is none. */
+    /** Confirms a counterexample with TLC, and greedily shrinks its state. Returns null if TLC does not confirm it. */
     private @Nullable InductionFailure simplest(Question question, String action, Map<String, TlaValue> values)
             throws IOException {
         InductionFailure best = confirmed(question, action, values);
@@ -156,11 +163,15 @@ final class SmallStates {
                 }
             }
         }
-        // A simpler later variable, such as the messages, may allow a simpler earlier one.
+        // Repeat until nothing changes: shrinking a later variable, such as the messages, may let an earlier one shrink
+        // further.
         return values.equals(given) ? best : simplest(question, action, values);
     }
 
-    /** The values that differ from this one by one element of a set, the end of a sequence, or one number. */
+    /**
+     * The shrink candidates for a value: a set without one element, a sequence without its last element, 0 for a
+     * positive number, or a function with one value shrunk.
+     */
     private static List<TlaValue> simpler(@Nullable TlaValue value) {
         List<TlaValue> simpler = new ArrayList<>();
         if (value instanceof TlaValue.Set set) {
@@ -187,7 +198,10 @@ final class SmallStates {
         return simpler;
     }
 
-    /** Has TLC evaluate the assumptions and facts in a state, take the action's steps from it, and evaluate the claim. */
+    /**
+     * Checks a candidate state with TLC: the assumptions and facts must hold, and the claim must be false for a step of
+     * {@code action} or, if that is "", in the state itself. Returns the counterexample or null.
+     */
     private @Nullable InductionFailure confirmed(Question question, String action, Map<String, TlaValue> values)
             throws IOException {
         State before = tlc().newState();
@@ -225,7 +239,8 @@ final class SmallStates {
     }
 
     /**
-     * Whether the state is an initial one, and the claim is also false with the real Nat in place of its first numbers.
+     * Whether a counterexample disproves the claim: its state is an initial state, and the claim is also false with the
+     * real Nat instead of a finite range.
      *
      * @param successor null if the claim is false in the state itself
      */

@@ -17,8 +17,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Reads the constants, and the variables before a step, from the model of a {@link Grounding}. It asks for the terms that
- * it needs when it is created, and gives their values once there is a model.
+ * Converts the solver's model of a {@link Grounding} to TLA+ values for the constants and the pre-state variables. It
+ * works in two phases: the constructor adds the terms that it needs to the query, and {@link #read} decodes their
+ * values after solving.
  */
 final class StateReader {
     private static final TlaValue NIL = new TlaValue.Atom("Nil");
@@ -28,7 +29,7 @@ final class StateReader {
     private final Grounding query;
     private final Map<String, Supplier<TlaValue>> wanted = new LinkedHashMap<>();
 
-    /** For each value of the sort Value, its key in the model, and what it stands for. */
+    /** For each element of the sort Value, its key in the model and the TLA+ value that it stands for. */
     private final Map<String, Supplier<TlaValue>> entryValues = new LinkedHashMap<>();
 
     private Map<String, String> model = Map.of();
@@ -47,7 +48,7 @@ final class StateReader {
         }
     }
 
-    /** The values by name. */
+    /** Decodes the constants and variables from the solver's model, and returns them by name. */
     Map<String, TlaValue> read(Map<String, String> values) {
         model = values;
         Map<String, TlaValue> state = new LinkedHashMap<>();
@@ -58,7 +59,10 @@ final class StateReader {
     // --------------------------------------------------------------------------------------------------------
     // constants
 
-    /** The constants that the translation knows. Quorums are majorities. */
+    /**
+     * The values of the constants that the translation supports. It also constrains the query's quorum sizes to be
+     * majorities.
+     */
     private Map<String, Supplier<TlaValue>> constants() {
         int servers = query.size.servers();
         TlaValue everyone =
@@ -89,7 +93,10 @@ final class StateReader {
         return constants;
     }
 
-    /** The first value is the no-op, the second a client's, and the others are configurations if there are any. */
+    /**
+     * Fixes the meaning of the sort Value's elements. The first is the no-op, and the second a client's value. The
+     * others are configurations if the query mentions voters, and otherwise more client values.
+     */
     private void entryValues(Map<String, Supplier<TlaValue>> constants) {
         List<String> all = query.domain(VALUE);
         query.assume("(distinct " + String.join(" ", all) + ")");
@@ -137,7 +144,10 @@ final class StateReader {
     // --------------------------------------------------------------------------------------------------------
     // variables
 
-    /** A variable, or its value for some arguments, as the translation represents it by functions. */
+    /**
+     * Requests a variable's value from the model, and returns its decoder. The translation represents sets and
+     * functions by SMT functions, so {@code arguments} holds the indexes applied so far, with their {@code sorts}.
+     */
     private Supplier<TlaValue> variable(Kind kind, String name, List<String> sorts, List<String> arguments) {
         if (kind instanceof Kind.SetOf set) {
             Map<BooleanSupplier, Supplier<TlaValue>> elements = new LinkedHashMap<>();
@@ -238,7 +248,7 @@ final class StateReader {
         for (Set<String> variant : kind.variants()) {
             String is = kind.isUnion() ? query.term(Kinds.variant(variant), sort, List.of(term), Term.BOOL) : "true";
             variants.put(flag(is), () -> variant);
-            // A record has one set of fields, which no proof needs to know.
+            // A record has only one set of fields. The obligation does not say so, because no proof needs it.
             earlier.forEach(other -> query.assume("(not (and " + is + " " + other + "))"));
             earlier.add(is);
         }
@@ -261,7 +271,10 @@ final class StateReader {
         return model.getOrDefault(key, "0");
     }
 
-    /** Each call returns another object, so that these can be keys. */
+    /**
+     * Requests a formula's truth value from the model. Each call returns a distinct object, so the results can be map
+     * keys.
+     */
     private BooleanSupplier flag(String formula) {
         String key = query.show(formula, Term.BOOL);
         return () -> value(key).equals("true");
@@ -278,7 +291,7 @@ final class StateReader {
         return new TlaValue.Set(new LinkedHashSet<>(elements));
     }
 
-    /** The server of a term such as {@code server.2} or {@code (for server.2)}. */
+    /** The TLA+ model value for a server term, such as {@code s2} for {@code server.2} or {@code (for server.2)}. */
     private static TlaValue server(String term) {
         return new TlaValue.Atom("s" + term.replaceAll("\\D", ""));
     }

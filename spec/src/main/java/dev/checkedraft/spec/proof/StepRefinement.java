@@ -22,23 +22,23 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SubstInNode;
 
 /**
- * Proves that a step satisfies a next-state relation, given the action that it takes and witnesses for the existential
- * quantifiers.
+ * Builds the goal that a step satisfies another spec's next-state relation, given the action that it takes and
+ * witnesses for the existential quantifiers.
  */
 final class StepRefinement {
     private final Translator translator;
     private final String action;
     private final Map<String, Translation> witnesses;
-    /** The instance's definitions that hold of the step, as the numbers of their bodies in the instantiated module. */
+    /** The instance's definitions that are already known to hold for the step, as the SANY node IDs of their bodies. */
     private final Set<Integer> given = new HashSet<>();
 
     private int instances;
 
     /**
-     * Creates the proof for a step.
+     * Prepares the goal for one step.
      *
-     * @param next the next-state relation; if it is that of an instance, its name begins with the instance's
-     * @param passed the definitions that hold of the step
+     * @param next the other spec's next-state relation, with its instance prefix if it has one
+     * @param passed the definitions that are known to hold for the step
      */
     StepRefinement(
             SpecTree tree,

@@ -59,9 +59,9 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
     }
 
     /**
-     * Says why a formula is no claim of this sort; null if it is one. Without a prime, a claim about steps would be checked
-     * in the initial state only, or in no state that has no next one; with a prime, an invariant would be assumed of the
-     * step that it is to be shown of.
+     * Says why a definition cannot be a claim of this sort; null if it can. A step claim without a prime would be
+     * checked only in the initial state, or only in states that have a successor. An invariant with a prime would be
+     * assumed of the very step for which it is to be proved.
      */
     static @Nullable String mismatch(OpDefNode definition, @Nullable Sort sort) {
         if (sort != Sort.STEP) {
@@ -75,7 +75,10 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
                 : null;
     }
 
-    /** Whether it says only {@code [A]_v} of each step, and so also holds of the stuttering steps, which no plan covers. */
+    /**
+     * Whether every conjunct under {@code []} has the form {@code [A]_v}. The formula then also holds for stuttering
+     * steps, which plans do not cover.
+     */
     boolean allowsStuttering() {
         return always.stream().allMatch(part -> Nodes.operator(part.node).equals("$SquareAct"));
     }

@@ -20,8 +20,8 @@ import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * Generates the obligations that a claim would have with another entry in the plan. They serve searches and reports only:
- * what is proved is decided by {@link Proof#obligations}.
+ * Generates the obligations that a claim would have with a different plan entry, for {@link PlanSearch} and
+ * {@link Diagnosis}. They never decide a verdict: only {@link Proof#obligations} does.
  */
 final class Trials {
     final Claims known;
@@ -62,7 +62,10 @@ final class Trials {
                 .ofClaims(actions);
     }
 
-    /** Translates the condition that a claim has a value, which may have parts that the claim's own translation leaves out. */
+    /**
+     * Translates a claim's well-definedness condition, only to reject unsupported constructs. The condition can contain
+     * subexpressions that the claim's own translation drops.
+     */
     void translateDefinedness(Claim claim) {
         Definedness definedness = new Definedness(spec.states(), known.plan().total());
         TemporalFormula.of(spec.tree.definition(claim.name()).getBody())
@@ -70,7 +73,10 @@ final class Trials {
                 .forEach(part -> definedness.ofWhole(part.node(), part.env()));
     }
 
-    /** The claims about one state that the proof of a claim of this sort may use of the state before a step. */
+    /**
+     * The state claims that a claim's proof may assume in the pre-state: all of them, or only the earlier ones if the
+     * claim is a consequence.
+     */
     List<String> factsBefore(String name, @Nullable Sort sort) {
         return (sort == Sort.CONSEQUENCE ? earlier(name) : known.all())
                 .stream()
@@ -79,14 +85,19 @@ final class Trials {
                         .toList();
     }
 
-    /** What else it may use of a step: the claims before it, those about one state with a prime. */
+    /**
+     * The facts about a step that a claim's proof may assume: the earlier step claims, and the earlier state claims
+     * with a prime.
+     */
     List<String> factsOfStep(String name) {
         return earlier(name).stream()
                 .map(claim -> claim.name() + (claim.sort() == Sort.STEP ? "" : "'"))
                 .toList();
     }
 
-    /** Those of the facts that do not use a closed operator. A plan closes those that lead the solver astray. */
+    /**
+     * The given facts that use no closed operator. A plan closes the operators whose definitions slow the solver down.
+     */
     List<String> withoutClosed(List<String> facts) {
         return facts.stream()
                 .filter(fact ->
@@ -94,7 +105,10 @@ final class Trials {
                 .toList();
     }
 
-    /** The types, the facts about constants, and those that share a variable with a claim and read at most so many other variables. */
+    /**
+     * Selects the facts that are related to a claim: the type invariants, the facts that read no variable, and the
+     * facts that share a variable with the claim and read at most {@code mostOthers} other variables.
+     */
     List<String> related(String claim, List<String> facts, int mostOthers) {
         Set<String> own = variables(claim);
         List<String> related = new ArrayList<>();

@@ -11,15 +11,15 @@ import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * Says where a variant of Raft.tla has a construct that the translation rejected, and how to rewrite it. It only rewords
- * errors, which keeps the conventions of Raft.tla out of the trusted translation.
+ * Rewords a translation error in a variant of Raft.tla, to say where the unsupported construct is and how to rewrite
+ * it. A separate class keeps Raft.tla's conventions out of the trusted translation.
  */
 public final class UnsupportedConstructs {
     private static final String UNASSIGNED = "no equation assigns a value to ";
     private static final String UNBOUND = " is not in scope";
     private static final String UNTYPED = " declares the type of ";
 
-    /** What a new message type needs. */
+    /** The advice for a spec that adds a message type without declaring it. */
     public static final String DECLARE_MESSAGE =
             "define the set of each new message type like RequestVotes, and add it to WellTypedMessages in Raft.tla";
 
@@ -52,7 +52,7 @@ public final class UnsupportedConstructs {
     }
 
     private static String ofAction(String message, SpecTree raft) {
-        // The message begins with the name of the action, unless that is written out in Next.
+        // The message begins with the action's name, unless the action is written inline in Next.
         String action = message.matches("\\w+: .*") ? message.substring(0, message.indexOf(':')) : "Next";
         if (action.equals("ProofInit") && raft.defines("Init")) {
             return Nodes.place(raft.definition("Init")) + ": " + message + ": Init needs x = ... for each variable";
@@ -79,7 +79,7 @@ public final class UnsupportedConstructs {
                         : ": proof/RaftInduction.json refers to that name, so use it in the action (the acting server is i), or edit the plan");
     }
 
-    /** The disjuncts and arms that are not calls of a definition. */
+    /** The disjuncts and IF or CASE arms of an action that are written inline, instead of applying a definition. */
     private static Stream<SemanticNode> unnamedChoices(SemanticNode node) {
         if (node instanceof LetInNode let) {
             return unnamedChoices(let.getBody());

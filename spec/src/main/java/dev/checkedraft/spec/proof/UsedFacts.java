@@ -11,7 +11,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Finds which of an obligation's facts its proof needs, from the solver's unsatisfiable core. */
 final class UsedFacts {
-    /** A proof that needs no hint is easy. With all facts assumed, a failure often takes all the effort that it gets. */
+    /**
+     * A prover with a low effort limit. A proof that needs no hints is cheap, while a failing attempt with all facts
+     * assumed often uses up its whole limit.
+     */
     private static final Prover EASY = new Prover(1, Prover.LIMIT / 16, 0);
 
     private static final String ASSERT = "(assert ";
@@ -33,7 +36,7 @@ final class UsedFacts {
         return all;
     }
 
-    /** The facts that the proof uses; null if there is no proof. */
+    /** The facts in {@code obligation.uses()} that are in the unsatisfiable core; null if the solver finds no proof. */
     static @Nullable Set<String> of(Obligation obligation) {
         StringBuilder text = new StringBuilder();
         Set<String> facts = new LinkedHashSet<>();
@@ -49,7 +52,8 @@ final class UsedFacts {
             }
             text.append("(assert (=> |" + USE + origin + "| " + line.substring(ASSERT.length(), end) + "))\n");
         }
-        // Z3's search depends on what its context has seen, so a shared one would let other claims change the result.
+        // Use a fresh context. Z3's search depends on a context's history, so sharing one would let other claims change
+        // the result.
         try (Context context = new Context()) {
             return core(text.toString(), facts, context);
         }

@@ -11,13 +11,20 @@ import java.util.Set;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
-/** The text on which a proof depends: the theorems, the assumptions, what its plans name, and all that those use. */
+/**
+ * The parts of a spec on which a proof depends: the theorems, the assumptions, the definitions that the plans name, and
+ * everything that those use.
+ */
 final class UsedText {
     private final Set<String> names;
     private final List<SemanticNode> statements;
     private final Map<Integer, SemanticNode> nodes = new HashMap<>();
 
-    /** @param names every name that the prover looks up in the tree */
+    /**
+     * Collects the syntax tree nodes that a proof depends on.
+     *
+     * @param names every name that the prover looks up in the tree
+     */
     UsedText(SpecTree tree, Set<String> names) {
         this.names = names;
         this.statements = tree.statements(names);
@@ -44,7 +51,10 @@ final class UsedText {
         return names.contains(name);
     }
 
-    /** Goes by the body, which an instance's copy of the definition shares. */
+    /**
+     * Whether the proof depends on a definition. It compares bodies, so an instance's copy of a used definition counts
+     * too.
+     */
     boolean contains(OpDefNode definition) {
         return nodes.containsKey(definition.getBody().getUid());
     }
