@@ -21,7 +21,7 @@ final class Clause {
     final Set<String> sorts = new LinkedHashSet<>();
     private final Term term;
     private final List<Trigger> triggers = new ArrayList<>();
-    /** The text for each selection of triggers so far. */
+    /** A cache of the clause's text, for each subset of its triggers that a query has needed. */
     private final Map<List<List<Term>>, String> texts = new HashMap<>();
 
     Clause(Term term) {
@@ -61,7 +61,10 @@ final class Clause {
         return !matched(mentioned).isEmpty();
     }
 
-    /** The text without triggers that cannot match terms built from these functions. */
+    /**
+     * The clause's SMT-LIB text, without the triggers that use a function outside {@code mentioned} and so cannot
+     * match.
+     */
     String text(Set<String> mentioned) {
         return texts.computeIfAbsent(
                 matched(mentioned),

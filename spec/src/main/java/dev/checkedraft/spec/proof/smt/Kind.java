@@ -35,9 +35,10 @@ public sealed interface Kind {
     }
 
     /**
-     * Records with these fields, or a union of record types, each with some of the fields.
+     * A record type, or a union of record types.
      *
-     * @param variants the fields of each type in the union; only one if it is none
+     * @param fields the types of the fields of all variants
+     * @param variants the field names of each record type in the union; a plain record type has one variant
      */
     record Rec(String name, Map<String, Kind> fields, Set<Set<String>> variants) implements Kind {
         public boolean isUnion() {
@@ -62,7 +63,7 @@ public sealed interface Kind {
         }
     }
 
-    /** Sets. A set of servers can also be a single term. */
+    /** A set type. Only a set of servers can also be represented by a single term, of sort Servers. */
     record SetOf(Kind element) implements Kind {
         @Override
         public String sort() {
@@ -75,7 +76,7 @@ public sealed interface Kind {
         }
     }
 
-    /** A function on all values of a type or, if partial, on some of them. */
+    /** A function type. The domain is all values of the argument type or, if {@code partial}, a subset of them. */
     record Fun(Kind argument, Kind result, boolean partial) implements Kind {
         @Override
         public String toString() {

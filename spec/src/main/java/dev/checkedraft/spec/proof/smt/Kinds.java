@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The record types of a spec, identified by their fields. */
+/** The basic types, and a registry of a spec's record types, which are identified by their field names. */
 public final class Kinds {
     public static final Kind INT = new Kind.Basic(Term.INT);
     public static final Kind BOOL = new Kind.Basic(Term.BOOL);
@@ -21,22 +21,24 @@ public final class Kinds {
     public static final Kind VOTE = new Kind.Basic("Vote");
 
     public static final Kind SERVERS = new Kind.SetOf(SERVER);
-    /** The value of a log entry; a configuration is one, too. */
+    /** The type of a log entry's value, which may be a configuration. */
     public static final Kind VALUE = new Kind.Basic("Value");
 
-    /** The type of a value that fits several, such as {@code << >>}, or of which only its place tells the type. */
+    /** The type of a value whose type depends on its context, such as {@code << >>}. */
     public static final Kind UNKNOWN = new Kind.Basic("?");
 
-    /** The name of a union of record types. */
+    /** The name of the one SMT sort that all unions of record types share. */
     static final String UNION = "Message";
 
-    /** Names that have another meaning as a sort, or before a dot. */
+    /**
+     * Names that a record type cannot take as they are, because they already name a sort or prefix a generated symbol.
+     */
     private static final Set<String> RESERVED = Set.of(
             "Server", "Servers", "Vote", "Value", "Text", "Int", "Bool", "Seq", "Elem", "Message", "mk", "for", "len",
             "at", "empty", "append", "subSeq", "concat", "same", "differ", "new", "server", "bool", "Real", "String",
             "List", "Proof", "Unicode");
 
-    /** The other sorts that Z3 predefines. */
+    /** The sort names that Z3 predefines, besides those in {@link #RESERVED}. */
     private static final Pattern SOLVER_SORTS = Pattern.compile(
             "Array|Set|bv|BitVec|Float(16|32|64|128|ingPoint)|RoundingMode|RegEx|RegLan|StringSequence");
 
@@ -63,7 +65,7 @@ public final class Kinds {
         return kind;
     }
 
-    /** Notes the fields of a union, and refuses one that an earlier union has with another type. */
+    /** Registers a union's fields. Rejects a field that has a different type in an earlier union. */
     public void addUnion(Kind.Rec union) {
         union.fields().forEach((name, kind) -> {
             if (!unionFields.getOrDefault(name, kind).equals(kind)) {
@@ -73,7 +75,11 @@ public final class Kinds {
         unionFields.putAll(union.fields());
     }
 
-    /** No two types get one name: a definition's name has no "+", and each kind of name is escaped in its own way. */
+    /**
+     * The SMT sort name for records with these fields: the spec's name for the record set, or else the field names
+     * joined by "+". Names cannot collide, because a definition's name has no "+", a reserved name gets a trailing "+",
+     * and a single field gets a leading "+".
+     */
     private String name(Set<String> fields) {
         String defined = names.get(fields);
         if (defined != null && defined.matches("\\w+")) {
@@ -83,7 +89,7 @@ public final class Kinds {
         return fields.size() == 1 ? "+" + name : name;
     }
 
-    /** The function that says whether a value of a union type has exactly these fields. */
+    /** The name of the SMT predicate that tests whether a value of a union type has exactly these fields. */
     public static String variant(Set<String> fields) {
         return UNION + ".is." + String.join("+", new TreeSet<>(fields));
     }
@@ -96,12 +102,12 @@ public final class Kinds {
         return kind;
     }
 
-    /** The element type of the union of two sets; null stands for that of the empty set. */
+    /** The element type of the union of two sets. Null stands for the element type of the empty set. */
     public static @Nullable Kind join(@Nullable Kind a, @Nullable Kind b) {
         return a == null ? b : b == null ? a : common(a, b);
     }
 
-    /** The type that has the values of both. */
+    /** The smallest type that includes both types. Rejects types that have no common supertype. */
     public static Kind common(Kind a, Kind b) {
         if (a.equals(b) || a.equals(UNKNOWN) || b.equals(UNKNOWN)) {
             return a.equals(UNKNOWN) ? b : a;

@@ -110,13 +110,16 @@ public final class NormalForm {
         return or.arguments().stream().anyMatch(other -> other != part && Term.hasQuantifier(other));
     }
 
-    /** Whether one of these parts requires a variable to equal a term, so that {@link #clause} can replace it. */
+    /**
+     * Whether a conjunction has a conjunct {@code x # t} for one of these variables. If so, splitting the conjunction
+     * lets {@link #clause} eliminate the variable.
+     */
     private static boolean hasValue(Term and, List<Variable> variables) {
         return Term.operands(and, "and").stream()
                 .anyMatch(part -> !unequal(part, variables).isEmpty());
     }
 
-    /** Those of the variables that are a side of a literal {@code a # b}. */
+    /** The variables from the list that form one side of a literal {@code a # b}; empty for any other literal. */
     private static List<Variable> unequal(Term literal, List<Variable> variables) {
         List<Variable> sides = new ArrayList<>();
         if (Term.applies(literal, "not") && Term.not(literal) instanceof Apply equation && equation.is("=")) {
@@ -131,8 +134,8 @@ public final class NormalForm {
     }
 
     /**
-     * A disjunction of literals under universal quantifiers. Variables that a literal requires to equal a term are
-     * replaced by it.
+     * Builds a universally quantified disjunction. A variable {@code x} with a literal {@code x # t} is eliminated by
+     * substituting {@code t} for it.
      */
     private static Term clause(List<Variable> variables, List<Term> literals) {
         for (Term literal : literals) {
@@ -148,7 +151,7 @@ public final class NormalForm {
                 }
             }
         }
-        // Either of a formula and its negation is true.
+        // A clause that contains a literal and its negation is a tautology.
         return literals.stream().anyMatch(literal -> literals.contains(Term.not(literal)))
                 ? Term.TRUE
                 : Term.forall(variables, Term.or(literals));
@@ -189,7 +192,7 @@ public final class NormalForm {
                 }
             }
         }
-        // In the argument of an atom, a stronger formula may make the whole weaker.
+        // Descend only through monotonic operators. Elsewhere, strengthening a subformula may weaken the whole.
         boolean isMonotonic = term instanceof Quantified || Term.applies(term, "and") || Term.applies(term, "or");
         return isMonotonic ? Term.map(term, part -> witness(part, name, witness)) : term;
     }

@@ -44,7 +44,7 @@ public final class Query {
     private final Symbols symbols;
     private final Theory theory;
     private final Set<Term> clauses = new LinkedHashSet<>();
-    /** For some clauses, the name of the formula that they belong to. */
+    /** The name of the formula that each assumed clause came from, if it was added with one. */
     private final Map<Term, String> origins = new HashMap<>();
 
     private final Set<String> mentioned = new LinkedHashSet<>();
@@ -57,7 +57,7 @@ public final class Query {
         this.theory = theory;
     }
 
-    /** Omits the definition of a variable after the step. */
+    /** Withholds a symbol's definition from the solver, such as that of a primed variable or a named operator. */
     public void hide(String symbol) {
         hidden.add(symbol);
     }
@@ -102,7 +102,7 @@ public final class Query {
         return names;
     }
 
-    /** Creates a constant that only this query has. */
+    /** Creates a fresh constant that is local to this query. */
     private Term constant(String base, String sort) {
         String name = base;
         for (int k = 2; symbols.isTaken(name) || theory.declarations.containsKey(name) || own.containsKey(name); k++) {
@@ -154,7 +154,7 @@ public final class Query {
         }
     }
 
-    /** Adds the axioms that some term of the query can trigger. */
+    /** Adds the axioms that the query's terms can trigger, and repeats until the added axioms trigger no more. */
     private void addAxioms() {
         boolean more = true;
         while (more) {

@@ -18,10 +18,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The functions and constants introduced by a translation, with their definitions. */
 public final class Symbols {
-    /** The function that stands for a value that TLA+ leaves open. */
+    /** The base name of the uninterpreted functions that stand for values that TLA+ leaves unspecified. */
     public static final String OPEN = "new.open";
 
-    /** The names of symbols that stand for a set of servers, a record or a sequence; no operator of a spec has a dot. */
+    /**
+     * The base name of the symbols for sets of servers. Like the names below, it contains a dot, so no TLA+ operator
+     * can have it.
+     */
     public static final String SET = "new.set";
 
     public static final String RECORD = "new.record";
@@ -37,7 +40,10 @@ public final class Symbols {
         }
     }
 
-    /** The meaning of a symbol, as a function of these variables. */
+    /**
+     * What a generated symbol stands for: {@code meaning}, as a function of {@code variables}. {@code base} is the
+     * symbol's name without its numeric suffix.
+     */
     public record Named(String base, List<Variable> variables, Term meaning) {}
 
     private record Key(String base, List<Variable> variables, String sort, Term meaning) {}
@@ -45,7 +51,7 @@ public final class Symbols {
     private final Map<Term, Clause> clauses = new HashMap<>();
     private final Map<String, Declaration> declarations = new LinkedHashMap<>();
     private final Map<String, List<Term>> definitions = new HashMap<>();
-    /** The results of {@link #definition}, which every query asks for again. */
+    /** A cache for {@link #definition}, which every query calls again for the same symbols. */
     private final Map<String, List<Term>> triggered = new HashMap<>();
 
     /** Symbols by their meaning, so that equal meanings share a symbol. */
@@ -53,17 +59,23 @@ public final class Symbols {
 
     private final Map<String, Named> named = new HashMap<>();
 
-    /** For each symbol, those for the same operator in another state. */
+    /**
+     * For each symbol, the other symbols that also trigger its definition, such as the same operator in the other
+     * state.
+     */
     private final Map<String, Set<String>> siblings = new HashMap<>();
 
     private final Map<String, Set<String>> operators = new HashMap<>();
 
     private final Map<String, Kind> kinds = new HashMap<>();
 
-    /** Names that no new symbol gets: those of the theory and of SMT-LIB, and those of the spec's variables. */
+    /** The names that new symbols must avoid: those of the theory, of SMT-LIB and of the spec's variables. */
     private final Set<String> reserved = new HashSet<>(Theory.NAMES);
 
-    /** The constants of single queries. Definitions outlive a query, so no symbol here may get such a name. */
+    /**
+     * The names of constants that are local to a query. Definitions are shared between queries, so new symbols must
+     * avoid these names.
+     */
     final Set<String> ofQueries = new HashSet<>();
 
     private int variables;
@@ -92,7 +104,7 @@ public final class Symbols {
         return clauses;
     }
 
-    /** The meaning for which {@link #named} created a symbol; null if it did not create it. */
+    /** What a symbol stands for, if it was generated for a term; otherwise null. */
     public @Nullable Named named(String symbol) {
         return named.get(symbol);
     }
@@ -103,13 +115,13 @@ public final class Symbols {
         triggered.remove(name);
     }
 
-    /** Creates a bound variable. No symbol has the same name, since there is no "!" in a name of TLA+. */
+    /** Creates a fresh bound variable. Its name contains "!", so it cannot clash with a TLA+ name. */
     public Variable variable(String name, Kind kind) {
         kinds.put(kind.sort(), kind);
         return new Variable(name + "!" + variables++, kind.sort());
     }
 
-    /** Keeps a name for a variable of the spec. */
+    /** Reserves the name of a spec variable. Rejects a name that is already in use. */
     public void reserve(String variable) {
         if (isTaken(variable) || variable.equals(Kinds.UNION) || variable.equals("mk")) {
             throw new UntranslatableException("a variable cannot be named " + variable + ", which the solver reserves");
@@ -121,7 +133,7 @@ public final class Symbols {
         return reserved.contains(name) || declarations.containsKey(name);
     }
 
-    /** The type of the variables of a sort. */
+    /** The spec type of the bound variables that have this SMT sort; a basic type if there are none. */
     public Kind kind(String sort) {
         return kinds.getOrDefault(sort, new Kind.Basic(sort));
     }
@@ -129,24 +141,27 @@ public final class Symbols {
     public void declare(String name, List<String> arguments, String sort) {
         Declaration declaration = new Declaration(name, List.copyOf(arguments), sort);
         Declaration earlier = declarations.putIfAbsent(name, declaration);
-        // The solver would not always object: it reads a truth value as 0 or 1.
+        // Check here, because the solver would not always object: it can coerce a Boolean to 0 or 1.
         if (earlier != null && !earlier.equals(declaration)) {
             throw new UntranslatableException(name + " with two types");
         }
     }
 
-    /** Applies a function, which it declares for the sorts of these arguments. */
+    /** Declares a function for the sorts of these arguments, and applies it to them. */
     public Apply declared(String name, List<Term> arguments, String sort) {
         declare(name, arguments.stream().map(Term::sort).toList(), sort);
         return new Apply(name, arguments, sort);
     }
 
-    /** The formula that a value of a union type is of one of its types, see {@link Kinds#variant}. */
+    /** The formula that a value of a union type is the given variant; see {@link Kinds#variant}. */
     public Term is(String variant, Term value) {
         return declared(variant, List.of(value), Term.BOOL);
     }
 
-    /** A value that TLA+ leaves open. Each is another, even if the expressions are the same. */
+    /**
+     * A fresh unconstrained function of {@code free}, for a value that TLA+ leaves unspecified. Each call creates a new
+     * symbol, even for the same expression.
+     */
     public Term open(String sort, Set<Variable> free) {
         return fresh(OPEN, List.copyOf(free), sort);
     }
@@ -167,7 +182,10 @@ public final class Symbols {
         return declared(name, arguments, sort);
     }
 
-    /** Adds a definition of a symbol, whose triggers contain these functions. */
+    /**
+     * Adds a formula to a symbol's definition. The triggers of its clauses are chosen to contain one of
+     * {@code functions}.
+     */
     public void define(String name, Term formula, Set<String> functions) {
         triggered.remove(name);
         List<Term> own = definitions.computeIfAbsent(name, k -> new ArrayList<>());
@@ -218,7 +236,10 @@ public final class Symbols {
         return symbol;
     }
 
-    /** Clauses that make records equal if all their fields are, for records constructed from their fields. */
+    /**
+     * Extensionality clauses for the ground records that stand for union values: two such records are equal if all
+     * their fields are.
+     */
     public List<Term> recordsAreTheirFields() {
         List<Term> clauses = new ArrayList<>();
         Map<Term, Apply> earlier = new LinkedHashMap<>();
@@ -237,7 +258,10 @@ public final class Symbols {
         return clauses;
     }
 
-    /** The term with its variables numbered in order of occurrence, and without triggers. */
+    /**
+     * The term with its variables numbered in order of occurrence and its triggers removed, for comparing terms up to
+     * variable names.
+     */
     public static Term canonical(Term term) {
         return canonical(term, new HashMap<>());
     }

@@ -22,13 +22,16 @@ public sealed interface Term {
     Term TRUE = new Apply("true", List.of(), BOOL);
     Term FALSE = new Apply("false", List.of(), BOOL);
 
-    /** The name of its sort. */
+    /** The name of this term's SMT sort. */
     String sort();
 
     /** The free variables, in the order of their first occurrence. */
     Set<Variable> free();
 
-    /** A bound variable. Copies of a quantifier, as of a LET definition that is used twice, bind the same variable. */
+    /**
+     * A bound variable. Variables are not unique to one quantifier: if a LET definition is used twice, both copies of
+     * its quantifier bind the same variable.
+     */
     record Variable(String name, String sort) implements Term {
         @Override
         public Set<Variable> free() {
@@ -52,7 +55,7 @@ public sealed interface Term {
                     31 * function.hashCode() + arguments.hashCode());
         }
 
-        /** Computed on construction, since terms are often used as keys. */
+        /** The cached hash code. It is computed on construction, since terms are often used as keys. */
         @Override
         public int hashCode() {
             return hash;
@@ -148,7 +151,9 @@ public sealed interface Term {
         return term instanceof Apply apply && apply.is(function);
     }
 
-    /** The arguments of an application of this function, such as "and"; any other term is its only operand. */
+    /**
+     * The arguments of {@code term} if it applies this function, such as "and"; otherwise a list of just {@code term}.
+     */
     static List<Term> operands(Term term, String function) {
         return term instanceof Apply apply && apply.is(function) ? apply.arguments : List.of(term);
     }
@@ -217,7 +222,10 @@ public sealed interface Term {
         return name;
     }
 
-    /** Whether a function's name is a number. A name of TLA+ may begin with a digit, too. */
+    /**
+     * Whether a function name is a numeral. The first character is not enough, since a TLA+ name may begin with a
+     * digit.
+     */
     static boolean isNumeral(String name) {
         return name.chars().allMatch(Character::isDigit);
     }
@@ -251,7 +259,7 @@ public sealed interface Term {
         return value < 0 ? apply("-", INT, number(-value)) : apply(Long.toString(value), INT);
     }
 
-    /** A number that is not negative. */
+    /** The numeral for {@code value}, which must not be negative. */
     static Term number(BigInteger value) {
         return apply(value.toString(), INT);
     }
@@ -370,7 +378,10 @@ public sealed interface Term {
         return quantified(false, variables, body);
     }
 
-    /** The term that a formula says a variable is equal to; null if it is no equation, or not one of that form. */
+    /**
+     * The term {@code t} if the formula is {@code variable = t} or {@code t = variable}, and {@code t} does not contain
+     * the variable; otherwise null.
+     */
     static @Nullable Term solved(Term formula, Variable variable) {
         if (formula instanceof Apply equation && equation.is("=") && equation.arguments.contains(variable)) {
             Term value = equation.argument(equation.argument(0).equals(variable) ? 1 : 0);

@@ -22,11 +22,11 @@ import java.util.stream.Stream;
 public final class Theory {
     private static final Set<String> LOGIC = Set.of("and", "or", "not", "=>", "=", "<=", "<");
 
-    /** The words of SMT-LIB that are no functions. */
+    /** SMT-LIB's reserved words, other than function names. */
     private static final List<String> WORDS =
             List.of("as", "exists", "forall", "lambda", "let", "match", "par", "_", "!");
 
-    /** The names of SMT-LIB and of the theory, which no name of a spec may get. */
+    /** The names that SMT-LIB and the theory use, which symbols from a spec must avoid. */
     static final Set<String> NAMES = Stream.of(Query.BUILT_IN, WORDS, functions(SExpression.read(text())))
             .flatMap(Collection::stream)
             .collect(Collectors.toUnmodifiableSet());

@@ -26,7 +26,10 @@ public final class Triggers {
         return quantified.with(triggers(quantified));
     }
 
-    /** Chooses triggers that contain these functions. */
+    /**
+     * Adds triggers that contain one of these functions, and the antecedent's atoms that contain all bound variables.
+     * The formula is unchanged if no candidate contains one of the functions.
+     */
     public static Term by(Quantified quantified, Set<String> functions) {
         Set<Variable> bound = Set.copyOf(quantified.variables());
         Set<Term> candidates = candidates(quantified.body(), bound);
@@ -69,7 +72,7 @@ public final class Triggers {
     private static List<List<Term>> triggers(Quantified quantified) {
         Set<Variable> bound = Set.copyOf(quantified.variables());
         Set<Term> candidates = candidates(quantified.body(), bound);
-        // No other formula may speak of a set that has a symbol of its own.
+        // Avoid triggers that contain a generated set symbol, since it may occur in no other formula and never match.
         List<Term> others = candidates.stream()
                 .filter(term -> !Term.contains(term, Triggers::isDefinedSet))
                 .toList();
@@ -96,7 +99,7 @@ public final class Triggers {
         return smallest(whole).stream().map(List::of).toList();
     }
 
-    /** Whether a term is a set that is defined by its elements, see TypedValues. */
+    /** Whether a term applies a function whose result is a set of servers, such as a symbol for a set comprehension. */
     private static boolean isDefinedSet(Term term) {
         return term instanceof Apply apply
                 && apply.sort().equals("Servers")
@@ -111,7 +114,7 @@ public final class Triggers {
                 .toList();
     }
 
-    /** The terms that contain no other of the terms. Smaller triggers match more often. */
+    /** The terms that do not contain another term from the list. Smaller triggers match more often. */
     private static List<Term> smallest(List<Term> terms) {
         return terms.stream()
                 .filter(term -> terms.stream().noneMatch(other -> other != term && Term.contains(term, other::equals)))
@@ -174,7 +177,10 @@ public final class Triggers {
         return candidates;
     }
 
-    /** Collects terms with bound variables that consist of uninterpreted functions only. */
+    /**
+     * Collects trigger candidates: uninterpreted function applications that contain a bound variable, and no
+     * interpreted function of one. Returns whether {@code term} may occur inside a trigger.
+     */
     private static boolean collect(Term term, Set<Variable> bound, Set<Term> candidates) {
         if (term instanceof Quantified quantified) {
             Set<Term> inner = candidates(quantified.body(), bound);
