@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Parses each module of a folder at most once. The cluster's proof takes about a second. */
+/** Caches the syntax trees of a folder's modules, since parsing a large proof takes about a second. */
 public final class ParsedModules {
     private final Path folder;
     private final Map<String, SpecTree> trees = new HashMap<>();

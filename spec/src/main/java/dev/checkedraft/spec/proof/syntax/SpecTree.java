@@ -48,11 +48,14 @@ public final class SpecTree {
     private static final Set<String> STANDARD =
             Set.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "Reals");
 
-    /** TLC also replaces the definitions of a module with one of these names, so it would read another spec. */
+    /**
+     * Module names that are reserved because TLC overrides their definitions with Java code, and so would check a
+     * different spec.
+     */
     private static final Set<String> OVERRIDDEN_BY_TLC =
             Set.of("AnySet", "Bags", "Randomization", "Strings", "TransitiveClosure");
 
-    /** The parts of a module's syntax tree are its first line, its EXTENDS, its body and its last line. */
+    /** The index of the body among a module's syntax tree children: header, EXTENDS, body and end line. */
     private static final int BODY = 2;
 
     private final ModuleNode module;
@@ -80,7 +83,10 @@ public final class SpecTree {
         return read(folder, file, false);
     }
 
-    /** The same, but like TLC it accepts a module with warnings, such as two definitions of one name. */
+    /**
+     * Like {@link #read(Path, Path)}, but accepts a module with warnings, such as two definitions of one name, as TLC
+     * does.
+     */
     public static SpecTree readDespiteWarnings(Path folder, Path file) throws IOException {
         return read(folder, file, true);
     }
@@ -104,7 +110,7 @@ public final class SpecTree {
             SpecObj spec = new SpecObj(file.toString(), new InFolder(folder, file.resolveSibling("")));
             PrintStream before = ToolIO.out;
             try (PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8)) {
-                // SANY reports every file that it parses there.
+                // SANY prints the name of every file that it parses to ToolIO.out.
                 ToolIO.out = out;
                 SANY.frontEndMain(spec, file.toString(), out);
             } catch (FrontEndException e) {
@@ -121,7 +127,8 @@ public final class SpecTree {
             if (root == null || hasErrors) {
                 throw new Unreadable(file, said.toString(StandardCharsets.UTF_8), null);
             }
-            // The error level ignores these warnings. SANY keeps the first of two meanings of a name.
+            // getErrorLevel() ignores these warnings, but they matter: SANY keeps only the first of two definitions of
+            // a name.
             String[] warnings = spec.semanticErrors.getWarnings();
             if (!acceptsWarnings && warnings.length > 0) {
                 throw new Unreadable(file, warnings[0], null);
@@ -130,7 +137,7 @@ public final class SpecTree {
         }
     }
 
-    /** SANY's refusal of a module. The message has its first error, with the place. */
+    /** Thrown if SANY rejects a module. The message is SANY's first error, with its position. */
     public static final class Unreadable extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -148,7 +155,7 @@ public final class SpecTree {
                     .strip();
         }
 
-        /** All that SANY has said. */
+        /** SANY's complete output. */
         public String output() {
             return output;
         }
@@ -156,7 +163,9 @@ public final class SpecTree {
 
     /** Searches for modules in these directories, and elsewhere only for standard modules. */
     public static final class InFolder extends SimpleFilenameToStream {
-        /** The heads of the definitions in SANY's standard modules that leave out a parameter. */
+        /**
+         * Matches the head of each definition in SANY's standard modules whose placeholder body ignores a parameter.
+         */
         private static final Pattern WITHOUT_PARAMETER = Pattern.compile(
                 "^(?:a\\*b|(?:Print|PrintT|Assert|TLCGet|TLCSet)\\(([\\w, ]+)\\)) *==", Pattern.MULTILINE);
 
@@ -213,9 +222,10 @@ public final class SpecTree {
         }
 
         /**
-         * Makes each definition of a standard module mention all its parameters. SANY computes from a definition whether a
-         * use of it is about constants, a state, a step or a run, and so takes {@code 2 * x'} for a constant. The values
-         * do not matter: TLC and the translators have their own meaning for these operators.
+         * Rewrites a standard module so that each definition's body mentions all of its parameters. SANY computes an
+         * expression's level (constant, state, action or temporal) from the body, and would otherwise treat
+         * {@code 2 * x'} as a constant. The bodies' values do not matter, because TLC and the translators implement
+         * these operators themselves.
          */
         private static String withAllParameters(String module) {
             return WITHOUT_PARAMETER.matcher(module).replaceAll(head -> {
@@ -231,8 +241,8 @@ public final class SpecTree {
     }
 
     /**
-     * Whether the module's own text has nothing but the definitions of these operators. This asks the parser, since a
-     * formula that is pasted into a module could close any brackets around it.
+     * Whether the module's body consists of exactly the definitions of these operators. It checks the parse tree,
+     * because a formula that is pasted into a generated module could close the surrounding brackets and add more.
      */
     public boolean addsOnly(Collection<String> operators) {
         TreeNode[] units = module.getTreeNode().heirs()[BODY].heirs();
@@ -241,13 +251,13 @@ public final class SpecTree {
                 && operators.stream().allMatch(this::defines);
     }
 
-    /** Whether this very formula is an ASSUME of the module, or of one that it extends. */
+    /** Whether this syntax tree node is the formula of an ASSUME in the module, or in a module that it extends. */
     public boolean assumes(SemanticNode formula) {
         return Stream.of(module.getAssumptions())
                 .anyMatch(one -> one.getAssume().getUid() == formula.getUid());
     }
 
-    /** Whether this module has that name, or extends one that has. */
+    /** Whether this module is the named module, or extends it. */
     public boolean includes(String name) {
         return module.getName().equals(name) || !extended(name).isEmpty();
     }
@@ -264,7 +274,10 @@ public final class SpecTree {
         return module.getContext().getSymbol(UniqueString.uniqueStringOf(name)) != null;
     }
 
-    /** Whether it comes from a standard module, also through instances. SANY has only placeholders for their bodies. */
+    /**
+     * Whether a definition comes from a standard module, directly or through instances. SANY has only placeholder
+     * bodies for such definitions.
+     */
     public static boolean isStandard(OpDefNode definition) {
         ModuleNode module = definition.getOriginallyDefinedInModuleNode();
         OpDefNode source = definition.getSource();
@@ -304,7 +317,7 @@ public final class SpecTree {
         return variables(module).sorted().toList();
     }
 
-    /** The variables of a module that this one extends; none if it does not. */
+    /** The variables of the named module if this module extends it; otherwise empty. */
     public List<String> variables(String extended) {
         return extended(extended).stream().flatMap(SpecTree::variables).toList();
     }
@@ -314,7 +327,7 @@ public final class SpecTree {
                 .map(variable -> variable.getName().toString());
     }
 
-    /** The module with this name, if this one extends it. */
+    /** A list of the named module if this module extends it; otherwise an empty list. */
     private List<ModuleNode> extended(String name) {
         List<ModuleNode> found = new ArrayList<>();
         for (Object other : module.getExtendedModuleSet()) {
@@ -328,7 +341,7 @@ public final class SpecTree {
     /** The names of record types by their fields, from the sets of records that this module and its instances define. */
     public Map<Set<String>, String> recordNames() {
         Map<Set<String>, String> names = new HashMap<>();
-        // An instance may define a variable's name, and the symbols of both would then share a prefix.
+        // Skip a record set that an instance names like a variable, since their SMT symbols would share a prefix.
         Set<String> seen = new HashSet<>(variables());
         for (OpDefNode definition : module.getOpDefs()) {
             SemanticNode body = definition.getBody();
@@ -345,8 +358,8 @@ public final class SpecTree {
     }
 
     /**
-     * The formula of a named assumption: one of the module or of those that it extends or, for an obligation to show it, of one
-     * that it has an instance of.
+     * The formula of the ASSUME with this name, in this module or a module that it extends. A prefixed name selects an
+     * instantiated module's ASSUME, which a refinement has to prove.
      */
     public SemanticNode assumption(String name) {
         for (ThmOrAssumpDefNode definition : module.getThmOrAssDefs()) {
@@ -357,7 +370,9 @@ public final class SpecTree {
         throw new UntranslatableException("module " + module.getName() + " has no ASSUME with the name " + name);
     }
 
-    /** The names of the assumptions of the module and of those that it extends; the text of one that has no name. */
+    /**
+     * The names of the ASSUMEs in the module and the modules that it extends. An unnamed ASSUME is listed by its text.
+     */
     public List<String> assumptions() {
         return Stream.of(module.getAssumptions())
                 .map(one -> one.getDef() == null
@@ -367,7 +382,7 @@ public final class SpecTree {
                 .toList();
     }
 
-    /** The conjuncts of all assumptions that use only standard operators, as written. */
+    /** The source text of each ASSUME conjunct that uses only standard operators. */
     public Set<String> assumed() {
         Set<String> conjuncts = new LinkedHashSet<>();
         for (AssumeNode assumption : module.getAssumptions()) {
@@ -378,7 +393,10 @@ public final class SpecTree {
         return conjuncts;
     }
 
-    /** The theorems of the module and of those that it extends, except those of one of them. */
+    /**
+     * The theorems of this module and the modules that it extends, except those that come from the extended module
+     * {@code except}.
+     */
     public List<LevelNode> theorems(String except) {
         Set<LevelNode> theorems = new LinkedHashSet<>();
         Stream.of(module.getTheorems()).forEach(theorem -> theorems.add(theorem.getTheorem()));
@@ -388,7 +406,10 @@ public final class SpecTree {
         return List.copyOf(theorems);
     }
 
-    /** The formulas of all theorems and assumptions, and of those in instances that have one of these names. */
+    /**
+     * The formulas of all theorems and ASSUMEs, plus those of instantiated modules whose prefixed names are in
+     * {@code names}.
+     */
     public List<SemanticNode> statements(Set<String> names) {
         List<SemanticNode> statements = new ArrayList<>(theorems(""));
         Stream.of(module.getAssumptions()).forEach(one -> statements.add(one.getAssume()));
@@ -425,7 +446,7 @@ public final class SpecTree {
                 : file.subList(at.beginLine() - 1, at.endLine());
     }
 
-    /** Rejects text that SANY may read in another way than its author. */
+    /** Rejects module headers, strings and comments that SANY may read differently than the author meant them. */
     public void checkCharacters() {
         for (ModuleNode one : modules) {
             Location at = one.getLocation();
@@ -436,7 +457,10 @@ public final class SpecTree {
         checkStrings((name, line) -> false);
     }
 
-    /** Rejects ambiguous strings and comments. A non-ASCII string is rejected only in the selected lines of a module. */
+    /**
+     * Rejects ambiguous strings and comments. A non-ASCII string is rejected only if {@code isUsed} accepts its module
+     * name and line number.
+     */
     public void checkStrings(BiPredicate<String, Integer> isUsed) {
         for (ModuleNode one : modules) {
             Location at = one.getLocation();
@@ -454,7 +478,10 @@ public final class SpecTree {
         }
     }
 
-    /** SANY ignores the text before a header, where {@link TlaText} could see the start of a comment or string. */
+    /**
+     * Checks that a module's header is on a line of its own, outside any comment. SANY ignores the text before a
+     * header, but {@link TlaText} could see a comment or string start there.
+     */
     private void checkHeader(Location at) {
         if (file(at).isEmpty()) {
             throw new UntranslatableException(at.source() + ".tla is not in " + folder + ": copy it there");
@@ -480,13 +507,16 @@ public final class SpecTree {
         });
     }
 
-    /** SANY's columns count a tab as far as the next multiple of eight. */
+    /** Expands tabs as SANY counts columns, with a tab stop every eight columns. */
     private static String withoutTabs(String line) {
         int tab = line.indexOf('\t');
         return tab < 0 ? line : withoutTabs(line.substring(0, tab) + " ".repeat(8 - tab % 8) + line.substring(tab + 1));
     }
 
-    /** Whether a definition is one of this module or of one that it extends, and not of a LET or within an instance. */
+    /**
+     * Whether a definition is at the top level of this module or a module that it extends, rather than in a LET or
+     * inside an instance.
+     */
     public boolean isOwn(OpDefNode definition) {
         return Stream.concat(
                         Stream.of(module), extended(definition.getLocation().source()).stream())
@@ -494,7 +524,10 @@ public final class SpecTree {
                 .anyMatch(definition::equals);
     }
 
-    /** The {@link #text} of a node if it has exactly the tokens that the parser saw there, and otherwise those tokens. */
+    /**
+     * A node's {@link #text}, if that consists of exactly the tokens that the parser saw; otherwise those tokens,
+     * separated by spaces.
+     */
     public String parsedText(SemanticNode node) {
         String text = text(node);
         List<String> tokens = tokens(node.getTreeNode()).toList();

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 public final class TabAlignment {
     private static final Pattern JUNCTION = Pattern.compile("/\\\\|\\\\/|[∧∨]");
 
-    /** After such text, a junction is a bullet and not an infix operator. */
+    /** Matches the end of text after which {@code /\} or {@code \/} is a list bullet rather than an infix operator. */
     private static final Pattern BEFORE_BULLET =
             Pattern.compile("(?:^|=>|->|[=:(\\[~/\\\\∧∨≜⇒¬]|\\b(?:IN|IF|THEN|ELSE))$");
 
@@ -27,7 +27,11 @@ public final class TabAlignment {
 
     private TabAlignment() {}
 
-    /** A warning for the first such bullet in a text, which is called {@code source}; none if there is none. */
+    /**
+     * A warning for the first bullet whose alignment depends on the tab width; empty if there is none.
+     *
+     * @param source the text's name in the warning
+     */
     public static List<String> warnings(String text, String source) {
         List<String> lines = text.contains("\t") ? text.lines().toList() : List.of();
         String[] codes = TlaText.code(String.join("\n", lines)).split("\n", -1);
@@ -39,7 +43,7 @@ public final class TabAlignment {
             Columns own = new Columns(0, 0, 0);
             int measured = 0;
             for (MatchResult junction : JUNCTION.matcher(codes[line]).results().toList()) {
-                // Only the text from the previous junction on, so that a long line takes linear time.
+                // Measure only from the previous junction, so that a long line takes linear time.
                 own = own.after(lines.get(line).substring(measured, junction.start()));
                 String code = codes[line].substring(measured, junction.start()).strip();
                 measured = junction.start();

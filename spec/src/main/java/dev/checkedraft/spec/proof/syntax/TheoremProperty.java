@@ -24,15 +24,15 @@ import tla2sany.semantic.TheoremNode;
  * A property that a module's THEOREM claims for all behaviors. A conjunct such as {@code Init /\ [][Next]_v} gives
  * several properties with one name.
  *
- * @param module the module whose {@link #statements} have the theorem
- * @param conjunct the theorem's conjunct that contains the property
- * @param formula what to evaluate: P for {@code []P}
- * @param instances the substitutions around {@code formula}, outermost first
+ * @param module the module whose {@link #statements} include the theorem
+ * @param conjunct the conjunct of the theorem's conclusion that contains the property
+ * @param formula the formula to evaluate: P for {@code []P}
+ * @param instances the INSTANCE substitutions around {@code formula}, outermost first
  */
 public record TheoremProperty(
         String module, SemanticNode conjunct, Kind kind, SemanticNode formula, List<SubstInNode> instances) {
 
-    /** The hypotheses that stand for all behaviors of a spec. */
+    /** The names of the operators that stand for all behaviors of a spec, and so may be a theorem's hypothesis. */
     private static final Set<String> SPECS = Set.of("Spec", "HistorySpec", "MembersSpec", "Members!Spec");
 
     /** The shipped modules whose theorems are checked separately from those of the modules that extend them. */
@@ -44,11 +44,14 @@ public record TheoremProperty(
         INITIAL_STATE,
         EVERY_STATE,
         EVERY_STEP,
-        /** Single states and steps do not decide it, or the theorem has another hypothesis. */
+        /** The formula cannot be checked on single states and steps, or the theorem has an unsupported hypothesis. */
         UNSUPPORTED
     }
 
-    /** Whether a module's theorems are left out of the {@link #statements} of those that extend it. */
+    /**
+     * Whether a module's theorems are checked on their own, and so are left out of the {@link #statements} of modules
+     * that extend it.
+     */
     public static boolean ownsTheorems(ModuleNode module) {
         return ownsTheorems(module.getName().toString());
     }
@@ -72,7 +75,7 @@ public record TheoremProperty(
         return List.copyOf(found);
     }
 
-    /** The statements that have no properties, because they are about constants or about any step at all. */
+    /** The theorems that yield no property, because they are constant-level or action-level formulas. */
     public static List<LevelNode> others(ModuleNode module) {
         return statements(module).stream()
                 .filter(statement -> !isTemporal(statement) && !isAboutStates(statement))
@@ -97,7 +100,7 @@ public record TheoremProperty(
             }
         }
         for (InstanceNode instance : own(module, TheoremProperty::instances)) {
-            // Such a theorem may be about other constants or variables.
+            // An instantiated module's theorem may be about other constants or variables, so report it as unsupported.
             if (!ownsTheorems(instance.getModule())) {
                 statements(instance.getModule()).stream()
                         .filter(one -> level(one) > LevelConstants.ConstantLevel
@@ -115,7 +118,10 @@ public record TheoremProperty(
                 .map(node -> (InstanceNode) node);
     }
 
-    /** Whether a theorem's hypothesis describes the runs that are checked for this module, and all variables of its conclusion. */
+    /**
+     * Whether a theorem has the form {@code Spec => P}, where {@code Spec} is the behavior spec that is checked for
+     * this module, and mentions every variable in {@code P}.
+     */
     private static boolean isAboutRuns(LevelNode statement, ModuleNode module) {
         if (!Nodes.operator(statement).equals("=>")) {
             return false;
@@ -185,7 +191,10 @@ public record TheoremProperty(
         return ((LevelNode) node).getLevel();
     }
 
-    /** The name of the definition that the conjunct consists of, without an instance's prefix; null if there is none. */
+    /**
+     * The name of the parameterless definition that the conjunct refers to, without any instance prefix; null if there
+     * is none.
+     */
     public @Nullable String definition() {
         OpDefNode definition = Nodes.ownDefinition(conjunct);
         return definition == null || definition.getArity() > 0

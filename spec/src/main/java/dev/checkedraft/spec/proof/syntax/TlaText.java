@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 
 /**
- * A text in TLA+ as people write it, in the form that SANY reads: with ASCII for mathematical symbols, and with spaces for
- * tabs. Strings stay as they are, and each word stays in its line.
+ * Converts TLA+ as users write it to the form that SANY reads: Unicode symbols become ASCII, and tabs become spaces.
+ * Strings and line numbers are preserved.
  *
- * <p>ASCII needs more room, and the meaning of a list of {@code /\} or {@code \/} depends on columns. So a column is widened in
- * all lines alike.
+ * <p>The ASCII forms are wider than the symbols, and the meaning of a {@code /\} or {@code \/} list depends on its
+ * alignment. So each column is widened by the same amount in all lines.
  */
 public final class TlaText {
-    /** Pairs of a symbol and its ASCII form. A form that could join the next character ends in a space. */
+    /** Each Unicode symbol's ASCII form. A form ends in a space if it could otherwise merge with the next character. */
     private static final Map<Character, String> SYMBOLS = symbols(
             "∀\\A ",
             "∃\\E ",
@@ -123,7 +123,7 @@ public final class TlaText {
 
     private final String text;
 
-    /** For each line of the text, the column in which each character was written, counted from 0. */
+    /** For each line of the converted text, the original column of each character, counted from 0. */
     private final List<List<Integer>> columns = new ArrayList<>();
 
     public TlaText(String written) {
@@ -144,7 +144,7 @@ public final class TlaText {
         return text;
     }
 
-    /** The column in which a character of {@link #text} was written. Lines and columns start at 1. */
+    /** Maps a position in the converted {@link #text} back to its original column. Lines and columns start at 1. */
     public int writtenColumn(int line, int column) {
         boolean isInText = line >= 1
                 && line <= columns.size()
@@ -162,8 +162,9 @@ public final class TlaText {
     }
 
     /**
-     * Gives each character that precedes code one column: expands tabs, removes invisible characters from code, and
-     * replaces unusual spaces in code and non-ASCII characters in such comments.
+     * Normalizes a text so that each character before code takes one column. It expands tabs, removes invisible
+     * characters and replaces unusual spaces in code, and replaces non-ASCII characters in comments that precede code
+     * on their line.
      */
     private static String withPlainSpaces(String text) {
         String code = code(text);
@@ -199,10 +200,11 @@ public final class TlaText {
     }
 
     /**
-     * The first line, counted from 0, that has a backquote or anything but printable ASCII in a string, or a non-ASCII
-     * character before code; -1 if there is none. SANY may read such a line differently from its author.
+     * The first line, counted from 0, that SANY may read differently than its author; -1 if there is none. Such a line
+     * has a string with a backquote or anything but printable ASCII, or a non-ASCII character before code.
      *
-     * @param isUsed selects lines. In the others, strings may be non-ASCII, which only shifts the columns of that line
+     * @param isUsed selects the lines that matter. Other lines may have non-ASCII strings, which shift only their own
+     *     columns
      */
     static int firstAmbiguousLine(String text, IntPredicate isUsed) {
         String code = code(text);
@@ -221,7 +223,7 @@ public final class TlaText {
         return -1;
     }
 
-    /** For each column, where it starts once those before it are as wide as their widest symbols. */
+    /** For each original column, its position after every earlier column is widened to fit its longest ASCII form. */
     private static int[] starts(String[] codes) {
         int[] widths =
                 new int[Arrays.stream(codes).mapToInt(String::length).max().orElse(0)];
@@ -239,7 +241,10 @@ public final class TlaText {
         return starts;
     }
 
-    /** Only the columns of bullets, and of the first word of a line, have a meaning. */
+    /**
+     * Converts one line to ASCII, and adds each character's original column to {@code origins}. Only bullets and the
+     * line's first token are moved to their widened columns, since no other position affects the meaning.
+     */
     private static String widened(String line, String code, int[] starts, List<Integer> origins) {
         StringBuilder out = new StringBuilder();
         int first = code.length() - code.stripLeading().length();
@@ -260,7 +265,10 @@ public final class TlaText {
         return code.startsWith("/\\", at) || code.startsWith("\\/", at);
     }
 
-    /** A text with spaces for its comments, which may be nested, and for what is in its strings. */
+    /**
+     * Replaces comments, which may be nested, and the contents of strings by spaces. The text's length and line breaks
+     * are preserved.
+     */
     public static String code(String text) {
         StringBuilder code = new StringBuilder(text);
         int at = 0;

@@ -44,7 +44,8 @@ public final class UsedVariables {
         if (node instanceof SubstInNode instance) {
             add(instance.getBody());
             for (Subst substitution : instance.getSubsts()) {
-                // An instance is given every variable, whether it uses it or not.
+                // Skip identity substitutions: an instance has one for every variable, even those that the formula does
+                // not use.
                 if (!substitution.getOp().getName().toString().equals(declared(substitution.getExpr()))) {
                     add(substitution.getExpr());
                 }
