@@ -29,7 +29,11 @@ final class Actions {
         return actions.found.values();
     }
 
-    /** @param isChosen whether the node is within a choice */
+    /**
+     * Collects the actions in a formula.
+     *
+     * @param isChosen whether the node is inside a disjunction, an existential quantifier or a CASE
+     */
     private void collect(SemanticNode node, Instance instance, boolean isChosen) {
         if (!(node instanceof LevelNode formula) || formula.getLevel() < LevelConstants.ActionLevel) {
             return;

@@ -17,13 +17,17 @@ import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * Finds the variables to which a spec gives a value, either initially or in each step, from left to right as TLC does.
+ * Finds the variables that a spec assigns, reading its conjuncts from left to right as TLC does.
  *
- * <p>In Lean, a variable has its type whatever the spec says. In TLA+ it has that type only because each value that it gets
- * is computed from values that have their types.
+ * <p>{@link Printer} requires every variable to be assigned. In Lean, a variable has its type whatever the spec says.
+ * In TLA+, it has that type only if each of its values is computed from well-typed values.
+ *
+ * @param ofSteps true for the assignments in every step, false for those in the initial state
  */
 record Assignments(boolean ofSteps) {
-    /** The variables that have a value if the formula holds, given that those in {@code known} have one. */
+    /**
+     * The variables that are certainly assigned if the formula holds, given that those in {@code known} already are.
+     */
     Set<String> after(SemanticNode node, Instance instance, Set<String> known) {
         if (node instanceof LetInNode let) {
             return after(let.getBody(), instance, known);
@@ -63,7 +67,7 @@ record Assignments(boolean ofSteps) {
         };
     }
 
-    /** Adds a variable, or those of a tuple. */
+    /** The set {@code known}, plus the variable that {@code node} refers to, or all variables in a tuple. */
     private static Set<String> with(Set<String> known, SemanticNode node, Instance instance) {
         Definition definition = SymbolLookup.definition(node, instance);
         if (definition != null) {
@@ -77,12 +81,15 @@ record Assignments(boolean ofSteps) {
         return more;
     }
 
-    /** Whether the expressions read, of the state that gets its values, only variables that have theirs. */
+    /** Whether the expressions read only variables that are already assigned. In a step, only primed reads count. */
     private boolean needOnly(Set<String> known, Instance instance, SemanticNode... nodes) {
         return Stream.of(nodes).allMatch(node -> known.containsAll(mentioned(node, instance, !ofSteps)));
     }
 
-    /** The primed variables in an expression, or all if {@code isRead}. */
+    /**
+     * The variables that an expression reads under a prime or UNCHANGED; all of its variables if {@code isRead} is
+     * true.
+     */
     private static Set<String> mentioned(SemanticNode node, Instance instance, boolean isRead) {
         Set<String> found = new HashSet<>();
         if (node instanceof LetInNode let) {

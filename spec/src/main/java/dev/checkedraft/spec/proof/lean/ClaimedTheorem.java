@@ -6,13 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A THEOREM that Lean is to prove.
+ * A THEOREM that Lean is to prove, as the report shows it.
  *
- * @param assumptions the ASSUMEs under which it is claimed
- * @param actions those that a run of its spec is shown to take, each with the name of its module
+ * @param assumptions the positions of the ASSUMEs under which the theorem is claimed
+ * @param actions the actions that some run of the theorem's spec must take, each prefixed with its module's name
  */
 record ClaimedTheorem(Place place, List<Place> assumptions, List<String> actions) {
-    /** What is claimed, so that a reader can see whether an edit claims less. */
+    /**
+     * Report lines with the theorem's text, assumptions and actions, so that a reviewer can see whether an edit weakens
+     * the claim.
+     */
     List<String> lines(SourceText sources) {
         List<String> lines = new ArrayList<>();
         lines.add("THEOREM at " + place.module() + ".tla:" + place.line());

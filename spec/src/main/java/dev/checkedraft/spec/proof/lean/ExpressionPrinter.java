@@ -30,20 +30,21 @@ import tla2sany.semantic.StringNode;
 import tla2sany.semantic.SymbolNode;
 
 /**
- * Prints expressions of TLA+ as Lean. Each operator becomes the one of {@code Trusted/Tla.lean} with the same meaning, and
- * whatever is not listed here is refused. Nothing is simplified, and no type is inferred: Lean does that, and rejects what
- * has none. Every compound expression is in parentheses, so precedence plays no part.
+ * Translates TLA+ expressions to Lean. Each operator becomes its counterpart in {@code Trusted/Tla.lean}, and
+ * unsupported operators are rejected. Nothing is simplified and no type is inferred: Lean infers the types, and rejects
+ * an ill-typed expression. Every compound expression is parenthesized, so precedence does not matter.
  *
- * @param define prints a definition that an expression uses
- * @param converted collects the values that are used as configurations; null where no claim can be made about them
- * @param rigid collects the names that a quantifier binds, which have the same value in the next state
+ * @param define called for each definition that an expression uses, so that the definition is printed first
+ * @param converted collects the log values that are cast to configurations, each of which must be proved to be one;
+ *     null where no such claim can be made, and then nothing is cast
+ * @param rigid collects the names that a quantifier binds, whose values are the same in the next state
  */
 record ExpressionPrinter(
         Types types, Consumer<Definition> define, @Nullable List<String> converted, Set<SymbolNode> rigid) {
     private static final Set<String> CONSTANTS =
             Set.of("Server", "Value", "NoOp", "Nil", "Initial", "Configurations", "ElectionQuorum", "CommitQuorum");
 
-    /** For the operators that bind no name, their text in Lean, with a place for each argument. */
+    /** The Lean format string for each TLA+ operator that binds no name, with a placeholder for each argument. */
     private static final Map<String, String> TEMPLATES = table("""
             TRUE         True
             FALSE        False
@@ -107,7 +108,7 @@ record ExpressionPrinter(
         throw unknown(node, "this kind of expression (" + node.getClass().getSimpleName() + ")");
     }
 
-    /** The binders of a definition's parameters. */
+    /** The Lean binders for the parameters of the definition {@code owner}, with their types from {@code types.txt}. */
     String parameters(String owner, List<FormalParamNode> parameters) {
         String binders = join(
                 parameters,
@@ -134,7 +135,7 @@ record ExpressionPrinter(
         return text + print(let.getBody(), scope) + ")";
     }
 
-    /** A bound name, a constant, a variable, or a definition of a module. */
+    /** Prints a use of a bound name, a constant, a variable or a module-level definition. */
     private String named(OpApplNode use, Scope scope) {
         String constant = SymbolLookup.declared(use, ASTConstants.ConstantDeclKind, scope.instance());
         String variable = SymbolLookup.declared(use, ASTConstants.VariableDeclKind, scope.instance());
@@ -157,7 +158,8 @@ record ExpressionPrinter(
                     use, Nodes.operator(use) + ", which is neither a constant of Raft nor a variable in types.txt,");
         }
         for (SemanticNode argument : use.getArgs()) {
-            // A parameter of type Any would otherwise take TRUE as a proposition, where variables hold a Bool.
+            // Pass TRUE and FALSE as Bool, which is what variables hold. A parameter of type Any would otherwise take
+            // them as Prop.
             words.add(print(argument, scope).replaceFirst("^(True|False)$", "(Decidable.decide $1)"));
         }
         String text = words.size() == 1 ? words.get(0) : "(" + String.join(" ", words) + ")";
@@ -173,14 +175,14 @@ record ExpressionPrinter(
         SemanticNode[] args = use.getArgs();
         Function<SemanticNode, String> lean = part -> print(part, scope);
         if (operator.equals("\\in") && builtIn(args[1]).equals("$SetOfFcns")) {
-            // The type of the function tells Lean that of its values.
+            // Annotate the set with the function's type, from which Lean infers the type of the range.
             return "(%1$s ∈ (%2$s : Set (type_of%% %1$s)))".formatted(lean.apply(args[0]), lean.apply(args[1]));
         } else if (List.of("\\in", "\\notin").contains(operator) && isConstant(args[1], "Configurations", scope)) {
             return "(%sInConfigurations %s)".formatted(operator.equals("\\in") ? "" : "¬ ", lean.apply(args[0]));
         } else if (operator.equals("\\union")
                 && isConstant(args[0], "Configurations", scope)
                 && lean.apply(args[1]).equals("(Set.of [NoOp])")) {
-            // The result is a set of log values. Any other union stays a set of configurations.
+            // Configurations \cup {NoOp} is a set of log values. Any other union stays a set of configurations.
             return "(Set.image Configurations ValueId.of ∪ %s)".formatted(lean.apply(args[1]));
         }
         String template = TEMPLATES.get(operator);
@@ -262,7 +264,7 @@ record ExpressionPrinter(
         return "(" + binders + print(use.getArgs()[0], scope) + ")";
     }
 
-    /** The set of an operator that binds one name. */
+    /** The bounding set of a construct such as CHOOSE. Rejects the construct unless it binds exactly one name. */
     private static SemanticNode domain(OpApplNode use) {
         FormalParamNode[][] names = use.getBdedQuantSymbolLists();
         require(
@@ -278,7 +280,10 @@ record ExpressionPrinter(
                 .formatted(Scope.name(name), type, print(use.getArgs()[0], scope.binding(List.of(name))));
     }
 
-    /** A function in Lean is defined on a whole type, so the only others are sequences. */
+    /**
+     * Prints a function constructor. Lean's functions are total, so the domain must be {@code Server}, or else
+     * {@code 1..n} or {@code DOMAIN s}, which give a sequence.
+     */
     private String function(OpApplNode use, Scope scope) {
         SemanticNode domain = domain(use);
         if (builtIn(domain).equals("..") && numeral(arguments(domain)[0]) == 1) {
@@ -326,7 +331,10 @@ record ExpressionPrinter(
         return "(CASE [%s]\n%s)".formatted(String.join(",\n", guarded), other);
     }
 
-    /** Parameters and LETs are never primed, not even as arguments. So it does not matter that Lean binds these to values. */
+    /**
+     * Prints an expression in the next state. Only a variable, or an operator applied to quantified names, may be
+     * primed. Lean binds parameters and LET definitions to values in one state, so priming them would be wrong.
+     */
     private String primed(SemanticNode node, Scope scope) {
         boolean isOfRigid = SymbolLookup.definition(node, scope.instance()) != null
                 && !SymbolLookup.isOfLet((OpApplNode) node)

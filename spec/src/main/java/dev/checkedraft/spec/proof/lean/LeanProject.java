@@ -21,8 +21,9 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A folder in which Lean checks a proof: the trusted files, the statement, and a link to the proof. The trusted files are
- * always those of this program. An edited copy of the spec brings only its modules, its types and its proof.
+ * A Lake project in which Lean checks a claim. It holds the trusted files, the generated statement, and links to the
+ * proof. The trusted files are always the built-in ones: an edited spec folder supplies only its TLA+ modules, its
+ * {@code types.txt} and its proof.
  */
 public final class LeanProject {
     private static final Pattern BUILT = Pattern.compile("\\[(\\d+)/(\\d+)] Built");
@@ -40,21 +41,21 @@ public final class LeanProject {
             ]
             """;
 
-    /** How a check ends. */
+    /** The outcome of a check. */
     public enum Result {
         PROVED,
-        /** Lean finds no types for the printed spec. */
+        /** The generated statement does not type-check. */
         UNTYPED,
         /** The proof does not compile. */
         UNPROVED,
-        /** The proof compiles, but is no proof of the claim. */
+        /** The proof compiles, but the checker does not accept it as a proof of the claim. */
         REJECTED
     }
 
-    /** A result, with what Lean has printed. */
+    /** The outcome of a check, with Lean's output. */
     public record Verdict(Result result, String output) {}
 
-    /** How one of Lean's programs has ended. */
+    /** The exit status and output of a {@code lean} or {@code lake} process. */
     public record Run(boolean succeeded, String output) {}
 
     private record Target(Statement statement, String proofModule) {}
@@ -63,7 +64,10 @@ public final class LeanProject {
     private final Path folder;
     private @Nullable Target target;
 
-    /** A project in a folder that is empty, or has been one before; then Lean compiles only what has changed. */
+    /**
+     * Creates a project in an empty folder, or reuses an earlier project's folder so that Lean compiles only what has
+     * changed.
+     */
     public LeanProject(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder).toAbsolutePath();
         Path lakefile = folder.resolve("lakefile.toml");
@@ -80,7 +84,7 @@ public final class LeanProject {
         Files.writeString(folder.resolve("lean-toolchain"), Files.readString(packaged.resolve("lean-toolchain")));
     }
 
-    /** The version of the Lean that runs; "" if none does. */
+    /** The installed Lean's version; "" if Lean does not run. */
     public String version() throws InterruptedException {
         try {
             String said = run("lean", "--short-version").output.strip();
@@ -90,12 +94,12 @@ public final class LeanProject {
         }
     }
 
-    /** The version with which the proof was written. */
+    /** The Lean version that {@code lean-toolchain} pins, for which the proofs were written. */
     public String pinned() throws IOException {
         return Files.readString(packaged.resolve("lean-toolchain")).strip().replaceFirst(".*:v", "");
     }
 
-    /** Says what to install; null if the pinned version of Lean runs, or a later one. */
+    /** Installation advice; null if the pinned Lean version or a later one is installed. */
     public @Nullable String missing() throws IOException, InterruptedException {
         String found = version();
         return isAtLeast(found, pinned())
@@ -105,7 +109,9 @@ public final class LeanProject {
                         + "\", and set RAFT_LEAN to DIR";
     }
 
-    /** Compares versions by their numbers. One with a suffix, such as "-rc1", comes before the release. */
+    /**
+     * Whether {@code version} is {@code least} or later. A version with a suffix, such as "-rc1", precedes its release.
+     */
     public static boolean isAtLeast(String version, String least) {
         int order = version.isEmpty() ? -1 : Arrays.compare(numbers(version), numbers(least));
         return order > 0 || version.equals(least);
@@ -156,7 +162,10 @@ public final class LeanProject {
         return statement;
     }
 
-    /** Compiles what was last printed, then its proof, and then has {@code Trusted/Check.lean} check both. */
+    /**
+     * Checks the claim that was last passed to {@link #print}. It compiles the statement and the proof, and then runs
+     * the checker, {@code Trusted/Check.lean}.
+     */
     public Verdict check(Consumer<String> progress) throws IOException, InterruptedException {
         Target printed = target;
         if (printed == null) {
@@ -172,7 +181,8 @@ public final class LeanProject {
         if (!spec.succeeded) {
             return new Verdict(Result.UNTYPED, spec.output);
         }
-        // Compiling a proof runs it as a program, which could write files. Only a sandbox stops one that is hostile.
+        // Compiling a proof runs its code, which could overwrite files, so save the trusted ones first. Only a sandbox
+        // would stop a hostile proof.
         String judge = Files.readString(packaged.resolve("Trusted/Check.lean"));
         String toolchain = Files.readString(packaged.resolve("lean-toolchain"));
         Map<Path, byte[]> compiled = compiledStatement();
@@ -230,13 +240,15 @@ public final class LeanProject {
         });
     }
 
-    /** Writes a file of the project. */
     public void write(String name, String text) throws IOException {
         Files.createDirectories(folder.resolve(name).resolveSibling(""));
         Files.writeString(folder.resolve(name), text);
     }
 
-    /** Runs a program of the Lean in RAFT_LEAN, or else on the path. */
+    /**
+     * Runs a Lean tool such as {@code lake} in the project's folder. The tool comes from {@code RAFT_LEAN} if that is
+     * set, and otherwise from the path.
+     */
     public Run run(String program, String... arguments) throws IOException, InterruptedException {
         return run(program, List.of(arguments), line -> {});
     }

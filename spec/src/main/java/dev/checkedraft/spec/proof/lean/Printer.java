@@ -28,13 +28,16 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.TheoremNode;
 
 /**
- * Prints, as the Lean structure {@code Claim}, every THEOREM of a module and of all modules that it uses, each under the
- * ASSUMEs of its own module, after the definitions that they use.
+ * Generates {@code Printed/Spec.lean}: the translated definitions, followed by the Lean structure {@code Claim}. The
+ * structure has fields for each demanded THEOREM, which is stated under the ASSUMEs of its own module.
  *
- * <p>σ is the state, σ' the next state, β a behavior and τ a point in time.
+ * <p>In the generated text, σ is the state, σ' the next state, β a behavior and τ a point in time.
  */
 final class Printer {
-    /** In Lean, these operators would also apply to strings, pairs and more. */
+    /**
+     * The start of the generated file. It restricts the order comparisons to integers, since Lean's would also apply to
+     * strings, pairs and more.
+     */
     private static final String HEADER = """
             import Printed.Types
             set_option synthInstance.maxSize 4000
@@ -49,7 +52,10 @@ final class Printer {
             variable [Constants]
             """;
 
-    /** By constant, the ASSUMEs that its type in {@code Trusted/Constants.lean} holds: in TLA+, and as they are printed. */
+    /**
+     * The ASSUMEs that the constants' types in {@code Trusted/Constants.lean} build in, each in TLA+ and in its printed
+     * form. A module that declares such a constant must state them.
+     */
     private static final List<BuiltIn> BUILT_IN = List.of(
             new BuiltIn("Server", "IsFiniteSet(Server)", "(IsFiniteSet Server)"),
             new BuiltIn("Server", "Server # {}", "(Server ≠ (Set.of []))"),
@@ -63,8 +69,9 @@ final class Printer {
             table("CommitQuorum"));
 
     /**
-     * Some run of each THEOREM must do this, or it might be true because nothing can happen. It takes a step of the spec, since
-     * the spec must give commitIndex all its values.
+     * The vacuity check: with two or more servers, some server's {@code commitIndex} rises from 0. A run of each
+     * THEOREM's spec must do this, or the theorem might hold only because nothing can happen. The spec assigns
+     * {@code commitIndex}, so the rise takes a real step.
      */
     private static final String COMMITS =
             "∃ (τ : Nat) (i j : ServerId), i ≠ j ∧ (β 0).commitIndex i = (0 : Int) ∧ (β τ).commitIndex i > 0";
@@ -72,7 +79,7 @@ final class Printer {
     private static final String HOLDS = "∀ [Constants] (β : Nat → State),\n%s →\n%s →\n%s";
     private static final String IS_CONFIGURATION = "∀ [Constants]%s, ∃ config, (%s : ValueId) = ValueId.of config";
 
-    /** By the level of a definition: its first parameters, and the states that it may read. */
+    /** The Lean binders for a definition's states, indexed by its TLA+ level: constant, state, action or temporal. */
     private static final List<String> BINDERS = List.of("", " (σ : State)", " (σ σ' : State)", " (β : Nat → State)");
 
     private static final List<List<String>> STATES = List.of(List.of(), List.of("σ"), List.of("σ", "σ'"), Scope.START);
@@ -97,7 +104,7 @@ final class Printer {
         this.types = types;
     }
 
-    /** The ASSUME that a constant is a function from integers to integers. */
+    /** The built-in ASSUME that a quorum constant is a function from integers to integers. */
     private static BuiltIn table(String name) {
         return new BuiltIn(
                 name,
@@ -110,7 +117,10 @@ final class Printer {
         return new ExpressionPrinter(types, this::define);
     }
 
-    /** Reads a module, and all that it uses, from this folder alone. */
+    /**
+     * Parses a module and all modules that it uses, and returns the non-standard ones, which must all be in
+     * {@code folder}.
+     */
     static List<ModuleNode> read(Path folder, String root) throws IOException {
         List<ModuleNode> modules = new ArrayList<>(SpecTree.read(folder, root).modules());
         modules.removeIf(
@@ -126,7 +136,7 @@ final class Printer {
         return modules;
     }
 
-    /** Adds the THEOREMs that stand in this module to the claim. */
+    /** Adds to the claim the THEOREMs that are written in this module, but not those that it inherits. */
     void demand(ModuleNode module) {
         int count = 0;
         for (TheoremNode theorem : module.getTheorems()) {
@@ -184,7 +194,10 @@ final class Printer {
                 "∃ (_ : Constants) (β : Nat → State),\n" + String.join(" ∧\n", parts));
     }
 
-    /** Claims that the cluster's behaviors are linearizable, and that so is any behavior with this THEOREM's properties. */
+    /**
+     * Adds two claims: every behavior of {@code Cluster!Spec} is linearizable, and so is every behavior that has the
+     * properties in the named THEOREM.
+     */
     void demandLinearizable(String name) throws IOException {
         Demanded theorem = demanded.get(name);
         if (theorem == null) {
@@ -199,7 +212,10 @@ final class Printer {
         claim("Cluster!Spec is linearizable", theorem.node, HOLDS.formatted(theorem.assumed, "Cluster!Spec β", goal));
     }
 
-    /** That some step of a run is one of an action, and changes something. An action that no run can take is always safe. */
+    /**
+     * The formula that some step of the behavior takes this action and changes the state. It guards against vacuity,
+     * since an action that is never enabled is trivially safe.
+     */
     private String taken(Definition action) {
         define(action);
         String name = Name.DEFINITION.checked(action.name(), action.body());
@@ -214,7 +230,10 @@ final class Printer {
         claim.append("  «%s» :\n%s".formatted(Name.CLAIM.checked(name, node), indented(formula)));
     }
 
-    /** The ASSUMEs of a module and of those that it extends, except those that the types hold, which it must have. */
+    /**
+     * The conjunction of the ASSUMEs in a module and the modules that it extends, without those in {@link #BUILT_IN}.
+     * Rejects a module that lacks a built-in ASSUME that it needs.
+     */
     private String assumptions(ModuleNode module, SemanticNode theorem) {
         List<String> assumed = new ArrayList<>();
         for (AssumeNode assumption : module.getAssumptions()) {
@@ -233,7 +252,10 @@ final class Printer {
         return assumed.isEmpty() ? "True" : "(" + String.join(" ∧\n", assumed) + ")";
     }
 
-    /** Prints a definition after those that it uses, unless that is done. A formula also gets a way to be evaluated. */
+    /**
+     * Prints a definition once, after the definitions that it uses. A non-temporal formula also gets a
+     * {@code Decidable} instance, so that Lean can evaluate it.
+     */
     void define(Definition definition) {
         LevelNode body = definition.body();
         String name = Name.DEFINITION.checked(definition.name(), body);
@@ -272,7 +294,10 @@ final class Printer {
         }
     }
 
-    /** Only a hint for Lean, which rejects a wrong one. */
+    /**
+     * Guesses whether an expression is a formula, so that it can be declared as a {@code Prop}. Lean rejects a wrong
+     * guess.
+     */
     private static boolean isFormula(SemanticNode node, Instance instance) {
         Definition definition = SymbolLookup.definition(node, instance);
         if (node instanceof LetInNode let) {

@@ -9,11 +9,12 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SymbolNode;
 
 /**
- * Where an expression stands.
+ * The context in which a TLA+ expression is printed.
  *
- * @param states the state, and the next state, as far as the expression may read them
- * @param bound the parameters, quantified names and LETs for which the printer has printed a binder around it
- * @param at the meaning of {@code @}
+ * @param states the Lean terms for the states that the expression may read: none, the current state, or the current and
+ *     the next
+ * @param bound the parameters, quantified names and LET definitions whose Lean binders enclose the expression
+ * @param at the Lean term for {@code @} inside an EXCEPT
  */
 record Scope(List<String> states, Instance instance, Set<SymbolNode> bound, String at) {
     /** The state that a temporal formula reads: the first of the behavior β. */
@@ -27,7 +28,9 @@ record Scope(List<String> states, Instance instance, Set<SymbolNode> bound, Stri
         return new Scope(states, instance, bound, old);
     }
 
-    /** Within a binder. It hides no other, so each name in Lean stands for one node of SANY. */
+    /**
+     * The scope inside binders for these symbols. Shadowing is rejected, so each Lean name stands for one SANY symbol.
+     */
     Scope binding(List<? extends SymbolNode> symbols) {
         Set<SymbolNode> more = new HashSet<>(bound);
         for (SymbolNode symbol : symbols) {
@@ -39,7 +42,10 @@ record Scope(List<String> states, Instance instance, Set<SymbolNode> bound, Stri
         return new Scope(states, instance, more, at);
     }
 
-    /** The first states: none for a constant, one for a state function, two for an action. */
+    /**
+     * The first {@code count} states: none for a constant, one for a state function, two for an action. Rejects
+     * {@code use} if the scope has fewer.
+     */
     List<String> states(int count, SemanticNode use) {
         if (count > states.size()) {
             throw Nodes.unknown(use, "a primed or temporal expression where none is allowed");
@@ -47,7 +53,9 @@ record Scope(List<String> states, Instance instance, Set<SymbolNode> bound, Stri
         return states.subList(0, count);
     }
 
-    /** The behavior, for a temporal formula that stands at its start. */
+    /**
+     * The Lean name of the behavior, for a temporal formula. Rejects a temporal formula that is nested in {@code []}.
+     */
     String behavior(SemanticNode use) {
         if (!states.equals(START)) {
             throw Nodes.unknown(use, "a temporal formula within []");
@@ -55,7 +63,7 @@ record Scope(List<String> states, Instance instance, Set<SymbolNode> bound, Stri
         return "β";
     }
 
-    /** A bound name in Lean. */
+    /** The Lean name for a bound TLA+ name: the same name, followed by "_". */
     static String name(SymbolNode symbol) {
         return Name.BOUND.checked(symbol.getName() + "_", symbol);
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ModuleNode;
 
-/** The claims that are printed from TLA+. */
+/** A claim whose Lean statement is generated from the THEOREMs of TLA+ modules. */
 public abstract class SpecClaim implements LeanClaim {
     /** The THEOREMs of Raft.tla, RaftMembership.tla and their property modules. */
     public static final SpecClaim RAFT = new RaftClaim();
@@ -22,11 +22,14 @@ public abstract class SpecClaim implements LeanClaim {
     /** The THEOREMs of ClusterProperties.tla, and linearizability as {@code Trusted/Linearizable.lean} defines it. */
     public static final SpecClaim CLUSTER = new ClusterClaim();
 
-    /** The cluster uses operators of these modules, but their THEOREMs are about other specs. */
+    /**
+     * The modules whose THEOREMs are left out of the cluster's claim. The cluster uses their operators, but their
+     * THEOREMs are about other specs.
+     */
     private static final List<String> OTHER_SPECS =
             List.of("Raft", "RaftProperties", "RaftMembership", "AnyRaftProperties");
 
-    /** The module that uses all others. */
+    /** The module to parse, which uses all other modules of the claim. */
     final String root;
 
     private final String name;
@@ -42,7 +45,7 @@ public abstract class SpecClaim implements LeanClaim {
         this.typesFile = typesFile;
     }
 
-    /** Tells the printer what to claim. Returns any lines that the user should see after the THEOREMs. */
+    /** Adds this claim's theorems to the printer. Returns extra report lines to show after the THEOREMs. */
     abstract List<String> demand(Printer printer, List<ModuleNode> modules, Types types) throws IOException;
 
     @Override
@@ -120,7 +123,7 @@ public abstract class SpecClaim implements LeanClaim {
                     .filter(module -> !OTHER_SPECS.contains(module.getName().toString()))
                     .forEach(printer::demand);
             printer.demandLinearizable(root + "!Linearizability");
-            // A variable that the spec lacks could change freely, so that any step would count as a change of
+            // A variable in types.txt that the spec lacks could change freely, so that any step would count as changing
             // the state.
             Set<String> spare = new TreeSet<>(types.of("variable").keySet());
             Stream.of(modules.get(modules.size() - 1).getVariableDecls())

@@ -17,19 +17,22 @@ import tla2sany.semantic.Subst;
 import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
-/** Finds what a use of a symbol means, by SANY's node for the symbol and the substitutions of the instances around it. */
+/**
+ * Resolves a use of a TLA+ symbol to its meaning, from SANY's node for the symbol and the substitutions of the
+ * enclosing INSTANCEs.
+ */
 final class SymbolLookup {
     static final Set<String> STANDARD = Set.of("Naturals", "Sequences", "FiniteSets");
 
     /**
-     * What an INSTANCE puts in place of constants and variables. One that keeps its name and kind is not listed: Lean has one
-     * constant or variable for each name, whichever module declares it.
+     * An INSTANCE's name prefix, and its substitutions for constants and variables. Identity substitutions are omitted,
+     * because Lean has one constant or variable per name, whichever module declares it.
      */
     record Instance(String prefix, Map<SymbolNode, Definition> replaced) {
         static final Instance NONE = new Instance("", Map.of());
     }
 
-    /** A definition as an instance has it. */
+    /** A definition with its Lean name, and the instance whose substitutions apply to its body. */
     record Definition(String name, List<FormalParamNode> parameters, LevelNode body, Instance instance) {}
 
     private SymbolLookup() {}
@@ -43,7 +46,10 @@ final class SymbolLookup {
                 : "";
     }
 
-    /** The name of the constant or variable that a node is, unless the instance replaces it; otherwise "". */
+    /**
+     * The name of the constant or variable that a node refers to, if it has SANY's declaration kind {@code kind} and
+     * the instance does not replace it; otherwise "".
+     */
     static String declared(SemanticNode node, int kind, Instance instance) {
         return node instanceof OpApplNode use
                         && use.getOperator() instanceof OpDeclNode symbol
@@ -54,7 +60,10 @@ final class SymbolLookup {
                 : "";
     }
 
-    /** The definition that a node applies, or that replaces the constant or variable that it is; null if there is none. */
+    /**
+     * The definition that a node applies or, for a constant or variable, the expression that the instance substitutes;
+     * null if there is none.
+     */
     static @Nullable Definition definition(SemanticNode node, Instance around) {
         if (!(node instanceof OpApplNode use) || !builtIn(node).isEmpty()) {
             return null;
@@ -78,7 +87,7 @@ final class SymbolLookup {
         return new Definition(owner + source.getName(), List.of(source.getParams()), body, instance);
     }
 
-    /** Whether a node applies a definition that no module has at its top level. */
+    /** Whether a node applies a LET definition, rather than a definition at a module's top level. */
     @SuppressWarnings("ReferenceEquality") // a symbol is known by its node
     static boolean isOfLet(OpApplNode use) {
         if (!(use.getOperator() instanceof OpDefNode symbol)) {

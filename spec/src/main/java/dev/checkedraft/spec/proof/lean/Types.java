@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The table {@code types.txt}. It is not trusted: it can only choose among types whose values are values of TLA+, and Lean
- * rejects a choice that does not fit.
+ * The Lean types of a spec's variables, record fields and parameters, as read from {@code types.txt}. That file is not
+ * trusted: it can only choose among types whose values are TLA+ values, and Lean rejects a choice that does not fit.
  */
 final class Types {
     private static final String RECORD = "LogEntry|Commitment|Message|[A-Z][A-Za-z]*Rec";
@@ -21,10 +21,16 @@ final class Types {
             "\\b(Option ServerId|ServerId(?! →)|Int|Bool|String|ValueId|Configuration|Any|" + RECORD + ")\\b";
     private static final String COMPOUND = "Set τ|Seq τ|τ × τ|(?<=^|\\(|→ )ServerId → τ|\\(τ\\)";
 
-    /** Lean converts these to larger types. A variable with one would stop a step that gives it another value, such as Nil. */
+    /**
+     * Matches a variable whose type is too narrow, such as {@code ServerId}. Lean would coerce the variable to a larger
+     * type in an equation, which would silently disable a step that assigns it another value, such as Nil.
+     */
     private static final String CONVERTED = "variable .* : [( ]*((Set[( ]+){0,2}ServerId|Configuration)[) ]*";
 
-    /** By the first word of a line, the types of its names. */
+    /**
+     * The type of each name, grouped by its line's first word: a record type, "variable", "parameter", "result" or
+     * "use".
+     */
     private final Map<String, Map<String, String>> table = new LinkedHashMap<>();
 
     Types(List<String> lines) {
@@ -49,7 +55,7 @@ final class Types {
         }
     }
 
-    /** The names of parameters and results are only looked up, and never printed. */
+    /** Adds one name's type. Only the names of variables and fields are validated, since no other name is printed. */
     private void add(String kind, String name, String type, int line) {
         boolean isPrinted = kind.matches(RECORD) || kind.equals("variable");
         if (isPrinted && !Name.FIELD.fits(kind.matches(RECORD) ? name.replaceFirst("\\?$", "") : name)) {
@@ -71,7 +77,9 @@ final class Types {
         return simpler.equals(text) ? text.equals("τ") : isType(simpler);
     }
 
-    /** The types of the fields of a record, or of each "variable", "parameter" or "result". */
+    /**
+     * The types by name for one kind of line: a record type's fields, or "variable", "parameter", "result" or "use".
+     */
     Map<String, String> of(String kind) {
         return table.computeIfAbsent(kind, absent -> new LinkedHashMap<>());
     }
@@ -89,7 +97,10 @@ final class Types {
         return record == null ? null : of(record).get(declared(record, name));
     }
 
-    /** The first record that can have these fields, and if {@code only}, can lack all others; null if there is none. */
+    /**
+     * The first record type that has all these fields and, if {@code only} is true, whose other fields are all
+     * optional; null if there is none.
+     */
     @Nullable
     String record(Set<String> fields, boolean only) {
         for (String record : records()) {
@@ -102,12 +113,15 @@ final class Types {
         return null;
     }
 
-    /** The name of a field in the table: with a question mark if it may be missing. */
+    /** A field's name as {@code types.txt} declares it, which ends in "?" if the field is optional. */
     String declared(String record, String field) {
         return of(record).containsKey(field) ? field : field + "?";
     }
 
-    /** The records and the state, in Lean. A field that may be missing is an Option, and is open where it is missing. */
+    /**
+     * The Lean structures for the record types and the state. An optional field is an {@code Option}, and selecting a
+     * missing field gives an unspecified value.
+     */
     String print() {
         StringBuilder out = new StringBuilder("import Trusted.Constants\nnamespace Tla\nvariable [Constants]\n");
         for (String record : records()) {
