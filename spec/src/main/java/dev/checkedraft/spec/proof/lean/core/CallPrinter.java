@@ -106,7 +106,8 @@ final class CallPrinter {
     }
 
     /**
-     * Calls one of the core's methods. It may borrow a mutable collection if it can neither change nor retain it.
+     * Prints a call of a method or constructor in the translated sources. A mutable list may be passed only if the call
+     * writes nothing and returns a primitive, so that it can neither change nor retain the list.
      *
      * @param self the receiver; empty for a static method or a constructor
      */
@@ -137,7 +138,10 @@ final class CallPrinter {
         return "(← " + callee.name() + operands + ")";
     }
 
-    /** Calls a JDK method from the {@link Templates}. These copy their collection arguments, and may retain elements. */
+    /**
+     * Prints a call of a JDK method by filling in its template. The methods in {@link Templates} copy their collection
+     * arguments, but may retain an argument that is an element.
+     */
     String jdk(String template, @Nullable String receiver, Tree call, List<? extends Tree> arguments) {
         ExecutableElement method = (ExecutableElement) sources.symbol(call);
         require(
@@ -162,7 +166,10 @@ final class CallPrinter {
         return fill(template, operands.toArray(String[]::new));
     }
 
-    /** The type is printed because Lean would infer one that fits, and take an empty list for an empty string. */
+    /**
+     * Prints an argument that a collection may store or compare, with a type ascription. Lean would otherwise infer any
+     * type that fits, and could take an empty list for an empty string.
+     */
     private String element(Operand argument, TypeMirror type) {
         require(!type.getKind().isPrimitive(), "boxing");
         return fill("(# : #)", conversions.retain(argument, type, false), types.value(type));

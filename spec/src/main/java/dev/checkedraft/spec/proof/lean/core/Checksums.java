@@ -34,16 +34,20 @@ import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
 
 /**
- * Detects changes to the code that Lean does not see.
+ * Detects changes to the Java code that is not translated, so that someone reviews them.
  *
- * <p>The JVM runs some of it during a translated call: static initializers and {@code toString}. Callers may run the
- * rest, such as a new public method that the model of the cluster never calls. A file's checksum covers its tokens
- * outside translated methods and type imports, which change with the Javadoc. It also covers record constructors, whose
- * defensive copies mean nothing in Lean. Of translated methods that are public or that untranslated code calls, it
- * covers the signature, and whether they write.
+ * <p>The JVM runs some of that code during a translated call: static initializers and {@code toString}. Callers may run
+ * the rest, such as a new public method that the Lean model never calls. A file's checksum covers:
+ *
+ * <ul>
+ *   <li>its tokens outside translated methods, except for type imports, which change with the Javadoc;
+ *   <li>its record constructors, whose defensive copies have no effect in Lean;
+ *   <li>the signature of each translated method that is public or that untranslated code calls, and whether the method
+ *       writes to the heap.
+ * </ul>
  */
 final class Checksums {
-    /** The files to check. */
+    /** Which source files to check: the core's or the kernel's. */
     enum Scope {
         CORE("Trusted/Core/checksums.txt"),
         KERNEL("Trusted/Server/checksums.txt");
@@ -60,7 +64,7 @@ final class Checksums {
         }
     }
 
-    /** A comment, or in group 1 a token. */
+    /** Matches a comment or a token. Only a token is captured, in group 1. */
     private static final Pattern TOKEN = Pattern.compile(
             "(?s)//[^\\r\\n]*|/\\*.*?\\*/|(\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+'|\\w+|[+-]+|\\S)");
 
@@ -85,7 +89,11 @@ final class Checksums {
                 .toList();
     }
 
-    /** @throws IllegalArgumentException if a checksum is not the reviewed one */
+    /**
+     * Checks that every file's checksum is among the reviewed checksums.
+     *
+     * @throws IllegalArgumentException if one is not
+     */
     void verify() throws IOException {
         List<String> reviewed = reviewed();
         for (String line : lines()) {
@@ -97,7 +105,7 @@ final class Checksums {
         }
     }
 
-    /** The checksum and the name of each file. */
+    /** One line per source file in the scope: its checksum and its name. */
     List<String> lines() throws IOException {
         Set<Element> calledFromOutside = calledFromOutside();
         List<String> lines = new ArrayList<>();
@@ -128,7 +136,10 @@ final class Checksums {
         return lines;
     }
 
-    /** Whether this is a record's constructor, or one of its methods that returns a list. */
+    /**
+     * Whether a method may make a record's defensive copy: it is a record's constructor, or a record's method that
+     * returns a list.
+     */
     private static boolean mayCopyForRecord(ExecutableElement method) {
         return Symbols.isRecord(Symbols.owner(method))
                 && (method.getKind() == ElementKind.CONSTRUCTOR

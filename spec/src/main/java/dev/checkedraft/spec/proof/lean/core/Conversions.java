@@ -7,7 +7,10 @@ import static dev.checkedraft.spec.proof.lean.core.Unsupported.require;
 import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 
-/** Makes Java's implicit conversions explicit: to and from null, from a record to its interface, and from a set to its content. */
+/**
+ * Makes Java's implicit conversions explicit in Lean: to and from {@code Option}, from a record to its sealed
+ * interface, and from a reference to a set to the set's content.
+ */
 final class Conversions {
     private final JavaSources sources;
     private final TypePrinter types;
@@ -36,7 +39,9 @@ final class Conversions {
         return new Operand(fill("(#.of# #)", types.lean(type), types.lean(operand.type()), content.code()), type);
     }
 
-    /** The operand without null. For a set or a map, this is its current content instead of the reference. */
+    /**
+     * The operand's value after a null check. For a set or a map, this is its current content instead of the reference.
+     */
     Operand content(Operand operand) {
         Operand nonNull = convert(operand, operand.type(), false);
         String store = types.store(operand.type());
@@ -45,7 +50,10 @@ final class Conversions {
                 : new Operand(fill("(← get_# #)", store, nonNull.code()), operand.type(), false, true);
     }
 
-    /** Converts an operand that may be stored or returned. */
+    /**
+     * Converts an operand that may be stored or returned. Rejects a {@link Operand#borrowed borrowed} operand, since
+     * that would create an alias.
+     */
     String retain(Operand operand, TypeMirror type, boolean nullable) {
         Operand converted = convert(operand, type, nullable);
         require(!converted.borrowed(), "an alias of a mutable collection");

@@ -47,14 +47,17 @@ final class DoBlock {
         return depth == 1;
     }
 
-    /** Java's {@code this}. */
+    /** The operand for Java's {@code this}. Rejects a use in a constructor before all fields are assigned. */
     Operand self() {
         require(unassigned.isEmpty(), "using an object before all its fields are assigned");
         return new Operand(
                 isConstructor() ? "()" : "self", Symbols.owner(method).asType());
     }
 
-    /** Gives a local variable a unique name. The underscore keeps it from hiding a name of Lean's. */
+    /**
+     * Declares a local variable, with a unique Lean name. The name's underscore keeps it from shadowing Lean's own
+     * names.
+     */
     Operand declare(Element variable, boolean nullable) {
         int count = nameCounts.getOrDefault(nameOf(variable), 0) + 1;
         nameCounts.put(nameOf(variable), count);
@@ -64,7 +67,7 @@ final class DoBlock {
         return local;
     }
 
-    /** Null if the variable is a field. */
+    /** The operand for a local variable or parameter; null if the variable is a field. */
     @Nullable
     Operand local(Element variable) {
         return locals.get(variable);

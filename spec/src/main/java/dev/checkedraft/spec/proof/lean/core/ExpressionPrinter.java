@@ -52,7 +52,7 @@ final class ExpressionPrinter {
         return sources.at(tree, () -> expression(tree));
     }
 
-    /** A non-null value that may be stored. */
+    /** Prints an expression as a non-null value that may be stored. */
     String code(Tree tree) {
         return code(tree, sources.type(tree), false);
     }
@@ -65,7 +65,10 @@ final class ExpressionPrinter {
         return conversions.content(print(collection));
     }
 
-    /** An operand that is evaluated after a collection's content was read, and so must not change it. */
+    /**
+     * Prints an operand that must have no side effects, because it is evaluated after a collection's content has been
+     * read.
+     */
     Operand readOnly(Tree tree) {
         int before = block.writes;
         Operand operand = print(tree);
@@ -88,7 +91,7 @@ final class ExpressionPrinter {
         return new Operand(plain(tree), sources.type(tree));
     }
 
-    /** The kinds of expression that are never null or borrowed. */
+    /** Prints the kinds of expression whose values are never null or borrowed. */
     private String plain(Tree tree) {
         if (tree instanceof LiteralTree literal) {
             return VariablePrinter.constant(literal.getValue());
@@ -157,7 +160,10 @@ final class ExpressionPrinter {
         return wraps ? fill("(Jdk.wrapLong #)", exact) : fill("(← Jdk.# #)", type, exact);
     }
 
-    /** A pattern variable is bound before its statement, so the operand must have the same value there. */
+    /**
+     * Prints {@code instanceof}. A pattern variable is bound before the enclosing statement, so the tested expression
+     * must already have its value there.
+     */
     private String instanceOf(InstanceOfTree test) {
         Tree operand = test.getExpression();
         TypeElement type = sources.ownType(sources.type(operand));

@@ -33,7 +33,7 @@ final class HeapLayout {
                 """.formatted(object, field, type));
     }
 
-    /** Adds a store, unless it exists. */
+    /** Adds a store of numbered cells for one type of set or map, unless it already exists. */
     void addStore(String name, String cellType) {
         if (parts.putIfAbsent(name, "Jdk.Store " + cellType) == null) {
             accessors.append("""
@@ -48,7 +48,10 @@ final class HeapLayout {
         }
     }
 
-    /** Adds the next reading of the clock, which the model sets before each call. A second reading is {@code stuck}. */
+    /**
+     * Adds the clock to the heap, and returns the Lean type of a reference to it. The model sets the clock before each
+     * call, and a call that reads it twice is {@code stuck}.
+     */
     String addClock() {
         if (parts.putIfAbsent("clock", "Option Int") == null) {
             accessors.append("""

@@ -53,7 +53,11 @@ final class JavaSources {
         this.trees = trees;
     }
 
-    /** @throws IllegalArgumentException if the files do not compile */
+    /**
+     * Parses and type-checks the Java files in these folders.
+     *
+     * @throws IllegalArgumentException if the files do not compile
+     */
     static JavaSources read(Path... folders) throws IOException {
         JavaCompiler javac = present(ToolProvider.getSystemJavaCompiler());
         var problems = new DiagnosticCollector<JavaFileObject>();
@@ -124,7 +128,7 @@ final class JavaSources {
         return ElementFilter.typesIn(List.copyOf(declarations.keySet()));
     }
 
-    /** Null for a member of the JDK, and for a record's generated methods. */
+    /** The syntax tree that declares an element; null for a JDK member or a record's generated method. */
     @Nullable
     Tree declaration(Element element) {
         return declarations.get(element);
@@ -142,7 +146,7 @@ final class JavaSources {
         return trees.getTypeMirror(present(paths.get(tree)));
     }
 
-    /** What a tree declares, names or calls. */
+    /** The element that a syntax tree declares, names or calls. */
     Element symbol(Tree tree) {
         return present(trees.getElement(present(paths.get(tree))));
     }
@@ -155,7 +159,7 @@ final class JavaSources {
         return isName && symbol(tree) instanceof VariableElement variable ? variable : null;
     }
 
-    /** The signature of the JDK method or constructor that a tree calls; empty if it calls one of these files. */
+    /** The signature of the JDK method or constructor that a tree calls; "" if the callee is in these sources. */
     String jdkSignature(Tree call) {
         ExecutableElement method = (ExecutableElement) symbol(call);
         return declarations.containsKey(Symbols.owner(method)) ? "" : Symbols.signature(method);
@@ -173,7 +177,7 @@ final class JavaSources {
         return (int) trees.getSourcePositions().getStartPosition(file(tree), tree);
     }
 
-    /** The offset after the last character. It is not above the start for a tree that javac has generated. */
+    /** The offset after a tree's last character. For a tree that javac has generated, it is at most {@link #start}. */
     int end(Tree tree) {
         return (int) trees.getSourcePositions().getEndPosition(file(tree), tree);
     }

@@ -60,12 +60,14 @@ final class KernelInterface {
     KernelInterface(Translation translation) {
         this.translation = translation;
         sources = translation.sources;
-        // The core's claim excludes overflow only in the methods translated so far.
+        // The core's claim excludes overflow only in the methods translated so far, so all later ones must use exact
+        // arithmetic.
         translation.requiresExactArithmetic = true;
     }
 
     /**
-     * Adds all of the kernel's classes to a translation of the core. Returns the methods that the policy can call.
+     * Adds all of the kernel's classes to a translation of the core. Returns the kernel's methods that the server's
+     * untrusted policy can call.
      *
      * @throws IllegalArgumentException if the kernel uses unsupported Java
      */
@@ -109,7 +111,10 @@ final class KernelInterface {
         }
     }
 
-    /** The policy can use the members of records, enums and interfaces, but they are not calls in the theorem. */
+    /**
+     * Checks a member of one of the kernel's records, enums or interfaces. The policy can use such members, but the
+     * theorem does not model them as calls, so they must not reach the kernel's state or supply a packet.
+     */
     private void checkValueMember(Element member) {
         if (member instanceof ExecutableElement method && isWritten(method)) {
             List<VariableElement> inputs = new ArrayList<>(method.getParameters());
@@ -125,7 +130,7 @@ final class KernelInterface {
         }
     }
 
-    /** False for the constructor that javac generates for a record. */
+    /** Whether a method is written in the source, unlike the constructor that javac generates for a record. */
     private boolean isWritten(ExecutableElement method) {
         Tree tree = present(sources.declaration(method));
         return sources.end(tree) > sources.start(tree);
@@ -179,7 +184,10 @@ final class KernelInterface {
                 "a public method that returns a " + erasure(result));
     }
 
-    /** A record counts, because the {@link Checksums} cover the constructors that copy its lists. */
+    /**
+     * Whether values of a type are immutable. Records count, because {@link Checksums} covers the constructors that
+     * copy their lists.
+     */
     private boolean isImmutable(TypeMirror type) {
         if (sources.ownType(type) == null || translation.types.isObject(type)) {
             return type.getKind().isPrimitive() || erasure(type).equals("java.lang.String");
@@ -219,7 +227,7 @@ final class KernelInterface {
                 || own.getRecordComponents().stream().anyMatch(component -> contains(component.asType(), isWanted));
     }
 
-    /** Whether a type is Body or implements it. */
+    /** Whether a type is a packet type: the kernel's interface {@code Body}, or one of its subtypes. */
     static boolean isPacket(JavaSources sources, TypeMirror type) {
         TypeElement own = sources.ownType(type);
         return erasure(type).equals(PACKET)

@@ -40,7 +40,7 @@ final class MethodPrinter {
         types = block.translation.types;
     }
 
-    /** The Lean definition, from after its name. */
+    /** The text of the method's Lean definition that follows its name: parameters, result type and body. */
     String print() {
         require(!method.isVarArgs(), "a variadic method");
         require(owner.getKind() != ElementKind.ENUM, "a method of an enum");
@@ -76,7 +76,9 @@ final class MethodPrinter {
         }
     }
 
-    /** javac has made the first statement a call of {@code this} or {@code super}. */
+    /**
+     * Prints a constructor's body. javac has already made its first statement a call of {@code this} or {@code super}.
+     */
     private void constructor(List<? extends StatementTree> statements) {
         var first = (MethodInvocationTree) ((ExpressionStatementTree) statements.get(0)).getExpression();
         var delegate = (ExecutableElement) sources.symbol(first);
@@ -110,7 +112,10 @@ final class MethodPrinter {
         }
     }
 
-    /** An interface method, which each of its records implements with a component. */
+    /**
+     * Prints an abstract interface method as a match on the implementing records, each of which must have a component
+     * with the method's name.
+     */
     private void dispatch() {
         require(
                 tree.getBody() == null && method.getParameters().isEmpty(),

@@ -17,10 +17,12 @@ import javax.lang.model.element.VariableElement;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Finds the variables that change: those that are assigned, and those that own a list or an array.
+ * Finds the variables that change: those that are assigned, and the <em>owners</em>, which hold a mutable list or
+ * array.
  *
- * <p>A list is a value in Lean, and modifying it assigns its owner. That is exact only without aliases, so an owner
- * holds only fresh lists, and its content is {@link Operand#borrowed borrowed} wherever it is read.
+ * <p>A list is a value in Lean, so modifying it is translated as an assignment to its owner. That is exact only without
+ * aliases. An owner may therefore hold only freshly created lists, and its content is {@link Operand#borrowed borrowed}
+ * wherever it is read.
  */
 final class Mutability {
     private final JavaSources sources;

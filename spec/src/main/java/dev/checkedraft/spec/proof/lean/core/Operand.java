@@ -3,11 +3,12 @@ package dev.checkedraft.spec.proof.lean.core;
 import javax.lang.model.type.TypeMirror;
 
 /**
- * A translated expression.
+ * A Java expression, translated to Lean.
  *
- * @param nullable whether its Lean type is an {@code Option}
- * @param borrowed whether it is the current content of a mutable collection. That must not be stored or returned,
- *     because Java would see later changes and Lean would not
+ * @param code the Lean text
+ * @param nullable whether the Lean type is an {@code Option}
+ * @param borrowed whether the value is the current content of a mutable collection. Such a value must not be stored or
+ *     returned, because Java would see later changes and Lean would not
  */
 record Operand(String code, TypeMirror type, boolean nullable, boolean borrowed) {
     Operand(String code, TypeMirror type) {

@@ -68,7 +68,11 @@ final class PolicyCallPrinter {
         return join(method.getParameters(), (VariableElement parameter) -> " " + nameOf(parameter) + "_");
     }
 
-    /** @param list a Lean list for a parameter, or "" to skip it */
+    /**
+     * The Lean expression that concatenates one list per parameter of a method.
+     *
+     * @param list gives a parameter's Lean list, or "" to skip the parameter
+     */
     private static String concatenation(ExecutableElement method, Function<VariableElement, String> list) {
         List<String> lists = method.getParameters().stream()
                 .map(list)

@@ -102,7 +102,10 @@ final class StatementPrinter {
                 () -> print(loop.getStatement()));
     }
 
-    /** The update can simply follow the body, because {@code continue} is not supported. */
+    /**
+     * Prints a {@code while} or {@code for} loop. The update can simply follow the body, because {@code continue} is
+     * not supported.
+     */
     private void loop(Tree condition, StatementTree body, List<? extends StatementTree> update) {
         block.nest("for _ in Jdk.Loop.mk do", () -> {
             block.emit("if !" + expressions.code(condition) + " then break");

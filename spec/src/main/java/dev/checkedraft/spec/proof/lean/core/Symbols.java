@@ -22,7 +22,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class Symbols {
     private Symbols() {}
 
-    /** For a result that javac's API declares nullable, but that exists in code that compiles. */
+    /** Asserts that a result is not null, where javac's API allows null but code that compiles always has a value. */
     static <T> @NonNull T present(@Nullable T result) {
         if (result == null) {
             throw new IllegalStateException("expected a result from javac, found null");
@@ -30,11 +30,14 @@ final class Symbols {
         return result;
     }
 
-    /** The simple name. It has no underscore, which leaves that character to the translator's own names. */
+    /**
+     * An element's simple name, for use in Lean. Names with underscores are rejected, which leaves that character to
+     * the translator's own names.
+     */
     static String nameOf(Element element) {
         String name = element.getSimpleName().toString();
         require(name.matches("[A-Za-z][A-Za-z0-9]*"), "the name " + name);
-        // Some packets have the names of the core's messages that they carry.
+        // Prefix a packet's name, since some packets are named like the core messages that they carry.
         boolean isPacket = isRecord(element)
                 && present(element.getEnclosingElement()).getSimpleName().contentEquals("Body");
         return isPacket ? "Body" + name : name;
@@ -44,7 +47,7 @@ final class Symbols {
         return (TypeElement) present(member.getEnclosingElement());
     }
 
-    /** The instance fields. */
+    /** The instance fields that a type declares. */
     static List<VariableElement> fields(Element type) {
         return ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
                 .filter(field -> !isStatic(field))
@@ -59,7 +62,10 @@ final class Symbols {
         return type.getKind() == ElementKind.RECORD;
     }
 
-    /** The annotation is not trusted: a null that reaches any other variable makes the call {@code stuck}. */
+    /**
+     * Whether a type is annotated {@code Nullable}. The annotation is not trusted: a null that reaches an unannotated
+     * variable makes the call {@code stuck}.
+     */
     static boolean isNullable(TypeMirror type) {
         return type.getAnnotationMirrors().stream()
                 .anyMatch(annotation -> erasure(annotation.getAnnotationType()).endsWith(".Nullable"));

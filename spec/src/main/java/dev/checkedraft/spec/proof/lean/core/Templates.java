@@ -13,7 +13,7 @@ import java.util.function.Function;
  * Each {@code #} stands for the next operand, so all operands are evaluated once and in Java's order.
  */
 final class Templates {
-    /** By javac's name of the operator. */
+    /** The template for each Java operator, by its name in javac's {@code Tree.Kind}. */
     static final Map<String, String> OPERATORS = table("""
             PLUS PLUS_ASSIGNMENT POSTFIX_INCREMENT = (# + #)
             MINUS POSTFIX_DECREMENT = (# - #)
@@ -31,7 +31,10 @@ final class Templates {
             CONDITIONAL_OR = (← Jdk.cond # (pure true) (do pure #))
             """);
 
-    /** Methods without side effects, and the initial content of new collections. */
+    /**
+     * The templates for JDK methods without side effects, and for the initial contents of new collections, by
+     * signature.
+     */
     static final Map<String, String> QUERIES = table("""
             Math.max(long,long) = (max # #)
             Math.min(long,long) = (min # #)
@@ -60,7 +63,10 @@ final class Templates {
             function.LongSupplier.getAsLong() = (← read_clock #)
             """);
 
-    /** The new content of the first operand. These methods are allowed only as statements. */
+    /**
+     * The templates for JDK methods that modify a collection, by signature. Each gives the new content of its first
+     * operand. These methods may be called only as statements.
+     */
     static final Map<String, String> UPDATES = table("""
             List.add(Object) Deque.addLast(Object) = (# ++ [#])
             List.addAll(Collection) = (# ++ #)

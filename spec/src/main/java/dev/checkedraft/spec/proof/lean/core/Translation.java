@@ -16,11 +16,17 @@ import javax.lang.model.element.Modifier;
 import javax.lang.model.element.TypeElement;
 
 /**
- * A Lean module with some Java methods and all that they call. {@code Class.method} becomes {@code Class_method}, a
- * constructor becomes {@code Class_new}, and later overloads end in {@code _2}, {@code _3} and so on.
+ * The Lean module for some Java methods and everything that they call. {@code Class.method} becomes
+ * {@code Class_method}, a constructor becomes {@code Class_new}, and later overloads end in {@code _2}, {@code _3} and
+ * so on.
  */
 final class Translation {
-    /** @param writes whether the method may change the heap */
+    /**
+     * A translated method.
+     *
+     * @param text the Lean definition, from after its name
+     * @param writes whether the method may change the heap
+     */
     record Definition(String name, String text, boolean writes) {}
 
     private static final String HEADER = """
@@ -44,7 +50,7 @@ final class Translation {
 
     private final Set<Element> begun = new HashSet<>();
 
-    /** Callees come before their callers, as Lean requires. */
+    /** The translated methods. Callees come before their callers, as Lean requires. */
     private final Map<Element, Definition> definitions = new LinkedHashMap<>();
 
     Translation(JavaSources sources) {
@@ -100,7 +106,7 @@ final class Translation {
                 + join(List.copyOf(definitions.values()), one -> "\ndef " + one.name() + one.text());
     }
 
-    /** Lean rejects the module if two methods get the same name. */
+    /** A method's name in Lean. Collisions need no check, because Lean rejects a module that defines a name twice. */
     static String leanName(ExecutableElement method) {
         TypeElement owner = Symbols.owner(method);
         long earlier = owner.getEnclosedElements().stream()

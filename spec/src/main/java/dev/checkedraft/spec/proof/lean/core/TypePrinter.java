@@ -33,7 +33,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Maps Java types to Lean types, and declares each of the core's own types on first use. */
 final class TypePrinter {
-    /** Lean's names in the translation and the claim, which a type of the core would hide. */
+    /**
+     * Lean names that the translation and the claim use. A Java type with such a name would shadow it, and is rejected.
+     */
     private static final Set<String> RESERVED =
             Set.of("Jdk", "Str", "Int", "Nat", "Bool", "Unit", "List", "Option", "True", "Inhabited", "DecidableEq");
 
@@ -76,7 +78,10 @@ final class TypePrinter {
         };
     }
 
-    /** Like {@link #lean}, for a type that must reach no mutable state, and whose {@code equals} is Lean's equality. */
+    /**
+     * Like {@link #lean}, but rejects a type that is not a pure value. A value reaches no mutable state, so its
+     * {@code equals} is Lean's equality.
+     */
     String value(TypeMirror type) {
         String lean = lean(type);
         TypeElement own = sources.ownType(type);
@@ -178,7 +183,7 @@ final class TypePrinter {
         return "inductive " + name + " where\n" + constants + DERIVING;
     }
 
-    /** A sealed interface, with a test and a projection for each of its records. */
+    /** Declares a sealed interface as a Lean inductive type, with a test and a projection for each of its records. */
     private String sum(String name, TypeElement type) {
         require(
                 type.getModifiers().contains(Modifier.SEALED)

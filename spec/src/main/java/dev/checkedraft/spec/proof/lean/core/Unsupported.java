@@ -3,11 +3,11 @@ package dev.checkedraft.spec.proof.lean.core;
 import com.sun.source.tree.Tree;
 import java.util.Locale;
 
-/** Java that the translator does not accept. {@link JavaSources#at} adds the source location. */
+/** Thrown for Java that the translator does not accept. {@link JavaSources#at} adds the source location. */
 final class Unsupported extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** @param what a noun phrase for the construct */
+    /** Creates the error for a construct, which {@code what} names with a noun phrase. */
     Unsupported(String what) {
         super(what);
     }

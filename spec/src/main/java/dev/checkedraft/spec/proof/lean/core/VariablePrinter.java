@@ -65,7 +65,10 @@ final class VariablePrinter {
         return new Operand(code, type, isNullable(type), block.translation.mutability.isOwner(variable));
     }
 
-    /** Names a field of an object. There is one object per class, so the qualifier is dropped. */
+    /**
+     * The suffix of a field's Lean getter and setter, such as {@code Raft_log}. The heap has one object per class, so
+     * the expression's qualifier is dropped.
+     */
     String field(Tree tree) {
         Element field = sources.symbol(tree);
         TypeElement owner = Symbols.owner(field);
@@ -79,7 +82,10 @@ final class VariablePrinter {
         return nameOf(owner) + "_" + nameOf(field);
     }
 
-    /** Java would evaluate an expression before a static member, and ignore the result. */
+    /**
+     * Rejects a static member that is qualified by anything but a simple class name. Java would evaluate a qualifying
+     * expression and ignore its result.
+     */
     void requireStaticAccess(Tree member) {
         if (member instanceof MemberSelectTree select) {
             Tree qualifier = select.getExpression();

@@ -93,7 +93,10 @@ final class WritePrinter {
                 && sources.jdkSignature(key).equals("Object.toString()");
     }
 
-    /** Replaces the content of a collection. */
+    /**
+     * Prints an in-place change to a collection. {@code change} maps the Lean term for the old content to the term for
+     * the new content.
+     */
     private void update(Tree collection, UnaryOperator<String> change) {
         String store = block.translation.types.store(sources.type(collection));
         if (store == null) {
