@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nobody has to trust Z3 alone: of obligations drawn at random, cvc5 confirms most, and denies none. */
+/** Cross-checks Z3 with a second solver: cvc5 must prove most of a random sample of obligations, and refute none. */
 @Tag("real-time") // it needs cvc5, and for AnyRaft a gigabyte
 class OtherSolverTest {
     private static final int DRAWN = 100;
 
-    /** For each of them. */
+    /** The time limit for cvc5, per obligation. */
     private static final int MILLIS = 2_000;
 
     @TempDir

@@ -21,9 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import tlc2.util.BufferedRandomAccessFile;
 
 class WarmTlcTest {
-    /** Those before have other variables and definitions, and violate other properties. */
+    /**
+     * Checks one model in a fresh JVM, and then repeatedly in a reused JVM after other models. Those have different
+     * variables and definitions, and some violate their properties. The results must be the same.
+     */
     @Test
-    @Tag("long") // each run twice
+    @Tag("long") // checks the model five times
     void aRunDoesNotDependOnThoseBeforeItInTheSameJvm() throws Exception {
         Model model =
                 ProjectSpec.files().models().find("witness-leader-restart").orElseThrow();
@@ -59,14 +62,14 @@ class WarmTlcTest {
 
     private static final Pattern RECORD = Pattern.compile("\\[([^\\[\\]]*\\|->[^\\[\\]]*)]");
 
-    /** TLC orders the fields of a record by when this JVM first met their names. */
+    /** Sorts the fields of each record in a counterexample. TLC orders fields by when the JVM first saw their names. */
     private static String sorted(String counterexample) {
         return RECORD.matcher(counterexample)
                 .replaceAll(record -> Matcher.quoteReplacement(
                         Stream.of(record.group(1).split(", ")).sorted().collect(joining(", ", "[", "]"))));
     }
 
-    /** All but the time it took. */
+    /** The parts of a result that must be reproducible: everything except the elapsed time. */
     private static List<Object> told(CheckResult result) {
         return List.of(
                 result.outcome(),

@@ -17,9 +17,12 @@ import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
 
-/** A translator with one rule that is wrong. */
+/**
+ * A translator with one injected bug, for checking that the translation's tests notice it. {@code fault} names the bug:
+ * a key of {@link #SWAPPED}, or an element of {@link #OWN}.
+ */
 final class FaultyTranslator extends Translator {
-    /** Rules that are another's. */
+    /** The faults that translate one operator as another: each key gets its value's translation. */
     static final Map<String, String> SWAPPED = Map.ofEntries(
             Map.entry("\\union", "\\intersect"),
             Map.entry("\\", "\\union"),
@@ -35,7 +38,7 @@ final class FaultyTranslator extends Translator {
             Map.entry("+", "-"),
             Map.entry("*", "+"));
 
-    /** Rules that are wrong in a way of their own. */
+    /** The faults that are not a swap of operators. Each is implemented separately below. */
     static final List<String> OWN = List.of(
             "EXCEPT",
             "@",
@@ -68,7 +71,7 @@ final class FaultyTranslator extends Translator {
 
     @Override
     public Translation eval(SemanticNode node, Environment env) {
-        // What a LET defines is not of the state after the step, where all is.
+        // The fault: a LET reads the current state, even under a prime.
         return fault.equals("LET") && node instanceof LetInNode
                 ? super.eval(node, env.at(Moment.BEFORE))
                 : super.eval(node, env);
@@ -93,7 +96,7 @@ final class FaultyTranslator extends Translator {
         }
         return switch (fault + " " + name) {
             case "EXCEPT $Except" -> eval(args[0], env);
-            // The old value of the whole function, not at the argument.
+            // The fault: an EXCEPT reads the current state, even under a prime.
             case "@ $Except" -> super.builtIn(name, node, env.at(Moment.BEFORE));
             case "CASE $Case" -> eval(((OpApplNode) args[args.length - 1]).getArgs()[1], env);
             case "CHOOSE $BoundedChoose" -> any(node, env);
@@ -123,7 +126,7 @@ final class FaultyTranslator extends Translator {
         };
     }
 
-    /** The indexes of a sequence, but for the last. */
+    /** An interval without its greatest element. */
     private static Translation.Set withoutLast(Translation.Set set) {
         return new Translation.Set(
                 set.element(),
@@ -143,7 +146,7 @@ final class FaultyTranslator extends Translator {
         return new Translation.Rec(fields);
     }
 
-    /** Any one of a set, whatever is said of it. */
+    /** A faulty CHOOSE, whose result is unconstrained: it need not satisfy the condition, or even be in the set. */
     private Translation any(OpApplNode node, Environment env) {
         Translation.Set set = set(node.getBdedQuantBounds()[0], env);
         Kind kind = set.element();
