@@ -124,26 +124,28 @@ final class GivenInvariant implements Loop.Invariant {
      * this store.
      */
     private Translation variables(Map<Cell, Value> store) {
+        Function<Cell, Value> read = cell -> store.getOrDefault(cell, NEVER);
         Frame frame = loop.site.frame();
         Map<String, Translation> all = new LinkedHashMap<>();
-        Map<Cell, Value> real = machine.store;
-        machine.store = store;
-        try {
-            frame.locals.forEach((variable, cell) -> describe(variable.toString(), machine.read(cell), variable, all));
+        for (Map.Entry<Element, Cell> local : frame.locals.entrySet()) {
+            String name = local.getKey().toString();
+            if (isMentioned(name)) {
+                Value copy = new Heap(read).copy(read.apply(local.getValue()), name);
+                all.put(name, bridge.toTla(copy, local.getKey().asType()));
+            }
+        }
+        if (isMentioned("this")) {
             Element owner = bridge.source().owner(loop.site.statement());
-            describe("this", frame.self, owner, all);
-        } finally {
-            machine.store = real;
+            all.put("this", bridge.toTla(new Heap(read).copy(frame.self, "this"), owner.asType()));
         }
         return new Translation.Rec(all);
     }
 
-    private void describe(String name, Value value, Element declared, Map<String, Translation> all) {
-        if (Pattern.compile("\\b(old|new)\\." + Pattern.quote(name) + "\\b")
+    /** Whether the formula contains {@code old.name} or {@code new.name}. */
+    private boolean isMentioned(String name) {
+        return Pattern.compile("\\b(old|new)\\." + Pattern.quote(name) + "\\b")
                 .matcher(formula)
-                .find()) {
-            all.put(name, bridge.toTla(new Heap(machine).copy(value, name), declared.asType()));
-        }
+                .find();
     }
 
     /** The contents of the changed cells at the start of an iteration; see {@link #shaped}. */
@@ -175,50 +177,77 @@ final class GivenInvariant implements Loop.Invariant {
         } else if (shape instanceof Prim prim) {
             return new Prim(term(found, prim.term().sort(), part));
         } else if (shape instanceof Keyed keyed) {
-            Value key = each(found, one -> one instanceof Keyed other ? new Prim(other.key()) : NEVER);
-            return new Keyed(keyed.type(), term(key, keyed.key().sort(), part.field("key")), keyed.content());
+            Term key = term(keyOf(found), keyed.key().sort(), part.field("key"));
+            return new Keyed(keyed.type(), key, keyed.content());
         } else if (shape instanceof Rec rec) {
-            return rec.map((name, field) ->
-                    shaped(field, field(old, name), each(found, one -> field(one, name)), part.field(name)));
+            return rec.map((name, field) -> shaped(field, field(old, name), fieldOf(found, name), part.field(name)));
         } else if (shape instanceof Either either) {
-            Value isFirst = each(found, one -> new Prim(Term.bool(either.yes().mayBe(yes -> areAlike(one, yes)))));
             return new Either(
-                    term(isFirst, Term.BOOL, part.field("is")),
+                    term(hasShape(found, either.yes()), Term.BOOL, part.field("is")),
                     shaped(either.yes(), NEVER, found, part.field("yes")),
                     shaped(either.no(), NEVER, found, part.field("no")));
         }
-        return collection(shape, found, part);
+        return shapedCollection(shape, found, part);
     }
 
-    private Value collection(Value shape, Value found, Part part) {
+    /** The cases of {@link #shaped} for a list, a map and a set. Any other shape is returned unchanged. */
+    private Value shapedCollection(Value shape, Value found, Part part) {
         if (shape instanceof Seq list) {
             Value element = list.at(machine.values.symbols.variable("k", Kinds.INT));
-            Value size = each(found, one -> one instanceof Seq other ? new Prim(other.size()) : NEVER);
-            return new Seq(
-                    term(size, Term.INT, part.field("size")),
-                    k -> shaped(
-                            element,
-                            NEVER,
-                            each(found, one -> one instanceof Seq other ? other.at(k) : NEVER),
-                            part.at(k)));
+            Term size = term(sizeOf(found), Term.INT, part.field("size"));
+            return new Seq(size, k -> shaped(element, NEVER, elementOf(found, k), part.at(k)));
         } else if (shape instanceof Table map) {
             Value element = map.get().apply(machine.values.symbols.variable("server", Kinds.SERVER));
-            return new Table(s -> shaped(
-                    element,
-                    NEVER,
-                    each(found, one -> one instanceof Table other ? other.get().apply(s) : NEVER),
-                    part.at(s)));
+            return new Table(server -> shaped(element, NEVER, mapValueOf(found, server), part.at(server)));
         } else if (shape instanceof Members) {
-            return new Members(s -> term(
-                    each(
-                            found,
-                            one -> one instanceof Members other
-                                    ? new Prim(other.has().apply(s))
-                                    : NEVER),
-                    Term.BOOL,
-                    part.at(s)));
+            return new Members(server -> term(hasMember(found, server), Term.BOOL, part.at(server)));
         }
         return shape;
+    }
+
+    /** The term in {@code found} if it has this sort; otherwise the unconstrained symbol for {@code part}. */
+    private Term term(Value found, String sort, Part part) {
+        if (found instanceof Either either) {
+            return Term.ite(either.condition(), term(either.yes(), sort, part), term(either.no(), sort, part));
+        }
+        return found instanceof Prim prim && prim.term().sort().equals(sort)
+                ? prim.term()
+                : machine.values.symbols.declared(part.name + "." + sort, part.arguments, sort);
+    }
+
+    // ---------------------------------------------------------------------------------------------------- projections
+
+    private static Value keyOf(Value value) {
+        return project(value, one -> one instanceof Keyed keyed ? new Prim(keyed.key()) : NEVER);
+    }
+
+    private static Value fieldOf(Value value, String name) {
+        return project(value, one -> field(one, name));
+    }
+
+    private static Value sizeOf(Value value) {
+        return project(value, one -> one instanceof Seq list ? new Prim(list.size()) : NEVER);
+    }
+
+    private static Value elementOf(Value value, Term position) {
+        return project(value, one -> one instanceof Seq list ? list.at(position) : NEVER);
+    }
+
+    private static Value mapValueOf(Value value, Term server) {
+        return project(value, one -> one instanceof Table map ? map.get().apply(server) : NEVER);
+    }
+
+    private static Value hasMember(Value value, Term server) {
+        return project(value, one -> one instanceof Members set ? new Prim(set.has().apply(server)) : NEVER);
+    }
+
+    /** The symbolic boolean that says whether {@code value} is like one of the alternatives of {@code shape}. */
+    private static Value hasShape(Value value, Value shape) {
+        return project(value, one -> new Prim(Term.bool(isLikeAny(one, shape))));
+    }
+
+    private static boolean isLikeAny(Value value, Value shape) {
+        return shape.mayBe(alternative -> areAlike(value, alternative));
     }
 
     /** Whether two values have the same outermost shape, such as the same record type. */
@@ -236,21 +265,14 @@ final class GivenInvariant implements Loop.Invariant {
         return object instanceof Rec rec ? rec.fields().getOrDefault(name, NEVER) : NEVER;
     }
 
-    /** Applies a projection to each alternative of a value, and keeps the conditions that choose between them. */
-    private static Value each(Value value, Function<Value, Value> part) {
+    /**
+     * Applies a projection to each alternative of a value, and keeps the conditions that choose between them. A
+     * projection returns {@link Value#NEVER} for an alternative that lacks the wanted part.
+     */
+    private static Value project(Value value, Function<Value, Value> projection) {
         if (value instanceof Either either) {
-            return new Either(either.condition(), each(either.yes(), part), each(either.no(), part));
+            return new Either(either.condition(), project(either.yes(), projection), project(either.no(), projection));
         }
-        return value.equals(NEVER) ? NEVER : part.apply(value);
-    }
-
-    /** The term in {@code found} if it has this sort; otherwise the unconstrained symbol for {@code part}. */
-    private Term term(Value found, String sort, Part part) {
-        if (found instanceof Either either) {
-            return Term.ite(either.condition(), term(either.yes(), sort, part), term(either.no(), sort, part));
-        }
-        return found instanceof Prim prim && prim.term().sort().equals(sort)
-                ? prim.term()
-                : machine.values.symbols.declared(part.name + "." + sort, part.arguments, sort);
+        return value.equals(NEVER) ? NEVER : projection.apply(value);
     }
 }

@@ -10,6 +10,7 @@ import dev.checkedraft.spec.proof.code.Value.Ref;
 import dev.checkedraft.spec.proof.code.Value.SubList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import javax.lang.model.type.TypeMirror;
 
 /**
@@ -17,13 +18,14 @@ import javax.lang.model.type.TypeMirror;
  * reachable by two paths is rejected, since RaftCode.tla cannot describe aliasing.
  */
 final class Heap {
-    private final SymbolicMachine machine;
+    private final Function<Cell, Value> store;
 
     /** The field path by which each mutable object was first reached. */
     private final Map<Cell, String> paths = new HashMap<>();
 
-    Heap(SymbolicMachine machine) {
-        this.machine = machine;
+    /** Creates a heap whose objects are read from {@code store}, which gives each cell's content. */
+    Heap(Function<Cell, Value> store) {
+        this.store = store;
     }
 
     /** A deep copy of a value, in which each reference is replaced by its cell's current content. */
@@ -33,7 +35,7 @@ final class Heap {
             if (!first.equals(path)) {
                 throw new Refusal("sharing an object between " + first + " and " + path, "copy it");
             }
-            return new Owned(copy(machine.read(ref.cell()), path));
+            return new Owned(copy(store.apply(ref.cell()), path));
         } else if (value instanceof Rec rec) {
             return rec.map((name, field) -> copy(field, path + "." + name));
         } else if (value instanceof Either either) {
