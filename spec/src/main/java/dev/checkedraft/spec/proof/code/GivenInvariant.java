@@ -93,10 +93,10 @@ final class GivenInvariant implements Loop.Invariant {
     /** Runs the loop body once as a trial, and records the shape of each cell that the body changes. */
     @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
     private void findShapes() {
-        Term round = machine.values.symbols.variable("round", Kinds.INT);
+        Term iteration = machine.values.symbols.variable("round", Kinds.INT);
         Term either = machine.values.symbols.variable("either", Kinds.BOOL);
         Map<Cell, Value> after =
-                loop.tried(round, cells(round, cell -> NEVER), test -> {}).after();
+                loop.tried(iteration, cells(iteration, cell -> NEVER), test -> {}).after();
         entry.forEach((cell, old) -> {
             Value next = after.getOrDefault(cell, old);
             if (next != old) {
@@ -106,11 +106,11 @@ final class GivenInvariant implements Loop.Invariant {
     }
 
     @Override
-    public Claim at(Term round, Function<Cell, Value> found) {
-        Map<Cell, Value> cells = cells(round, found);
+    public Claim at(Term iteration, Function<Cell, Value> found) {
+        Map<Cell, Value> cells = cells(iteration, found);
         Map<Cell, Value> now = new LinkedHashMap<>(entry);
         now.putAll(cells);
-        Translation done = new Translation.Scalar(minus(round, ONE), Kinds.INT);
+        Translation done = new Translation.Scalar(minus(iteration, ONE), Kinds.INT);
         return new Claim(cells, bridge.spec().formula(operator, List.of(done, variables(entry), variables(now))));
     }
 
@@ -149,11 +149,11 @@ final class GivenInvariant implements Loop.Invariant {
     }
 
     /** The contents of the changed cells at the start of an iteration; see {@link #shaped}. */
-    private Map<Cell, Value> cells(Term round, Function<Cell, Value> found) {
-        List<Term> rounds = Lists.join(loop.outer.numbers, List.of(round));
+    private Map<Cell, Value> cells(Term iteration, Function<Cell, Value> found) {
+        List<Term> iterations = Lists.join(loop.outer.numbers, List.of(iteration));
         Map<Cell, Value> cells = new LinkedHashMap<>();
         shapes.forEach((cell, shape) -> {
-            Part part = new Part(loop.name + "." + cells.size(), rounds);
+            Part part = new Part(loop.name + "." + cells.size(), iterations);
             cells.put(cell, shaped(shape, entry.getOrDefault(cell, NEVER), found.apply(cell), part));
         });
         return cells;

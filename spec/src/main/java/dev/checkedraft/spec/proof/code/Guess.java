@@ -49,7 +49,7 @@ final class Guess implements Loop.Invariant {
     /** The number of the first iteration that was not unrolled. */
     private final Term first;
     /** The variable that stands for the iteration number in trial runs. */
-    private final Term.Variable round;
+    private final Term.Variable iteration;
     private final Term.Variable anyServer;
     /** The store at the start of iteration {@link #first}. */
     private final Map<Cell, Value> entry;
@@ -78,7 +78,7 @@ final class Guess implements Loop.Invariant {
         this.values = machine.values;
         this.sequences = new Sequences(values);
         this.first = first;
-        this.round = values.symbols.variable("round", Kinds.INT);
+        this.iteration = values.symbols.variable("round", Kinds.INT);
         this.anyServer = values.symbols.variable("server", Kinds.SERVER);
         this.entry = new LinkedHashMap<>(machine.store);
         this.names = loop.site.names(entry);
@@ -141,7 +141,7 @@ final class Guess implements Loop.Invariant {
             }
         });
         if (!marked.isEmpty()) {
-            Map<Cell, Value> contents = at(changed, round);
+            Map<Cell, Value> contents = at(changed, iteration);
             contents.putAll(marked);
             Map<Cell, Value> after = tried(contents).after();
             marked.forEach((cell, mark) -> {
@@ -176,7 +176,7 @@ final class Guess implements Loop.Invariant {
     @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
     private void findRest() {
         // Guess the growing lists first, since an iteration may use their sizes.
-        Trial counted = tried(at(changed, round));
+        Trial counted = tried(at(changed, iteration));
         entry.forEach((cell, old) -> {
             if (old instanceof Seq x
                     && counted.after().get(cell) instanceof Seq y
@@ -184,13 +184,13 @@ final class Guess implements Loop.Invariant {
                 changed.put(cell, guess(old, y, name(cell)));
             }
         });
-        Trial one = tried(at(changed, round));
+        Trial one = tried(at(changed, iteration));
         Set<Term> inner = new LinkedHashSet<>();
         entry.forEach((cell, old) -> {
             Value next = one.after().getOrDefault(cell, old);
             if (next != old) {
                 changed.computeIfAbsent(cell, other -> guess(old, next, name(cell)));
-                terms(next).forEach(term -> collect(term, Round::isOfRound, inner));
+                terms(next).forEach(term -> collect(term, Iteration::isCreatedInLoop, inner));
             }
         });
         found = Term.and(one.facts().stream()
@@ -209,7 +209,7 @@ final class Guess implements Loop.Invariant {
     }
 
     private Trial tried(Map<Cell, Value> contents) {
-        return loop.tried(round, contents, condition -> test = condition);
+        return loop.tried(iteration, contents, condition -> test = condition);
     }
 
     /** The SMT terms in a value. For a list or map, this includes the terms of one representative element. */
@@ -253,7 +253,7 @@ final class Guess implements Loop.Invariant {
             Set<Term> positions = new LinkedHashSet<>();
             elements(part).forEach(element -> positions.add(element.argument(1)));
             for (Term position : positions) {
-                BigInteger factor = Arithmetic.summands(position).getOrDefault(round, BigInteger.ZERO);
+                BigInteger factor = Arithmetic.summands(position).getOrDefault(iteration, BigInteger.ZERO);
                 if (factor.abs().equals(BigInteger.ONE)) {
                     Term.Variable k = values.symbols.variable("k", Kinds.INT);
                     Term earlier = times(Arithmetic.number(factor), minus(k, in(position, ZERO)));
@@ -268,7 +268,7 @@ final class Guess implements Loop.Invariant {
     /** The subterms that read a sequence element and depend on the iteration number. */
     private List<Term.Apply> elements(Term term) {
         List<Term.Apply> found = new ArrayList<>();
-        if (term instanceof Term.Apply apply && term.free().contains(round)) {
+        if (term instanceof Term.Apply apply && term.free().contains(iteration)) {
             if (apply.function().startsWith("at.")) {
                 found.add(apply);
             }
@@ -303,7 +303,7 @@ final class Guess implements Loop.Invariant {
             return j -> sequences.joined(x, new Seq(minus(j, first), k -> in(added, plus(k, minus(first, ONE)))));
         } else if (old instanceof Seq x && next instanceof Seq y && y.size().equals(x.size())) {
             words.put(name, "has its next element assigned in each iteration");
-            Value stored = y.at(round);
+            Value stored = y.at(iteration);
             return j -> new Seq(x.size(), k -> values.ite(between(first, k, minus(j, ONE)), in(stored, k), x.at(k)));
         } else if (old instanceof Table x && next instanceof Table y) {
             return table(x, y, name);
@@ -402,8 +402,8 @@ final class Guess implements Loop.Invariant {
     /** Whether a term reads a fixed list of servers at a position that depends on the iteration number. */
     private boolean isNextServer(Term.Apply element) {
         return element.is("at.Server")
-                && element.free().contains(round)
-                && !element.argument(0).free().contains(round);
+                && element.free().contains(iteration)
+                && !element.argument(0).free().contains(iteration);
     }
 
     private static boolean isNumber(Prim prim) {
@@ -418,7 +418,7 @@ final class Guess implements Loop.Invariant {
 
     /** Instantiates a term from a trial run for iteration {@code j}. */
     private Term in(Term term, Term j) {
-        return normal(Term.substitute(term, Map.of(round, j)));
+        return normal(Term.substitute(term, Map.of(iteration, j)));
     }
 
     /** Instantiates a value from a trial run for iteration {@code j}. */

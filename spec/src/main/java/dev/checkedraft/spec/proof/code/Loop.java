@@ -21,7 +21,7 @@ final class Loop {
     private static final int MOST_UNROLLED = 100;
 
     /** Every loop is proved to stay within this number of iterations, which shows that it terminates. */
-    private static final Term MOST_ROUNDS = Term.number(1L << 31);
+    private static final Term MAX_ITERATIONS = Term.number(1L << 31);
 
     /**
      * A loop invariant: a claim about the start of each iteration. It is guessed or given by the plan, and then proved.
@@ -34,7 +34,7 @@ final class Loop {
          *     actual content when the claim is proved, and {@link Value#NEVER}, meaning arbitrary, when the claim is
          *     assumed
          */
-        Claim at(Term round, Function<Cell, Value> found);
+        Claim at(Term iteration, Function<Cell, Value> found);
 
         /** The invariant in words, for a report. */
         List<String> description();
@@ -52,7 +52,7 @@ final class Loop {
     final Site site;
 
     /** The iteration of the enclosing loop in which this loop runs, or the top level if there is no such loop. */
-    final Round outer;
+    final Iteration outer;
 
     /** A name for this loop that is unique within {@link #outer}. */
     final String name;
@@ -70,7 +70,7 @@ final class Loop {
     Loop(SymbolicMachine machine, Function<Term, Term> condition, Consumer<Term> body) {
         this.machine = machine;
         this.site = Source.present(machine.site);
-        this.outer = machine.round;
+        this.outer = machine.iteration;
         this.place = site.place();
         this.name = outer.newName("loop", place, "");
         this.condition = condition;
@@ -83,15 +83,15 @@ final class Loop {
             induction(ONE, given);
             return;
         }
-        for (int round = 1; ; round++) {
-            Term number = Term.number(round);
+        for (int iteration = 1; ; iteration++) {
+            Term number = Term.number(iteration);
             Term goesOn = test(number);
             if (goesOn.equals(Term.FALSE)) {
                 return;
             } else if (!unrolls || !goesOn.equals(Term.TRUE)) {
                 induction(number, Guess.of(this, number));
                 return;
-            } else if (round > MOST_UNROLLED) {
+            } else if (iteration > MOST_UNROLLED) {
                 throw new Refusal(
                         "a loop whose condition is true " + MOST_UNROLLED + " times",
                         "use an index or a size in the condition");
@@ -100,30 +100,30 @@ final class Loop {
         }
     }
 
-    private Term test(Term round) {
+    private Term test(Term iteration) {
         machine.place = place;
-        return machine.purely("a loop condition", () -> condition.apply(round));
+        return machine.purely("a loop condition", () -> condition.apply(iteration));
     }
 
     /**
      * Runs one iteration as a trial, with some cells set to {@code contents}. Passes the loop condition's formula to
      * {@code test}.
      */
-    Trial tried(Term round, Map<Cell, Value> contents, Consumer<Term> test) {
+    Trial tried(Term iteration, Map<Cell, Value> contents, Consumer<Term> test) {
         return machine.trial(
                 contents,
-                () -> in(round, () -> {
-                    test.accept(test(round));
-                    body.accept(round);
+                () -> in(iteration, () -> {
+                    test.accept(test(iteration));
+                    body.accept(iteration);
                 }));
     }
 
-    private void in(Term round, Runnable code) {
-        machine.round = outer.of(name, round);
+    private void in(Term iteration, Runnable code) {
+        machine.iteration = outer.of(name, iteration);
         try {
             code.run();
         } finally {
-            machine.round = outer;
+            machine.iteration = outer;
         }
     }
 
@@ -136,15 +136,15 @@ final class Loop {
         Map<Cell, Value> entry = new LinkedHashMap<>(machine.store);
         check(first, first, entry, invariant, "the loop invariant holds on entry");
 
-        Term round = machine.fresh("round", Term.INT);
-        Claim assumed = invariant.at(round, cell -> Value.NEVER);
-        machine.assume(Term.and(between(first, round, MOST_ROUNDS), assumed.holds));
+        Term iteration = machine.fresh("round", Term.INT);
+        Claim assumed = invariant.at(iteration, cell -> Value.NEVER);
+        machine.assume(Term.and(between(first, iteration, MAX_ITERATIONS), assumed.holds));
         machine.store.putAll(assumed.cells);
         in(
-                round,
-                () -> machine.under(test(round), () -> {
-                    body.accept(round);
-                    check(first, plus(round, ONE), entry, invariant, "each iteration preserves the loop invariant");
+                iteration,
+                () -> machine.under(test(iteration), () -> {
+                    body.accept(iteration);
+                    check(first, plus(iteration, ONE), entry, invariant, "each iteration preserves the loop invariant");
                     throw machine.dead();
                 }));
     }
@@ -153,17 +153,17 @@ final class Loop {
      * Demands that the current state satisfies the invariant for this iteration. Cells that the invariant omits must be
      * unchanged since {@code entry}.
      */
-    private void check(Term first, Term round, Map<Cell, Value> entry, Invariant invariant, String what) {
+    private void check(Term first, Term iteration, Map<Cell, Value> entry, Invariant invariant, String what) {
         if (machine.values.isTrial) {
             return;
         }
-        Claim claim = invariant.at(round, machine::read);
+        Claim claim = invariant.at(iteration, machine::read);
         List<String> details = invariant.description();
         Map<Cell, String> names = site.names(entry);
         Map<Cell, Value> expected = new LinkedHashMap<>(entry);
         expected.putAll(claim.cells);
         machine.place = place;
-        machine.demand(between(first, round, MOST_ROUNDS), "the loop terminates within 2^31 iterations", details);
+        machine.demand(between(first, iteration, MAX_ITERATIONS), "the loop terminates within 2^31 iterations", details);
         machine.demand(claim.holds, what, details);
         expected.forEach((cell, value) -> machine.values.same(
                 machine.read(cell),

@@ -112,24 +112,24 @@ final class Statements {
             @Nullable ExpressionTree test,
             StatementTree body,
             List<? extends StatementTree> updates) {
-        Consumer<Term> round = number -> {
+        Consumer<Term> iteration = number -> {
             frame.within(frame.continues, end -> run(body));
             updates.forEach(this::run);
         };
         machine.site = new Site(frame, tree);
-        Loop loop = new Loop(machine, number -> test == null ? Term.TRUE : expressions.condition(test), round);
+        Loop loop = new Loop(machine, number -> test == null ? Term.TRUE : expressions.condition(test), iteration);
         boolean isEndless = test == null || source.tokens(test).matches("[( ]*true[) ]*");
         frame.within(frame.breaks, end -> loop.run(!isEndless));
     }
 
     private void forEach(EnhancedForLoopTree loop) {
-        Consumer<Value> round = element -> {
+        Consumer<Value> iteration = element -> {
             frame.declare(source.element(loop.getVariable()), element);
             frame.within(frame.continues, end -> run(loop.getStatement()));
         };
         machine.each(
                 expressions.value(loop.getExpression()),
-                collection -> frame.within(frame.breaks, end -> library.forEach(collection, round)));
+                collection -> frame.within(frame.breaks, end -> library.forEach(collection, iteration)));
     }
 
     /**

@@ -87,7 +87,7 @@ final class SymbolicMachine {
     int forgotten;
 
     /** The current iteration of the innermost loop that is being executed by induction or in a trial run. */
-    Round round;
+    Iteration iteration;
 
     private final List<Exit> exits = new ArrayList<>();
 
@@ -105,7 +105,7 @@ final class SymbolicMachine {
 
     SymbolicMachine(Values values) {
         this.values = values;
-        this.round = Round.outsideOfLoops(values.symbols);
+        this.iteration = Iteration.outsideOfLoops(values.symbols);
     }
 
     /** The path condition: the enclosing branches were taken, and no earlier jump skips this point. */
@@ -211,7 +211,7 @@ final class SymbolicMachine {
         if (isForAll) {
             throw new Refusal("a loop or an unconstrained value in this lambda", "compute it outside the lambda");
         }
-        return round.fresh(name, place, sort);
+        return iteration.fresh(name, place, sort);
     }
 
     /**

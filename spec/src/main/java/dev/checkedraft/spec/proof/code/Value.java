@@ -84,7 +84,7 @@ sealed interface Value {
      * A {@code subList} view of an {@code ArrayList}. It is valid until the list is next written, and only in the loop
      * iteration that created it.
      */
-    record SubList(Ref list, Term from, Term to, int writes, Round round) implements Value {}
+    record SubList(Ref list, Term from, Term to, int writes, Iteration iteration) implements Value {}
 
     /** An unmodifiable view of a list, from {@code Collections.unmodifiableList}. */
     record ReadOnly(Ref list) implements Value {}

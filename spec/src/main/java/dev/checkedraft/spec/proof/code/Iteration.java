@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  *
  * <p>Each such value within one iteration gets a different function, so the functions can represent any real execution.
  */
-final class Round {
+final class Iteration {
     private static final String MARK = ".in";
     private static final Pattern NAME = Pattern.compile(Pattern.quote(MARK) + "\\d");
 
@@ -36,20 +36,20 @@ final class Round {
 
     private final Map<List<String>, Integer> uses = new HashMap<>();
 
-    private Round(Symbols symbols, String loop, List<Term> numbers, Map<List<Object>, String> names) {
+    private Iteration(Symbols symbols, String loop, List<Term> numbers, Map<List<Object>, String> names) {
         this.symbols = symbols;
         this.loop = loop;
         this.numbers = numbers;
         this.names = names;
     }
 
-    static Round outsideOfLoops(Symbols symbols) {
-        return new Round(symbols, "", List.of(), new HashMap<>());
+    static Iteration outsideOfLoops(Symbols symbols) {
+        return new Iteration(symbols, "", List.of(), new HashMap<>());
     }
 
     /** Creates the context for one iteration of a nested loop, whose name {@code inner} comes from {@link #newName}. */
-    Round of(String inner, Term number) {
-        return new Round(symbols, inner, Lists.join(numbers, List.of(number)), names);
+    Iteration of(String inner, Term number) {
+        return new Iteration(symbols, inner, Lists.join(numbers, List.of(number)), names);
     }
 
     /**
@@ -71,7 +71,7 @@ final class Round {
     }
 
     /** Whether a term is an unconstrained value that {@link #fresh} created inside a loop. */
-    static boolean isOfRound(Term term) {
+    static boolean isCreatedInLoop(Term term) {
         return term instanceof Term.Apply apply
                 && NAME.matcher(apply.function()).find();
     }
