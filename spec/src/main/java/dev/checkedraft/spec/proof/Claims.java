@@ -39,12 +39,12 @@ final class Claims {
     /** The base plan, if this plan's module has an INSTANCE of the base's module; otherwise null. */
     private final @Nullable Plan instantiated;
     /** The inherited claims, by their names in this plan's module. */
-    private final Map<String, Claim> taken;
+    private final Map<String, Claim> inheritedClaims;
     /**
      * For each step claim that is inherited through EXTENDS, the next-state relation for which it was proved. The claim
      * may be used only for steps of that relation.
      */
-    private final Map<String, String> provedOf;
+    private final Map<String, String> provedForRelation;
 
     /** The ASSUMEs under which the inherited claims are proved, by their names in the base plan's module. */
     private final List<String> inheritedAssumptions;
@@ -61,8 +61,8 @@ final class Claims {
         this.plan = plan;
         this.extended = other.extended;
         this.instantiated = other.instantiated;
-        this.taken = other.taken;
-        this.provedOf = other.provedOf;
+        this.inheritedClaims = other.inheritedClaims;
+        this.provedForRelation = other.provedForRelation;
         this.inheritedAssumptions = other.inheritedAssumptions;
         this.unplanned = other.unplanned;
     }
@@ -71,8 +71,8 @@ final class Claims {
             Path file,
             Plan own,
             @Nullable Claims inherited,
-            Map<String, Claim> taken,
-            Map<String, String> provedOf,
+            Map<String, Claim> inheritedClaims,
+            Map<String, String> provedForRelation,
             Set<String> unplanned) {
         this.file = file;
         this.unplanned = unplanned;
@@ -87,8 +87,8 @@ final class Claims {
         this.extended = isExtension ? base : null;
         this.instantiated = isExtension ? null : base;
         this.plan = extended == null ? own : own.with(extended);
-        this.taken = taken;
-        this.provedOf = provedOf;
+        this.inheritedClaims = inheritedClaims;
+        this.provedForRelation = provedForRelation;
     }
 
     /**
@@ -121,8 +121,8 @@ final class Claims {
             throw new IOException(file + ": \"inherits\" lists more than one proof plan");
         }
         Claims base = null;
-        Map<String, Claim> taken = new LinkedHashMap<>();
-        Map<String, String> provedOf = new HashMap<>();
+        Map<String, Claim> inheritedClaims = new LinkedHashMap<>();
+        Map<String, String> provedForRelation = new HashMap<>();
         for (Base from : own.inherits()) {
             if (!from.plan().matches("\\w+Induction")) {
                 // Commands prove only plans with such names, so any other plan would be inherited without being proved.
@@ -139,17 +139,17 @@ final class Claims {
             }
             base = other;
             for (Claim claim : other.all()) {
-                boolean isOfAllSteps = hasHistory && !other.provedOf.containsKey(claim.name());
-                if (from.as().isEmpty() && claim.sort() == Sort.STEP && !isOfAllSteps) {
-                    provedOf.put(claim.name(), other.provedOf.getOrDefault(claim.name(), other.plan.next()));
+                boolean holdsForAllSteps = hasHistory && !other.provedForRelation.containsKey(claim.name());
+                if (from.as().isEmpty() && claim.sort() == Sort.STEP && !holdsForAllSteps) {
+                    provedForRelation.put(claim.name(), other.provedForRelation.getOrDefault(claim.name(), other.plan.next()));
                 }
                 // Through an INSTANCE, skip a step claim that holds for only some of the base's steps.
-                if (from.as().isEmpty() || !other.provedOf.containsKey(claim.name())) {
-                    taken.put(from.as() + claim.name(), claim.in(from.as()));
+                if (from.as().isEmpty() || !other.provedForRelation.containsKey(claim.name())) {
+                    inheritedClaims.put(from.as() + claim.name(), claim.in(from.as()));
                 }
             }
         }
-        Claims claims = new Claims(file, own, base, taken, provedOf, unplanned);
+        Claims claims = new Claims(file, own, base, inheritedClaims, provedForRelation, unplanned);
         claims.check();
         return claims;
     }
@@ -171,8 +171,8 @@ final class Claims {
     private static Plan withSorts(Plan plan, SpecTree tree) {
         List<Claim> claims = new ArrayList<>();
         for (Claim claim : plan.claims()) {
-            boolean isOfState = TemporalFormula.mismatch(tree.definition(claim.name()), Sort.INVARIANT) == null;
-            claims.add(claim.sort() != null ? claim : claim.as(isOfState ? Sort.INVARIANT : Sort.STEP));
+            boolean isStatePredicate = TemporalFormula.mismatch(tree.definition(claim.name()), Sort.INVARIANT) == null;
+            claims.add(claim.sort() != null ? claim : claim.as(isStatePredicate ? Sort.INVARIANT : Sort.STEP));
         }
         return plan.with(plan.refinements(), claims);
     }
@@ -230,7 +230,7 @@ final class Claims {
 
     /** All claims, with the inherited ones first. */
     List<Claim> all() {
-        return Lists.join(List.copyOf(taken.values()), plan.claims());
+        return Lists.join(List.copyOf(inheritedClaims.values()), plan.claims());
     }
 
     /**
@@ -275,7 +275,7 @@ final class Claims {
             ProofModules.checkInstance(tree, instance(), base);
         }
         // Require each inherited claim to be visible here. A later proof could otherwise redefine a LOCAL one.
-        taken.keySet().forEach(tree::definition);
+        inheritedClaims.keySet().forEach(tree::definition);
     }
 
     /**
@@ -339,7 +339,7 @@ final class Claims {
      */
     Help of(ActionPath step, Help help) {
         List<String> uses = help.uses().stream()
-                .filter(use -> !provedOf.containsKey(use) || step.passed.contains(provedOf.get(use)))
+                .filter(use -> !provedForRelation.containsKey(use) || step.passed.contains(provedForRelation.get(use)))
                 .toList();
         return new Help(help.action(), help.because(), uses, help.hides(), help.hints(), help.cases());
     }
@@ -349,7 +349,7 @@ final class Claims {
      * are left out unless this plan {@link #sharesSteps}, because it may have steps that they do not cover.
      */
     List<String> definedInStep() {
-        return Lists.join(plan.defined(), withoutTakenSteps(plan.definedAfter()));
+        return Lists.join(plan.defined(), withoutInheritedStepClaims(plan.definedAfter()));
     }
 
     /**
@@ -387,20 +387,20 @@ final class Claims {
      * Whether this is an inherited step claim that the base has proved well-defined and true for exactly this plan's
      * steps.
      */
-    boolean isTakenOfAllSteps(String name) {
-        return sharesSteps() && taken.containsKey(name) && isStep(name) && !provedOf.containsKey(name);
+    boolean isInheritedForAllSteps(String name) {
+        return sharesSteps() && inheritedClaims.containsKey(name) && isStep(name) && !provedForRelation.containsKey(name);
     }
 
-    private List<String> withoutTakenSteps(List<String> uses) {
+    private List<String> withoutInheritedStepClaims(List<String> uses) {
         return uses.stream()
-                .filter(use -> !taken.containsKey(use) || !isStep(use) || isTakenOfAllSteps(use))
+                .filter(use -> !inheritedClaims.containsKey(use) || !isStep(use) || isInheritedForAllSteps(use))
                 .toList();
     }
 
     /** The own or inherited claim with this name; null if there is none. */
     @Nullable
     Claim find(String name) {
-        Claim inherited = taken.get(name);
+        Claim inherited = inheritedClaims.get(name);
         if (inherited != null) {
             return inherited;
         }
@@ -432,7 +432,7 @@ final class Claims {
     private void check() throws IOException {
         Set<String> states = new HashSet<>();
         Set<String> steps = new HashSet<>();
-        Set<String> proved = new HashSet<>(taken.keySet());
+        Set<String> proved = new HashSet<>(inheritedClaims.keySet());
         all().forEach(claim -> (claim.sort() == Sort.STEP ? steps : states).add(claim.name()));
         List<String> defined = new ArrayList<>(plan.unreachable());
         defined.addAll(plan.defined());

@@ -57,8 +57,8 @@ final class Grounding {
 
     private record Application(String function, List<String> arguments, String text) {}
 
-    private static final int MOST_CHARACTERS = 8_000_000;
-    private static final int MOST_INSTANCES = 5_000;
+    private static final int MAX_CHARACTERS = 8_000_000;
+    private static final int MAX_INSTANCES = 5_000;
 
     /** The functions whose values count servers, and so are not bounded by {@link Size#most}. */
     private static final Set<String> SIZES = Set.of("card", "Majority", "ElectionQuorum", "CommitQuorum");
@@ -248,7 +248,7 @@ final class Grounding {
         for (String sort : sorts) {
             List<List<String>> longer = new ArrayList<>();
             tuples.forEach(tuple -> domain(sort).forEach(value -> longer.add(Lists.join(tuple, List.of(value)))));
-            if (longer.size() > MOST_INSTANCES) {
+            if (longer.size() > MAX_INSTANCES) {
                 throw new TooLarge();
             }
             tuples = longer;
@@ -321,7 +321,7 @@ final class Grounding {
         List<String> arguments = new ArrayList<>();
         for (SExpression part : fields(term)) {
             String argument = ground(part, values);
-            if (argument.equals(decisive(function))) {
+            if (argument.equals(absorbing(function))) {
                 return argument;
             }
             arguments.add(argument);
@@ -330,7 +330,7 @@ final class Grounding {
     }
 
     /** The absorbing operand of a function: "false" for {@code and}, "true" for {@code or}, and "" for any other. */
-    private static String decisive(String function) {
+    private static String absorbing(String function) {
         return function.equals("and") ? "false" : function.equals("or") ? "true" : "";
     }
 
@@ -362,13 +362,13 @@ final class Grounding {
      * {@link #finish}.
      */
     private String apply(String function, List<String> arguments) {
-        String decisive = decisive(function);
-        if (!decisive.isEmpty()) {
-            String neutral = decisive.equals("true") ? "false" : "true";
+        String absorbing = absorbing(function);
+        if (!absorbing.isEmpty()) {
+            String neutral = absorbing.equals("true") ? "false" : "true";
             List<String> rest =
                     arguments.stream().filter(one -> !one.equals(neutral)).toList();
-            return rest.contains(decisive)
-                    ? decisive
+            return rest.contains(absorbing)
+                    ? absorbing
                     : rest.isEmpty() ? neutral : rest.size() == 1 ? rest.get(0) : text(function, rest);
         }
         if (function.equals("not") && domain(Term.BOOL).contains(arguments.get(0))) {
@@ -388,7 +388,7 @@ final class Grounding {
     private static String text(String function, List<String> arguments) {
         String symbol = Term.symbol(function);
         String text = arguments.isEmpty() ? symbol : "(" + symbol + " " + String.join(" ", arguments) + ")";
-        if (text.length() > MOST_CHARACTERS) {
+        if (text.length() > MAX_CHARACTERS) {
             throw new TooLarge();
         }
         return text;
@@ -398,7 +398,7 @@ final class Grounding {
         if (!formula.equals("true")) {
             assertions.append("(assert ").append(formula).append(")\n");
         }
-        if (assertions.length() > MOST_CHARACTERS) {
+        if (assertions.length() > MAX_CHARACTERS) {
             throw new TooLarge();
         }
     }

@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 /**
  * Generates a plan's proof obligations. An invariant must hold initially and after each path through the next-state
  * relation, a step claim must hold for each path, and a consequence must follow from earlier claims in any state. The
- * built-in claims in {@link #OF_SPEC} check that the translation is sound for this spec.
+ * built-in claims in {@link #BUILT_IN_CLAIMS} check that the translation is sound for this spec.
  */
 final class Obligations {
     /** The claim that no formula depends on a value that TLA+ leaves unspecified. */
@@ -48,7 +48,7 @@ final class Obligations {
     private static final String CASE = "CASE";
 
     /** The built-in claims, which the prover adds to every plan. */
-    static final Set<String> OF_SPEC = Set.of(DEFINED, TYPES, IMPOSSIBLE, CASE, Obligation.CONSISTENT);
+    static final Set<String> BUILT_IN_CLAIMS = Set.of(DEFINED, TYPES, IMPOSSIBLE, CASE, Obligation.CONSISTENT);
 
     /**
      * What a group of obligations is about: a claim and a path, with components as in {@link Obligation}, and the
@@ -75,7 +75,7 @@ final class Obligations {
     }
 
     /** The maximum number of conjuncts that {@link #showTogether} puts into one obligation. */
-    private static final int TOGETHER = 8;
+    private static final int CONJUNCTS_PER_OBLIGATION = 8;
 
     private final Claims known;
     private final Plan plan;
@@ -426,7 +426,7 @@ final class Obligations {
                 .toList();
         List<String> ofStates = uses.stream().filter(use -> !known.isStep(use)).toList();
         List<String> facts = Lists.join(
-                ofStates, uses.stream().filter(known::isTakenOfAllSteps).toList());
+                ofStates, uses.stream().filter(known::isInheritedForAllSteps).toList());
         for (Claim claim : plan.claims()) {
             if (chosen.test(DEFINED) || chosen.test(claim.name())) {
                 boolean isPrerequisite = !ofSteps && order.isPrerequisite(claim.name());
@@ -567,8 +567,8 @@ final class Obligations {
      */
     private void showTogether(Place at, List<Term> formulas, Consumer<Query> assumed) {
         List<Term> goals = NormalForm.goals(Term.and(formulas));
-        for (int from = 0; from < goals.size(); from += TOGETHER) {
-            Term some = Term.and(goals.subList(from, Math.min(from + TOGETHER, goals.size())));
+        for (int from = 0; from < goals.size(); from += CONJUNCTS_PER_OBLIGATION) {
+            Term some = Term.and(goals.subList(from, Math.min(from + CONJUNCTS_PER_OBLIGATION, goals.size())));
             show(at, List.of(some), assumed, List.of(), List.of(), Map.of());
         }
     }

@@ -53,18 +53,18 @@ public record Prover(
      * The maximum number of obligations in a group, which share a solver, and of groups that share a Z3 context.
      * Sharing pays off because parsing the assumptions takes as long as a small proof, and so does creating a context.
      */
-    private static final int TOGETHER = 32;
+    private static final int MAX_SHARING = 32;
 
     /** In its group's shared solver, an obligation gets the effort limit divided by this number. */
-    private static final int IN_GROUP = 10;
+    private static final int GROUP_LIMIT_DIVISOR = 10;
 
     /**
      * A consistency check gets the effort limit divided by this number, since a contradiction is usually found at once.
      */
-    private static final int CONTRADICTIONS = 200;
+    private static final int CONSISTENCY_LIMIT_DIVISOR = 200;
 
     /** The number of retries, each with another random seed, for an obligation that is not proved. */
-    private static final int TRIES = 2;
+    private static final int RETRIES = 2;
 
     /** What the dynamic linker says of a system that is too old, such as {@code version `GLIBC_2.34' not found}. */
     private static final Pattern LIBRARY = Pattern.compile("version `([^']+)' not found");
@@ -228,9 +228,9 @@ public record Prover(
         int from = 0;
         for (int to = 1; to <= obligations.size(); to++) {
             if (to == obligations.size()
-                    || to - from == TOGETHER
+                    || to - from == MAX_SHARING
                     || !obligations.get(from).isLike(obligations.get(to))) {
-                if (groups++ % TOGETHER == 0) {
+                if (groups++ % MAX_SHARING == 0) {
                     batches.add(new ArrayList<>());
                 }
                 batches.get(batches.size() - 1).add(obligations.subList(from, to));
@@ -258,7 +258,7 @@ public record Prover(
                 verdict = prove(obligation, context);
             }
             boolean isDecided = verdict.isProved() || verdict.result() == Result.CONTRADICTION;
-            verdicts.add(isDecided ? verdict : again(obligation, verdict));
+            verdicts.add(isDecided ? verdict : retry(obligation, verdict));
             if (untilLimit && verdicts.get(verdicts.size() - 1).result() == Result.LIMIT) {
                 break;
             }
@@ -281,7 +281,7 @@ public record Prover(
         if (!declaresAll(common, texts.get(0))) {
             return Map.of();
         }
-        Solver solver = solver(context, Math.max(1, limit / IN_GROUP));
+        Solver solver = solver(context, Math.max(1, limit / GROUP_LIMIT_DIVISOR));
         solver.add(parse(String.join("\n", common), context));
         Map<Integer, ProofVerdict> proved = new HashMap<>();
         for (int k = 0; k < group.size(); k++) {
@@ -319,8 +319,8 @@ public record Prover(
      * Retries an unproved obligation in a fresh context with other random seeds, since Z3's success can depend on both.
      * A proof is valid whichever attempt finds it. Returns {@code open} if all retries fail.
      */
-    private ProofVerdict again(Obligation obligation, ProofVerdict open) {
-        for (int more = 1; more <= TRIES; more++) {
+    private ProofVerdict retry(Obligation obligation, ProofVerdict open) {
+        for (int more = 1; more <= RETRIES; more++) {
             ProofVerdict verdict = new Prover(1, limit, seed + more).prove(obligation);
             if (verdict.isProved()) {
                 return verdict;
@@ -338,7 +338,7 @@ public record Prover(
 
     private ProofVerdict prove(Obligation obligation, Context context) {
         long start = System.nanoTime();
-        int most = obligation.isOfConsistency() ? Math.max(1, limit / CONTRADICTIONS) : limit;
+        int most = obligation.isOfConsistency() ? Math.max(1, limit / CONSISTENCY_LIMIT_DIVISOR) : limit;
         Solver solver = solver(context, most);
         solver.add(parse(commands(obligation.text()), context));
         long before = effort(solver);

@@ -33,16 +33,16 @@ final class SmallStates {
      * A search without a counterexample is reported only if this many sizes, the first in {@link #SIZES}, were searched
      * exhaustively.
      */
-    private static final int LEAST_TELLING = 2;
+    private static final int MIN_EXHAUSTED_SIZES = 2;
 
     /** The solver's effort limit for one obligation and size. */
     private static final int LIMIT = Prover.LIMIT;
 
     /** The solver's effort limit for a whole search. */
-    private static final long TOTAL = 4L * Prover.LIMIT;
+    private static final long TOTAL_LIMIT = 4L * Prover.LIMIT;
 
     /** The effort that is charged for building and parsing each query, which the solver does not count. */
-    private static final int READING = Prover.LIMIT / 25;
+    private static final int PARSING_EFFORT = Prover.LIMIT / 25;
 
     private static final Set<String> SHOWN_CONSTANTS = Set.of("Initial", "Configurations", "OnAppend");
 
@@ -81,8 +81,8 @@ final class SmallStates {
 
     Result search(Question question) throws IOException {
         Map<Integer, String> without = new LinkedHashMap<>();
-        boolean isDoubted = false;
-        long end = spent + TOTAL;
+        boolean isInconclusive = false;
+        long end = spent + TOTAL_LIMIT;
         for (int k = 0; k < SIZES.size() && spent < end; k++) {
             Size size = SIZES.get(k);
             boolean isExhausted = true;
@@ -92,16 +92,16 @@ final class SmallStates {
                     return new Result(attempt.found, List.of());
                 }
                 isExhausted &= attempt.isDecided;
-                isDoubted |= attempt.hasModel;
+                isInconclusive |= attempt.hasModel;
             }
             if (isExhausted) {
                 without.put(size.servers(), size.toString());
-            } else if (k < LEAST_TELLING) {
-                isDoubted = true;
+            } else if (k < MIN_EXHAUSTED_SIZES) {
+                isInconclusive = true;
             }
         }
         return new Result(
-                null, isDoubted || without.size() < LEAST_TELLING ? List.of() : List.copyOf(without.values()));
+                null, isInconclusive || without.size() < MIN_EXHAUSTED_SIZES ? List.of() : List.copyOf(without.values()));
     }
 
     /**
@@ -114,7 +114,7 @@ final class SmallStates {
     }
 
     private Attempt attempt(Question question, Obligation obligation, Size size) throws IOException {
-        spent += READING;
+        spent += PARSING_EFFORT;
         try {
             Grounding query = new Grounding(obligation, size);
             StateReader reader = new StateReader(query, trials.spec.tree.constants(), trials.spec.variables());
@@ -127,7 +127,7 @@ final class SmallStates {
             Map<String, TlaValue> values = reader.read(model);
             // The specs quantify over Nat, which TLC cannot enumerate. This range covers every number in both states.
             values.put("Nat", numbers(2 * size.most() + 2));
-            return new Attempt(simplest(question, obligation.action(), values), true, true);
+            return new Attempt(shrunk(question, obligation.action(), values), true, true);
         } catch (Grounding.TooLarge e) {
             return Attempt.UNDECIDED;
         }
@@ -140,7 +140,7 @@ final class SmallStates {
     }
 
     /** Confirms a counterexample with TLC, and greedily shrinks its state. Returns null if TLC does not confirm it. */
-    private @Nullable InductionFailure simplest(Question question, String action, Map<String, TlaValue> values)
+    private @Nullable InductionFailure shrunk(Question question, String action, Map<String, TlaValue> values)
             throws IOException {
         InductionFailure best = confirmed(question, action, values);
         if (best == null) {
@@ -165,7 +165,7 @@ final class SmallStates {
         }
         // Repeat until nothing changes: shrinking a later variable, such as the messages, may let an earlier one shrink
         // further.
-        return values.equals(given) ? best : simplest(question, action, values);
+        return values.equals(given) ? best : shrunk(question, action, values);
     }
 
     /**

@@ -109,13 +109,13 @@ final class StateReader {
             boolean isConfiguration = hasVoters && k > 1;
             boolean isProposed = k > 0 && !isConfiguration;
             TlaValue name = k == 0 ? NO_OP : new TlaValue.Atom("v" + k);
-            query.assume("(= " + isOf("isValue", value) + " " + isProposed + ")");
+            query.assume("(= " + applyPredicate("isValue", value) + " " + isProposed + ")");
             Supplier<TlaValue> meaning = isConfiguration ? voters(value) : () -> name;
             entryValues.put(query.show(value, VALUE), meaning);
             if (isConfiguration) {
-                configurations.put(flag(isOf("isConfiguration", value)), meaning);
+                configurations.put(flag(applyPredicate("isConfiguration", value)), meaning);
             } else {
-                query.assume("(not " + isOf("isConfiguration", value) + ")");
+                query.assume("(not " + applyPredicate("isConfiguration", value) + ")");
             }
             if (isProposed) {
                 proposed.add(name);
@@ -129,7 +129,7 @@ final class StateReader {
         }
     }
 
-    private String isOf(String predicate, String value) {
+    private String applyPredicate(String predicate, String value) {
         return query.term(predicate, List.of(VALUE), List.of(value), Term.BOOL);
     }
 

@@ -85,7 +85,7 @@ final class StepRefinement {
                     : of(definition.getBody(), Environment.parameters(definition.getParams(), args, env, env));
         }
         return switch (name) {
-            case "$DisjList", "\\lor" -> of(having(args), env);
+            case "$DisjList", "\\lor" -> of(firstWithAction(args), env);
             case "$ConjList", "\\land" -> {
                 List<Term> parts = new ArrayList<>();
                 for (SemanticNode part : args) {
@@ -95,7 +95,7 @@ final class StepRefinement {
             }
             case "$BoundedExists" -> bound(application, env);
             case "$Case" -> {
-                OpApplNode arm = (OpApplNode) having(args);
+                OpApplNode arm = (OpApplNode) firstWithAction(args);
                 yield Term.and(translator.formula(arm.getArgs()[0], env), of(arm.getArgs()[1], env));
             }
             default -> throw Nodes.unknown(node, "a next-state relation that is not a disjunction of actions");
@@ -132,7 +132,7 @@ final class StepRefinement {
         return Term.and(parts);
     }
 
-    private SemanticNode having(SemanticNode... parts) {
+    private SemanticNode firstWithAction(SemanticNode... parts) {
         return Stream.of(parts)
                 .filter(this::has)
                 .findFirst()

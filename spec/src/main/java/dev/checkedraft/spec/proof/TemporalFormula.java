@@ -46,7 +46,7 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
         } else if (hasAlways(node)) {
             throw Nodes.unknown(node, "a temporal formula other than P /\\ [][A]_v");
         } else {
-            (isOfStep(node) ? always : initial).add(new Part(node, env));
+            (isActionLevel(node) ? always : initial).add(new Part(node, env));
         }
     }
 
@@ -54,7 +54,7 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
         return Nodes.uses(node, List.of("[]"));
     }
 
-    private static boolean isOfStep(SemanticNode node) {
+    private static boolean isActionLevel(SemanticNode node) {
         return node instanceof LevelNode formula && formula.getLevel() == LevelConstants.ActionLevel;
     }
 
@@ -70,7 +70,7 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
                     : null;
         }
         List<Part> always = of(definition.getBody()).always;
-        return always.isEmpty() || !always.stream().allMatch(part -> isOfStep(part.node))
+        return always.isEmpty() || !always.stream().allMatch(part -> isActionLevel(part.node))
                 ? "is declared as an action formula, but has no primed variable: should its sort be" + " \"invariant\"?"
                 : null;
     }

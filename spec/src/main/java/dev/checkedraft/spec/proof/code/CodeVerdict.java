@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  *     fields
  */
 public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
-    private static final int MOST_FOR_A_CALL = 6;
+    private static final int MAX_FAILURES_PER_CALL = 6;
 
     /** Solves obligations. Once an obligation reaches the effort limit, the solver may skip the rest of that call. */
     public interface Solver {
@@ -46,17 +46,17 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
                 .collect(Collectors.toSet());
         List<String> lines = new ArrayList<>(lines(failures));
         for (CodeProof other : calls.isEmpty() ? List.<CodeProof>of() : proof.underOtherPolicies()) {
-            List<Failure> its = policyFailures(other, calls::contains, solver);
-            its = its.isEmpty() ? policyFailures(other, chosen, solver) : its;
-            if (its.isEmpty()) {
+            List<Failure> otherFailures = policyFailures(other, calls::contains, solver);
+            otherFailures = otherFailures.isEmpty() ? policyFailures(other, chosen, solver) : otherFailures;
+            if (otherFailures.isEmpty()) {
                 List<Goal> all = other.goals(chosen);
                 List<ProofVerdict> again = solver.prove(Goal.obligations(all));
                 List<String> policy = List.of("these sources follow the policy " + other.policy() + " of RaftCode.tla");
                 return new CodeVerdict(again, Lists.join(policy, lines(failures(all, again))));
             }
             lines.add("also not proved under the policy " + other.policy() + ": "
-                    + its.get(0).goal.call());
-            lines.add("  " + its.get(0).goal.what());
+                    + otherFailures.get(0).goal.call());
+            lines.add("  " + otherFailures.get(0).goal.what());
         }
         return new CodeVerdict(verdicts, lines);
     }
@@ -87,7 +87,7 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
                     .sorted(Comparator.comparingInt(failure -> rank(failure.goal.what())))
                     .toList();
             List<String> shown = List.of();
-            for (Failure failure : all.subList(0, Math.min(all.size(), MOST_FOR_A_CALL))) {
+            for (Failure failure : all.subList(0, Math.min(all.size(), MAX_FAILURES_PER_CALL))) {
                 lines.add("  " + failure.goal.what()
                         + (failure.result == ProofVerdict.Result.LIMIT
                                 ? " (the solver reached its limit; the rest of this call was skipped)"
@@ -97,8 +97,8 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
                     shown.stream().filter(detail -> !detail.isEmpty()).forEach(detail -> lines.add("      " + detail));
                 }
             }
-            if (all.size() > MOST_FOR_A_CALL) {
-                lines.add("  and " + (all.size() - MOST_FOR_A_CALL) + " more");
+            if (all.size() > MAX_FAILURES_PER_CALL) {
+                lines.add("  and " + (all.size() - MAX_FAILURES_PER_CALL) + " more");
             }
             all.get(0).goal.notes().forEach(note -> lines.add("  " + note));
         });

@@ -255,7 +255,7 @@ final class GivenInvariant implements Loop.Invariant {
         if (a instanceof Rec x && b instanceof Rec y) {
             return x.type().equals(y.type());
         } else if (a instanceof Prim x && b instanceof Prim y) {
-            return Values.isOfOneSort(x, y);
+            return Values.haveSameSort(x, y);
         }
         boolean hasNoParts = a instanceof Value.Special || a instanceof Value.Ref;
         return hasNoParts ? a.equals(b) : a.getClass() == b.getClass();

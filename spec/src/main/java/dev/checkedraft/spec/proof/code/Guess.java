@@ -61,16 +61,16 @@ final class Guess implements Loop.Invariant {
     private final Map<Cell, Function<Term, Value>> changed = new LinkedHashMap<>();
 
     /** The guess for each variable in words, by variable name, for the report. */
-    private final Map<String, String> words = new LinkedHashMap<>();
+    private final Map<String, String> descriptions = new LinkedHashMap<>();
 
     /** The loop condition, as evaluated in the latest trial run. */
     private Term test = Term.TRUE;
 
     /** A formula that holds for every iteration after which the loop continues. */
-    private Term goesOn = Term.TRUE;
+    private Term continues = Term.TRUE;
 
     /** Facts about the symbols that one iteration introduces and stores, such as the result of an inner loop. */
-    private Term found = Term.TRUE;
+    private Term innerFacts = Term.TRUE;
 
     private Guess(Loop loop, Term first) {
         this.loop = loop;
@@ -95,16 +95,16 @@ final class Guess implements Loop.Invariant {
     @Override
     public Claim at(Term j, Function<Cell, Value> contents) {
         Term.Variable k = values.symbols.variable("k", Kinds.INT);
-        Term inEarlier = Term.forall(List.of(k), Term.implies(between(first, k, minus(j, ONE)), in(found, k)));
-        Term inLast = Term.or(equal(j, first), in(goesOn, minus(j, ONE)));
-        return new Claim(at(changed, j), Term.and(List.of(inLast, passed(goesOn, j), inEarlier)));
+        Term inEarlier = Term.forall(List.of(k), Term.implies(between(first, k, minus(j, ONE)), inIteration(innerFacts, k)));
+        Term inLast = Term.or(equal(j, first), inIteration(continues, minus(j, ONE)));
+        return new Claim(at(changed, j), Term.and(List.of(inLast, earlierElementFacts(continues, j), inEarlier)));
     }
 
     @Override
     public List<String> description() {
         List<String> lines = new ArrayList<>(List.of("the guessed invariant is:"));
-        words.forEach((name, what) -> lines.add("  " + name + " " + what));
-        lines.add("  " + (words.isEmpty() ? "nothing" : "nothing else")
+        descriptions.forEach((name, what) -> lines.add("  " + name + " " + what));
+        lines.add("  " + (descriptions.isEmpty() ? "nothing" : "nothing else")
                 + " changes, and no earlier iteration exited the loop");
         lines.add(advice());
         return lines;
@@ -124,14 +124,14 @@ final class Guess implements Loop.Invariant {
      */
     @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
     private void findNumbers() {
-        Trial blind = tried(Map.of());
+        Trial fromEntry = tried(Map.of());
         Map<Cell, Value> marked = new LinkedHashMap<>();
         entry.forEach((cell, old) -> {
-            Value next = blind.after().getOrDefault(cell, old);
+            Value next = fromEntry.after().getOrDefault(cell, old);
             if (next != old && old instanceof Prim x && next instanceof Prim y && isNumber(x)) {
                 Term step = minus(y.term(), x.term());
                 if (step.equals(ONE) || step.equals(minus(ZERO, ONE))) {
-                    words.put(
+                    descriptions.put(
                             name(cell),
                             step.equals(ONE) ? "increases by 1 in each iteration" : "decreases by 1 in each iteration");
                     changed.put(cell, j -> new Prim(plus(x.term(), times(step, minus(j, first)))));
@@ -147,7 +147,7 @@ final class Guess implements Loop.Invariant {
             marked.forEach((cell, mark) -> {
                 if (after.get(cell) instanceof Prim next && isSum(((Prim) mark).term(), next.term())) {
                     Value old = machine.read(cell);
-                    words.put(name(cell), "is unconstrained after the first iteration");
+                    descriptions.put(name(cell), "is unconstrained after the first iteration");
                     loop.site
                             .frame()
                             .executor
@@ -193,7 +193,7 @@ final class Guess implements Loop.Invariant {
                 terms(next).forEach(term -> collect(term, Iteration::isCreatedInLoop, inner));
             }
         });
-        found = Term.and(one.facts().stream()
+        innerFacts = Term.and(one.facts().stream()
                 .filter(fact -> Term.contains(fact, inner::contains))
                 .filter(fact -> !Term.hasQuantifier(fact) && !Premises.hasLargeNumber(fact))
                 .toList());
@@ -201,7 +201,7 @@ final class Guess implements Loop.Invariant {
         // burdens the solver.
         boolean builds =
                 changed.keySet().stream().map(entry::get).anyMatch(old -> old instanceof Seq || old instanceof Table);
-        goesOn = builds ? test : Term.and(test, Term.not(one.stops()));
+        continues = builds ? test : Term.and(test, Term.not(one.stops()));
     }
 
     private String name(Cell cell) {
@@ -243,22 +243,22 @@ final class Guess implements Loop.Invariant {
     }
 
     /**
-     * The formula that all iterations before {@code j} satisfied the conjuncts of {@code goesOn} that read list
+     * The formula that all iterations before {@code j} satisfied the conjuncts of {@code continues} that read list
      * elements; in a search, that no earlier element matched. Each conjunct is quantified over the list position that
      * it reads, not over the iteration number, so that triggers can match the element.
      */
-    private Term passed(Term goesOn, Term j) {
+    private Term earlierElementFacts(Term continues, Term j) {
         List<Term> all = new ArrayList<>();
-        for (Term part : Term.operands(goesOn, "and")) {
+        for (Term part : Term.operands(continues, "and")) {
             Set<Term> positions = new LinkedHashSet<>();
             elements(part).forEach(element -> positions.add(element.argument(1)));
             for (Term position : positions) {
                 BigInteger factor = Arithmetic.summands(position).getOrDefault(iteration, BigInteger.ZERO);
                 if (factor.abs().equals(BigInteger.ONE)) {
                     Term.Variable k = values.symbols.variable("k", Kinds.INT);
-                    Term earlier = times(Arithmetic.number(factor), minus(k, in(position, ZERO)));
+                    Term earlier = times(Arithmetic.number(factor), minus(k, inIteration(position, ZERO)));
                     all.add(Term.forall(
-                            List.of(k), Term.implies(between(first, earlier, minus(j, ONE)), in(part, earlier))));
+                            List.of(k), Term.implies(between(first, earlier, minus(j, ONE)), inIteration(part, earlier))));
                 }
             }
         }
@@ -289,8 +289,8 @@ final class Guess implements Loop.Invariant {
             return number(x, y, name);
         } else if (values.narrowed(old, Keyed.class::isInstance) instanceof Keyed x
                 && values.narrowed(next, Keyed.class::isInstance) instanceof Keyed y) {
-            words.put(name, "has the value assigned in the previous iteration");
-            return j -> new Keyed(x.type(), remembered(x.key(), y.key(), j), x.content());
+            descriptions.put(name, "has the value assigned in the previous iteration");
+            return j -> new Keyed(x.type(), lastAssigned(x.key(), y.key(), j), x.content());
         } else if (old instanceof Rec x && next instanceof Rec y && x.type().equals(y.type())) {
             Map<String, Function<Term, Value>> fields = new HashMap<>();
             x.fields().forEach((own, field) -> fields.put(own, guess(field, y.field(own), name + "." + own)));
@@ -298,18 +298,18 @@ final class Guess implements Loop.Invariant {
         } else if (old instanceof Seq x
                 && next instanceof Seq y
                 && minus(y.size(), x.size()).equals(ONE)) {
-            words.put(name, "grows by one element in each iteration");
+            descriptions.put(name, "grows by one element in each iteration");
             Value added = y.at(y.size());
-            return j -> sequences.joined(x, new Seq(minus(j, first), k -> in(added, plus(k, minus(first, ONE)))));
+            return j -> sequences.joined(x, new Seq(minus(j, first), k -> inIteration(added, plus(k, minus(first, ONE)))));
         } else if (old instanceof Seq x && next instanceof Seq y && y.size().equals(x.size())) {
-            words.put(name, "has its next element assigned in each iteration");
+            descriptions.put(name, "has its next element assigned in each iteration");
             Value stored = y.at(iteration);
-            return j -> new Seq(x.size(), k -> values.ite(between(first, k, minus(j, ONE)), in(stored, k), x.at(k)));
+            return j -> new Seq(x.size(), k -> values.ite(between(first, k, minus(j, ONE)), inIteration(stored, k), x.at(k)));
         } else if (old instanceof Table x && next instanceof Table y) {
             return table(x, y, name);
         }
         boolean isPrimitive = old.equals(Value.NEVER) || old.mayBe(one -> one instanceof Prim) || old.mayBeUnknown();
-        words.put(name, isPrimitive ? "is unconstrained" : "is unchanged (default guess)");
+        descriptions.put(name, isPrimitive ? "is unconstrained" : "is unchanged (default guess)");
         return j -> isPrimitive ? Value.UNKNOWN : old;
     }
 
@@ -319,12 +319,12 @@ final class Guess implements Loop.Invariant {
      */
     private Function<Term, Value> number(Prim old, Prim next, String name) {
         Function<Term, Term> count = counts(old.term(), next.term());
-        words.put(
+        descriptions.put(
                 name,
                 count == null
                         ? "has the value assigned in the previous iteration"
                         : "counts the servers that satisfy a condition");
-        return j -> new Prim(count == null ? remembered(old.term(), next.term(), j) : plus(old.term(), count.apply(j)));
+        return j -> new Prim(count == null ? lastAssigned(old.term(), next.term(), j) : plus(old.term(), count.apply(j)));
     }
 
     /**
@@ -339,7 +339,7 @@ final class Guess implements Loop.Invariant {
             Term counts = ite.argument(1).equals(ONE) ? ite.argument(0) : Term.not(ite.argument(0));
             for (Term.Apply element : elements(counts)) {
                 if (isNextServer(element) && first.equals(ONE)) {
-                    return j -> sequences.count(element.argument(0), minus(j, ONE), k -> in(counts, k));
+                    return j -> sequences.count(element.argument(0), minus(j, ONE), k -> inIteration(counts, k));
                 }
             }
         }
@@ -350,19 +350,19 @@ final class Guess implements Loop.Invariant {
      * The value of an overwritten variable at the start of iteration {@code j}: the value from the latest earlier
      * iteration that assigned it, or {@code old} if none did.
      */
-    private Term remembered(Term old, Term next, Term j) {
+    private Term lastAssigned(Term old, Term next, Term j) {
         if (next instanceof Term.Apply ite && ite.is("ite") && ite.argument(2).equals(old)) {
             // Quantify over list positions instead of iteration numbers, so that triggers can match the elements.
             Term shift = elements(ite.argument(0)).stream()
-                    .map(element -> in(element.argument(1), ZERO))
+                    .map(element -> inIteration(element.argument(1), ZERO))
                     .findFirst()
                     .orElse(ZERO);
             Term position = sequences.last(
-                    plus(first, shift), plus(minus(j, ONE), shift), k -> in(ite.argument(0), minus(k, shift)));
+                    plus(first, shift), plus(minus(j, ONE), shift), k -> inIteration(ite.argument(0), minus(k, shift)));
             Term last = minus(position, shift);
-            return Term.ite(Arithmetic.less(last, first), old, in(ite.argument(1), last));
+            return Term.ite(Arithmetic.less(last, first), old, inIteration(ite.argument(1), last));
         }
-        return Term.ite(equal(j, first), old, in(next, minus(j, ONE)));
+        return Term.ite(equal(j, first), old, inIteration(next, minus(j, ONE)));
     }
 
     /**
@@ -374,16 +374,16 @@ final class Guess implements Loop.Invariant {
         terms(next).forEach(term -> collect(term, part -> key(part) != null, equations));
         for (Term equation : equations) {
             Term.Apply key = Source.present(key(equation));
-            Seq keys = new Seq(Sequences.list(key.argument(0)).size(), k -> new Prim(in(key, k)));
+            Seq keys = new Seq(Sequences.list(key.argument(0)).size(), k -> new Prim(inIteration(key, k)));
             Value put = next.get().apply(key);
-            words.put(name, "is updated for one server in each iteration");
+            descriptions.put(name, "is updated for one server in each iteration");
             return j -> new Table(s -> {
                 Term k = sequences.indexOf(keys, s);
                 return values.ite(
-                        between(first, k, minus(j, ONE)), in(put, k), old.get().apply(s));
+                        between(first, k, minus(j, ONE)), inIteration(put, k), old.get().apply(s));
             });
         }
-        words.put(name, "is unchanged (default guess)");
+        descriptions.put(name, "is unchanged (default guess)");
         return j -> old;
     }
 
@@ -417,22 +417,22 @@ final class Guess implements Loop.Invariant {
     }
 
     /** Instantiates a term from a trial run for iteration {@code j}. */
-    private Term in(Term term, Term j) {
+    private Term inIteration(Term term, Term j) {
         return normal(Term.substitute(term, Map.of(iteration, j)));
     }
 
     /** Instantiates a value from a trial run for iteration {@code j}. */
-    private Value in(Value value, Term j) {
+    private Value inIteration(Value value, Term j) {
         if (value instanceof Prim prim) {
-            return new Prim(in(prim.term(), j));
+            return new Prim(inIteration(prim.term(), j));
         } else if (value instanceof Keyed keyed) {
-            return new Keyed(keyed.type(), in(keyed.key(), j), keyed.content());
+            return new Keyed(keyed.type(), inIteration(keyed.key(), j), keyed.content());
         } else if (value instanceof Either either) {
-            return values.ite(in(either.condition(), j), in(either.yes(), j), in(either.no(), j));
+            return values.ite(inIteration(either.condition(), j), inIteration(either.yes(), j), inIteration(either.no(), j));
         } else if (value instanceof Seq seq) {
-            return new Seq(in(seq.size(), j), k -> in(seq.at(k), j));
+            return new Seq(inIteration(seq.size(), j), k -> inIteration(seq.at(k), j));
         } else if (value instanceof Rec rec) {
-            return rec.map((name, field) -> in(field, j));
+            return rec.map((name, field) -> inIteration(field, j));
         }
         return value;
     }

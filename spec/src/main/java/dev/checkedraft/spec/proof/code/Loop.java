@@ -18,7 +18,7 @@ import java.util.function.Function;
  * invariant, leading iterations whose condition simplifies to true are unrolled first.
  */
 final class Loop {
-    private static final int MOST_UNROLLED = 100;
+    private static final int MAX_UNROLLED = 100;
 
     /** Every loop is proved to stay within this number of iterations, which shows that it terminates. */
     private static final Term MAX_ITERATIONS = Term.number(1L << 31);
@@ -85,15 +85,15 @@ final class Loop {
         }
         for (int iteration = 1; ; iteration++) {
             Term number = Term.number(iteration);
-            Term goesOn = test(number);
-            if (goesOn.equals(Term.FALSE)) {
+            Term continues = test(number);
+            if (continues.equals(Term.FALSE)) {
                 return;
-            } else if (!unrolls || !goesOn.equals(Term.TRUE)) {
+            } else if (!unrolls || !continues.equals(Term.TRUE)) {
                 induction(number, Guess.of(this, number));
                 return;
-            } else if (iteration > MOST_UNROLLED) {
+            } else if (iteration > MAX_UNROLLED) {
                 throw new Refusal(
-                        "a loop whose condition is true " + MOST_UNROLLED + " times",
+                        "a loop whose condition is true " + MAX_UNROLLED + " times",
                         "use an index or a size in the condition");
             }
             body.accept(number);
@@ -112,13 +112,13 @@ final class Loop {
     Trial tried(Term iteration, Map<Cell, Value> contents, Consumer<Term> test) {
         return machine.trial(
                 contents,
-                () -> in(iteration, () -> {
+                () -> runIn(iteration, () -> {
                     test.accept(test(iteration));
                     body.accept(iteration);
                 }));
     }
 
-    private void in(Term iteration, Runnable code) {
+    private void runIn(Term iteration, Runnable code) {
         machine.iteration = outer.of(name, iteration);
         try {
             code.run();
@@ -140,7 +140,7 @@ final class Loop {
         Claim assumed = invariant.at(iteration, cell -> Value.NEVER);
         machine.assume(Term.and(between(first, iteration, MAX_ITERATIONS), assumed.holds));
         machine.store.putAll(assumed.cells);
-        in(
+        runIn(
                 iteration,
                 () -> machine.under(test(iteration), () -> {
                     body.accept(iteration);

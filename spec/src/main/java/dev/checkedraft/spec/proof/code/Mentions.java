@@ -35,7 +35,7 @@ final class Mentions {
     /** For each spec variable, the expression that reads its next value from the Java objects after a call. */
     private Map<String, SemanticNode> readings = Map.of();
 
-    private Environment ofReadings = Environment.of(Moment.BEFORE);
+    private Environment readingsEnv = Environment.of(Moment.BEFORE);
 
     void name(Translation value, String name) {
         roots.put(value, name);
@@ -48,7 +48,7 @@ final class Mentions {
         Expression record = resolved(after);
         if (Nodes.operator(record.node).equals("$RcdConstructor")) {
             readings = Nodes.fields(record.node);
-            ofReadings = record.env;
+            readingsEnv = record.env;
         }
     }
 
@@ -68,7 +68,7 @@ final class Mentions {
         if (path != null) {
             paths.add(path);
         } else if (reading != null && isPrimed) {
-            visit(new Expression(reading, ofReadings), false, paths);
+            visit(new Expression(reading, readingsEnv), false, paths);
         } else if (expression.node instanceof OpApplNode application) {
             boolean primes = List.of("'", "UNCHANGED").contains(Nodes.operator(application));
             for (SemanticNode part : application.getChildren()) {

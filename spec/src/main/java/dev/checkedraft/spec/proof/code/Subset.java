@@ -28,7 +28,7 @@ import javax.lang.model.type.TypeMirror;
 final class Subset {
     private static final Set<TypeKind> PLAIN =
             Set.of(TypeKind.INT, TypeKind.LONG, TypeKind.BOOLEAN, TypeKind.CHAR, TypeKind.VOID, TypeKind.NULL);
-    private static final Set<String> OF_JDK = Set.of(
+    private static final Set<String> JDK_TYPES = Set.of(
             "java.lang.String",
             "java.lang.Runnable",
             "java.lang.System.Logger",
@@ -42,7 +42,7 @@ final class Subset {
             "java.util.TreeSet",
             "java.util.function.Consumer",
             "java.util.function.ToLongFunction");
-    private static final Set<String> OF_OBJECT = Set.of("equals(Object)", "hashCode()", "finalize()", "clone()");
+    private static final Set<String> OBJECT_METHODS = Set.of("equals(Object)", "hashCode()", "finalize()", "clone()");
 
     private final Source source;
 
@@ -65,7 +65,7 @@ final class Subset {
         if (type instanceof DeclaredType declared && declared.asElement() instanceof TypeElement element) {
             List<? extends TypeMirror> arguments = declared.getTypeArguments();
             return element.toString().equals("java.lang.Class")
-                    || ((source.classes.contains(element) || OF_JDK.contains(element.toString()))
+                    || ((source.classes.contains(element) || JDK_TYPES.contains(element.toString()))
                             && arguments.size() == element.getTypeParameters().size()
                             && arguments.stream().allMatch(this::isKnown));
         }
@@ -120,7 +120,7 @@ final class Subset {
             boolean isAccessor = method.getParameters().isEmpty()
                     && type.getRecordComponents().stream()
                             .anyMatch(part -> part.getSimpleName().equals(method.getSimpleName()));
-            if (isAccessor || OF_OBJECT.contains(Source.signature(method))) {
+            if (isAccessor || OBJECT_METHODS.contains(Source.signature(method))) {
                 throw new Refusal("an explicit " + Source.name(method), "keep the implicit one, and use another name");
             }
         } else if (member instanceof VariableTree && source.element(member) instanceof VariableElement field) {

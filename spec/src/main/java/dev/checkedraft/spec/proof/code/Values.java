@@ -129,7 +129,7 @@ final class Values {
             Predicate<Value> isNull = NULL::equals;
             Value object = ite(c, narrowed(a, isNull.negate()), narrowed(b, isNull.negate()));
             return new Either(named(Term.ite(c, a.is(isNull), b.is(isNull))), NULL, object);
-        } else if (a instanceof Prim x && b instanceof Prim y && isOfOneSort(x, y)) {
+        } else if (a instanceof Prim x && b instanceof Prim y && haveSameSort(x, y)) {
             return new Prim(named(Term.ite(c, x.term(), y.term())));
         } else if (a instanceof Keyed x && b instanceof Keyed y && x.type().equals(y.type())) {
             return new Keyed(x.type(), named(Term.ite(c, x.key(), y.key())), x.content());
@@ -145,7 +145,7 @@ final class Values {
         return new Either(c, a, b);
     }
 
-    static boolean isOfOneSort(Prim a, Prim b) {
+    static boolean haveSameSort(Prim a, Prim b) {
         return a.term().sort().equals(b.term().sort());
     }
 
@@ -193,7 +193,7 @@ final class Values {
     }
 
     private Term sameAsWhole(Value a, Value expected) {
-        if (a instanceof Prim x && expected instanceof Prim y && isOfOneSort(x, y)) {
+        if (a instanceof Prim x && expected instanceof Prim y && haveSameSort(x, y)) {
             return equal(x.term(), y.term());
         } else if (a instanceof Keyed x
                 && expected instanceof Keyed y

@@ -47,7 +47,7 @@ final class Actions {
             }
         } else if (isChosen
                 && !CHOICES.contains(SymbolLookup.builtIn(definition.body()))
-                && !SymbolLookup.isOfLet((OpApplNode) node)) {
+                && !SymbolLookup.isLetDefinition((OpApplNode) node)) {
             found.put(definition.name(), definition);
         } else {
             collect(definition.body(), definition.instance(), isChosen);

@@ -39,7 +39,7 @@ record Assignments(boolean ofSteps) {
         SemanticNode[] args = use.getArgs();
         Definition definition = SymbolLookup.definition(use, instance);
         if (definition != null) {
-            return needOnly(known, instance, args) ? after(definition.body(), definition.instance(), known) : known;
+            return readOnlyKnown(known, instance, args) ? after(definition.body(), definition.instance(), known) : known;
         }
         return switch (SymbolLookup.builtIn(use)) {
             case "$ConjList", "\\land", "[]" -> {
@@ -53,7 +53,7 @@ record Assignments(boolean ofSteps) {
             case "$IfThenElse" -> common(Stream.of(args).skip(1).map(part -> after(part, instance, known)));
             case "$Case" -> common(Stream.of(args).map(arm -> after(arguments(arm)[1], instance, known)));
             case "$BoundedExists" ->
-                needOnly(known, instance, use.getBdedQuantBounds()) ? after(args[0], instance, known) : known;
+                readOnlyKnown(known, instance, use.getBdedQuantBounds()) ? after(args[0], instance, known) : known;
             case "$SquareAct" -> common(Stream.of(after(args[0], instance, known), with(known, args[1], instance)));
             case "UNCHANGED" -> with(known, args[0], instance);
             case "=", "\\in" -> {
@@ -61,7 +61,7 @@ record Assignments(boolean ofSteps) {
                 SemanticNode left = isPrimed ? arguments(args[0])[0] : args[0];
                 boolean assigns =
                         isPrimed == ofSteps && !variable(left, instance).isEmpty();
-                yield assigns && needOnly(known, instance, args[1]) ? with(known, left, instance) : known;
+                yield assigns && readOnlyKnown(known, instance, args[1]) ? with(known, left, instance) : known;
             }
             default -> known;
         };
@@ -82,7 +82,7 @@ record Assignments(boolean ofSteps) {
     }
 
     /** Whether the expressions read only variables that are already assigned. In a step, only primed reads count. */
-    private boolean needOnly(Set<String> known, Instance instance, SemanticNode... nodes) {
+    private boolean readOnlyKnown(Set<String> known, Instance instance, SemanticNode... nodes) {
         return Stream.of(nodes).allMatch(node -> known.containsAll(mentioned(node, instance, !ofSteps)));
     }
 

@@ -147,7 +147,7 @@ record ExpressionPrinter(
             return scope.states(1, use).get(0) + ".«" + variable + "»";
         } else if (scope.bound().contains(use.getOperator())) {
             words.add(Scope.name(use.getOperator()));
-        } else if (definition != null && !SymbolLookup.isOfLet(use)) {
+        } else if (definition != null && !SymbolLookup.isLetDefinition(use)) {
             define.accept(definition);
             int level = definition.body().getLevel();
             words.add(definition.name());
@@ -336,12 +336,12 @@ record ExpressionPrinter(
      * primed. Lean binds parameters and LET definitions to values in one state, so priming them would be wrong.
      */
     private String primed(SemanticNode node, Scope scope) {
-        boolean isOfRigid = SymbolLookup.definition(node, scope.instance()) != null
-                && !SymbolLookup.isOfLet((OpApplNode) node)
+        boolean hasRigidArguments = SymbolLookup.definition(node, scope.instance()) != null
+                && !SymbolLookup.isLetDefinition((OpApplNode) node)
                 && Stream.of(arguments(node))
                         .allMatch(one -> one instanceof OpApplNode name && rigid.contains(name.getOperator()));
         require(
-                Nodes.variable(node) != null || isOfRigid,
+                Nodes.variable(node) != null || hasRigidArguments,
                 node,
                 "a prime or UNCHANGED on anything but variables, or operators applied to bound variables,");
         return print(node, scope.in(scope.states(2, node).subList(1, 2)));

@@ -83,7 +83,7 @@ final class Printer {
     private static final List<String> BINDERS = List.of("", " (σ : State)", " (σ σ' : State)", " (β : Nat → State)");
 
     private static final List<List<String>> STATES = List.of(List.of(), List.of("σ"), List.of("σ", "σ'"), Scope.START);
-    private static final Set<String> OF_FORMULAS = Set.of(
+    private static final Set<String> FORMULA_OPERATORS = Set.of(
             "TRUE FALSE \\lnot \\land \\lor => \\equiv $ConjList $DisjList $BoundedForall $BoundedExists $Case = /= < > \\leq \\geq \\in \\notin \\subseteq UNCHANGED"
                     .split(" ", -1));
 
@@ -307,7 +307,7 @@ final class Printer {
         }
         return SymbolLookup.builtIn(node).equals("$IfThenElse")
                 ? isFormula(arguments(node)[1], instance)
-                : OF_FORMULAS.contains(SymbolLookup.builtIn(node));
+                : FORMULA_OPERATORS.contains(SymbolLookup.builtIn(node));
     }
 
     /** Indents each line by the depth of its parentheses. */

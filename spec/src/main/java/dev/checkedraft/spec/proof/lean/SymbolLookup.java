@@ -89,7 +89,7 @@ final class SymbolLookup {
 
     /** Whether a node applies a LET definition, rather than a definition at a module's top level. */
     @SuppressWarnings("ReferenceEquality") // a symbol is known by its node
-    static boolean isOfLet(OpApplNode use) {
+    static boolean isLetDefinition(OpApplNode use) {
         if (!(use.getOperator() instanceof OpDefNode symbol)) {
             return false;
         }

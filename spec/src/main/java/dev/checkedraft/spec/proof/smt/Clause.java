@@ -57,7 +57,7 @@ final class Clause {
     }
 
     /** Whether any trigger can match terms built from these functions. */
-    boolean isCalledForBy(Set<String> mentioned) {
+    boolean canMatch(Set<String> mentioned) {
         return !matched(mentioned).isEmpty();
     }
 

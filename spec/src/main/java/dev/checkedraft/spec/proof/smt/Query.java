@@ -108,7 +108,7 @@ public final class Query {
         for (int k = 2; symbols.isTaken(name) || theory.declarations.containsKey(name) || own.containsKey(name); k++) {
             name = base + "." + k;
         }
-        symbols.ofQueries.add(name);
+        symbols.queryConstants.add(name);
         own.put(name, new Declaration(name, List.of(), sort));
         return Term.apply(name, sort);
     }
@@ -160,7 +160,7 @@ public final class Query {
         while (more) {
             more = false;
             for (Term axiom : theory.axioms()) {
-                if (!clauses.contains(axiom) && isCalledFor(axiom)) {
+                if (!clauses.contains(axiom) && canBeTriggered(axiom)) {
                     clauses.add(axiom);
                     mention(axiom);
                     more = true;
@@ -169,10 +169,10 @@ public final class Query {
         }
     }
 
-    private boolean isCalledFor(Term axiom) {
+    private boolean canBeTriggered(Term axiom) {
         Clause clause = symbols.clause(axiom);
         return axiom instanceof Quantified
-                ? clause.isCalledForBy(mentioned)
+                ? clause.canMatch(mentioned)
                 : clause.functions.stream().anyMatch(name -> name.startsWith("empty.") && mentioned.contains(name));
     }
 
@@ -238,7 +238,7 @@ public final class Query {
         List<Map<String, Declaration>> all = List.of(own, theory.declarations, symbols.declarations());
         List<Declaration> used = new ArrayList<>();
         for (String name : mentioned) {
-            int meanings = isOfRecord(name, records) || theory.servers.contains(name) ? 1 : 0;
+            int meanings = isRecordFunction(name, records) || theory.servers.contains(name) ? 1 : 0;
             for (Map<String, Declaration> some : all) {
                 Declaration found = some.get(name);
                 if (found != null) {
@@ -249,7 +249,7 @@ public final class Query {
             if (meanings > 1) {
                 throw new UntranslatableException("conflicting definitions of " + name);
             }
-            if (meanings == 0 && theory.isOfSequences(name)) {
+            if (meanings == 0 && theory.isSequenceFunction(name)) {
                 throw new UntranslatableException("a sequence whose element type occurs in no spec variable");
             }
             if (meanings == 0 && !isBuiltIn(name)) {
@@ -260,7 +260,7 @@ public final class Query {
     }
 
     /** Whether a name is that of a record's constructor, "mk.Record", or of one of its selectors, "Record.field". */
-    private static boolean isOfRecord(String name, Map<String, Kind.Rec> records) {
+    private static boolean isRecordFunction(String name, Map<String, Kind.Rec> records) {
         if (name.startsWith("mk.") && records.containsKey(name.substring("mk.".length()))) {
             return true;
         }

@@ -76,7 +76,7 @@ public final class Symbols {
      * The names of constants that are local to a query. Definitions are shared between queries, so new symbols must
      * avoid these names.
      */
-    final Set<String> ofQueries = new HashSet<>();
+    final Set<String> queryConstants = new HashSet<>();
 
     private int variables;
 
@@ -176,7 +176,7 @@ public final class Symbols {
             throw new UntranslatableException("the named operator " + base);
         }
         String name = base;
-        for (int k = 2; isTaken(name) || ofQueries.contains(name); k++) {
+        for (int k = 2; isTaken(name) || queryConstants.contains(name); k++) {
             name = base + "." + k;
         }
         return declared(name, arguments, sort);

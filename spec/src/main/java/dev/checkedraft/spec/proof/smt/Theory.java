@@ -34,7 +34,7 @@ public final class Theory {
     final Map<String, Declaration> declarations = new LinkedHashMap<>();
     private final List<Term> axioms = new ArrayList<>();
     /** The functions on sequences. Each is declared once for each sort of elements, as in {@code len.Entry}. */
-    private final List<String> ofSequences = new ArrayList<>();
+    private final List<String> sequenceFunctions = new ArrayList<>();
     /** The servers, if their number is fixed; otherwise empty. */
     final List<String> servers = new ArrayList<>();
 
@@ -78,14 +78,14 @@ public final class Theory {
     public static Theory read(String text, List<String> elements) {
         Theory theory = new Theory();
         List<SExpression> commands = SExpression.read(text);
-        List<String> ofSequences = functions(
+        List<String> sequenceFunctions = functions(
                 commands.stream().filter(command -> mentions(command, "Seq")).toList());
-        theory.ofSequences.addAll(ofSequences);
+        theory.sequenceFunctions.addAll(sequenceFunctions);
         for (SExpression command : commands) {
-            if (mentions(command, "Seq") || ofSequences.stream().anyMatch(name -> mentions(command, name))) {
+            if (mentions(command, "Seq") || sequenceFunctions.stream().anyMatch(name -> mentions(command, name))) {
                 for (String element : elements) {
                     Map<String, String> names = new HashMap<>();
-                    ofSequences.forEach(name -> names.put(name, name + "." + element));
+                    sequenceFunctions.forEach(name -> names.put(name, name + "." + element));
                     names.put("Seq", "Seq." + element);
                     names.put("Elem", element);
                     theory.add(renamed(command, names));
@@ -98,8 +98,8 @@ public final class Theory {
     }
 
     /** Whether this is the name of a function on sequences, with any sort of elements. */
-    boolean isOfSequences(String name) {
-        return ofSequences.stream().anyMatch(function -> name.startsWith(function + "."));
+    boolean isSequenceFunction(String name) {
+        return sequenceFunctions.stream().anyMatch(function -> name.startsWith(function + "."));
     }
 
     /** The functions that these commands declare. */

@@ -72,15 +72,15 @@ public final class Definedness {
 
     /** The condition that an expression is well-defined. */
     public Term ofWhole(SemanticNode node, Environment env) {
-        return alone(() -> of(node, env));
+        return withNothingKnown(() -> of(node, env));
     }
 
     /** The condition that the sets over which a quantifier ranges are well-defined. */
     Term ofBounds(OpApplNode node, Environment env) {
-        return alone(() -> sets(node.getBdedQuantBounds(), env));
+        return withNothingKnown(() -> sets(node.getBdedQuantBounds(), env));
     }
 
-    private Term alone(Supplier<Term> condition) {
+    private Term withNothingKnown(Supplier<Term> condition) {
         return within(new HashSet<>(), condition);
     }
 
@@ -220,9 +220,9 @@ public final class Definedness {
 
     /**
      * The condition for a short-circuiting operator: each operand is well-defined if all earlier operands equal
-     * {@code goesOn}.
+     * {@code continuesOn}.
      */
-    private Term inOrder(List<SemanticNode> parts, boolean goesOn, Environment env) {
+    private Term inOrder(List<SemanticNode> parts, boolean continuesOn, Environment env) {
         Term first = of(parts.get(0), env);
         if (parts.size() == 1) {
             return first;
@@ -230,7 +230,7 @@ public final class Definedness {
         Term holds = translator.formula(parts.get(0), env);
         return Term.and(
                 first,
-                given(goesOn ? holds : Term.not(holds), () -> inOrder(parts.subList(1, parts.size()), goesOn, env)));
+                given(continuesOn ? holds : Term.not(holds), () -> inOrder(parts.subList(1, parts.size()), continuesOn, env)));
     }
 
     private Term ifThenElse(OpApplNode node, Environment env) {

@@ -127,7 +127,7 @@ public final class TranslatedSpec {
         });
         for (String quorum : List.of("ElectionQuorum", "CommitQuorum")) {
             if (tree.knows(quorum)) {
-                // bySize extends the function to all integers. An ASSUME about its whole domain may be contradictory
+                // quorumFunction extends the function to all integers. An ASSUME about its whole domain may be contradictory
                 // for the added sizes.
                 samples.add(Term.apply(quorum, Term.INT, Term.number(0)));
                 samples.add(Term.apply(quorum, Term.INT, Term.number(-1)));
@@ -200,8 +200,8 @@ public final class TranslatedSpec {
             "Nil", new Scalar(TypedValues.NIL, Kinds.VOTE),
             "Value", values("isValue"),
             "NoOp", new Scalar(Term.apply("noOp", "Value"), Kinds.VALUE),
-            "ElectionQuorum", bySize("ElectionQuorum"),
-            "CommitQuorum", bySize("CommitQuorum"),
+            "ElectionQuorum", quorumFunction("ElectionQuorum"),
+            "CommitQuorum", quorumFunction("CommitQuorum"),
             "Majority", Translation.integer(Term.apply("Majority", Term.INT)),
             "Initial", new Scalar(Term.apply("Initial", "Value"), Kinds.VALUE),
             "Configurations", values("isConfiguration"),
@@ -224,7 +224,7 @@ public final class TranslatedSpec {
      * which is harmless because no voter set has one of the added sizes. The extension would show in DOMAIN, so only an
      * ASSUME may use the function's domain.
      */
-    private static Translation bySize(String name) {
+    private static Translation quorumFunction(String name) {
         return new Translation.Mapping(
                 new Translation.Set(Kinds.INT, false, size -> {
                     size(size);

@@ -53,7 +53,7 @@ public final class TypedValues {
             Kind argument = function.argument();
             Translation.Set domain = function.partial()
                     ? set(reified(new Kind.SetOf(argument), name + ".domain", arguments))
-                    : new Translation.Set(argument, argument.equals(Kinds.SERVER), value -> isOf(value, argument));
+                    : new Translation.Set(argument, argument.equals(Kinds.SERVER), value -> hasType(value, argument));
             return new Mapping(domain, value -> reified(function.result(), name, with.apply(value, argument)), true);
         }
         return new Scalar(symbols.declared(name, arguments, kind.sort()), kind);
@@ -69,7 +69,7 @@ public final class TypedValues {
         }
         if (!(kind instanceof Kind.Fun function)) {
             // Other values need no condition: the equation that assigns one converts it to the type or rejects it.
-            return value instanceof Scalar || value instanceof Translation.Set ? isOf(value, kind) : Term.TRUE;
+            return value instanceof Scalar || value instanceof Translation.Set ? hasType(value, kind) : Term.TRUE;
         }
         if (!(value instanceof Mapping mapping)) {
             // The only other value that can equal a function is << >>, the empty function.
@@ -86,7 +86,7 @@ public final class TypedValues {
      * The formula that a value belongs to a type. It is TRUE unless the type is Server and the value may be Nil. A
      * value that cannot be converted to the type is rejected.
      */
-    private Term isOf(Translation value, Kind kind) {
+    private Term hasType(Translation value, Kind kind) {
         if (kind.equals(Kinds.SERVER)
                 && value instanceof Scalar vote
                 && vote.kind().equals(Kinds.VOTE)) {
