@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cross-checks Z3 with a second solver: cvc5 must prove most of a random sample of obligations, and refute none. */
-@Tag("real-time") // it needs cvc5, and for AnyRaft a gigabyte
+@Tag("real-time") // cvc5 has a wall-clock limit per obligation, and needs a gigabyte for AnyRaft
 class OtherSolverTest {
     private static final int DRAWN = 100;
 
@@ -41,7 +41,7 @@ class OtherSolverTest {
                 "RaftMessagesInduction",
                 "AnyRaftMessagesInduction"
             })
-    void itConfirmsMost(String plan) throws IOException, InterruptedException {
+    void cvc5ProvesMostSampledObligationsAndRefutesNone(String plan) throws IOException, InterruptedException {
         boolean isThere = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "cvc5")));
         assumeTrue(isThere, "no cvc5 on the path (Debian: cvc5)");

@@ -37,7 +37,7 @@ class WarmTlcTest {
         for (String name : List.of("ok", "invariant", "stuttering", "stuttering")) {
             Model before = Tiny.model(name);
             assertEquals(Optional.empty(), before.expect().differenceFrom(tiny.check(before)));
-            assertEquals(told(alone), told(ProjectSpec.check(ProjectSpec.files(), model)), () -> "after " + name);
+            assertEquals(reproducibleParts(alone), reproducibleParts(ProjectSpec.check(ProjectSpec.files(), model)), () -> "after " + name);
         }
     }
 
@@ -70,7 +70,7 @@ class WarmTlcTest {
     }
 
     /** The parts of a result that must be reproducible: everything except the elapsed time. */
-    private static List<Object> told(CheckResult result) {
+    private static List<Object> reproducibleParts(CheckResult result) {
         return List.of(
                 result.outcome(),
                 result.generated(),
