@@ -36,7 +36,7 @@ class PlanTest {
     @TempDir
     private Path directory;
 
-    /** A plan that claims less would still be complete, and each of its claims proved. */
+    /** Each property that a model checks must be a claim in the plan. A proof would still pass without that claim. */
     @ParameterizedTest
     @CsvSource({
         "RaftInduction, compare-tiny",
@@ -51,7 +51,8 @@ class PlanTest {
         List<String> missing = new ArrayList<>(
                 ModelConfig.of(SPEC.models().find(model).orElseThrow(), SPEC).allProperties());
         assertTrue(!missing.isEmpty(), model);
-        missing.removeAll(Proof.read(SPEC.root(), plan).claims());
+        Claims claims = Claims.read(SPEC.root().resolve("proof"), plan);
+        claims.plan().claims().forEach(claim -> missing.removeIf(claim.name()::equals));
         assertEquals(List.of(), missing);
     }
 
