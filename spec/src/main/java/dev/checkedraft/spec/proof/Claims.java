@@ -141,7 +141,8 @@ final class Claims {
             for (Claim claim : other.all()) {
                 boolean holdsForAllSteps = hasHistory && !other.provedForRelation.containsKey(claim.name());
                 if (from.as().isEmpty() && claim.sort() == Sort.STEP && !holdsForAllSteps) {
-                    provedForRelation.put(claim.name(), other.provedForRelation.getOrDefault(claim.name(), other.plan.next()));
+                    provedForRelation.put(
+                            claim.name(), other.provedForRelation.getOrDefault(claim.name(), other.plan.next()));
                 }
                 // Through an INSTANCE, skip a step claim that holds for only some of the base's steps.
                 if (from.as().isEmpty() || !other.provedForRelation.containsKey(claim.name())) {
@@ -388,7 +389,10 @@ final class Claims {
      * steps.
      */
     boolean isInheritedForAllSteps(String name) {
-        return sharesSteps() && inheritedClaims.containsKey(name) && isStep(name) && !provedForRelation.containsKey(name);
+        return sharesSteps()
+                && inheritedClaims.containsKey(name)
+                && isStep(name)
+                && !provedForRelation.containsKey(name);
     }
 
     private List<String> withoutInheritedStepClaims(List<String> uses) {

@@ -101,7 +101,8 @@ final class SmallStates {
             }
         }
         return new Result(
-                null, isInconclusive || without.size() < MIN_EXHAUSTED_SIZES ? List.of() : List.copyOf(without.values()));
+                null,
+                isInconclusive || without.size() < MIN_EXHAUSTED_SIZES ? List.of() : List.copyOf(without.values()));
     }
 
     /**

@@ -37,7 +37,10 @@ class WarmTlcTest {
         for (String name : List.of("ok", "invariant", "stuttering", "stuttering")) {
             Model before = Tiny.model(name);
             assertEquals(Optional.empty(), before.expect().differenceFrom(tiny.check(before)));
-            assertEquals(reproducibleParts(alone), reproducibleParts(ProjectSpec.check(ProjectSpec.files(), model)), () -> "after " + name);
+            assertEquals(
+                    reproducibleParts(alone),
+                    reproducibleParts(ProjectSpec.check(ProjectSpec.files(), model)),
+                    () -> "after " + name);
         }
     }
 

@@ -95,8 +95,8 @@ final class GivenInvariant implements Loop.Invariant {
     private void findShapes() {
         Term iteration = machine.values.symbols.variable("round", Kinds.INT);
         Term either = machine.values.symbols.variable("either", Kinds.BOOL);
-        Map<Cell, Value> after =
-                loop.tried(iteration, cells(iteration, cell -> NEVER), test -> {}).after();
+        Map<Cell, Value> after = loop.tried(iteration, cells(iteration, cell -> NEVER), test -> {})
+                .after();
         entry.forEach((cell, old) -> {
             Value next = after.getOrDefault(cell, old);
             if (next != old) {
@@ -238,7 +238,8 @@ final class GivenInvariant implements Loop.Invariant {
     }
 
     private static Value hasMember(Value value, Term server) {
-        return project(value, one -> one instanceof Members set ? new Prim(set.has().apply(server)) : NEVER);
+        return project(
+                value, one -> one instanceof Members set ? new Prim(set.has().apply(server)) : NEVER);
     }
 
     /** The symbolic boolean that says whether {@code value} is like one of the alternatives of {@code shape}. */

@@ -50,9 +50,11 @@ final class Guess implements Loop.Invariant {
     private final Term first;
     /** The variable that stands for the iteration number in trial runs. */
     private final Term.Variable iteration;
+
     private final Term.Variable anyServer;
     /** The store at the start of iteration {@link #first}. */
     private final Map<Cell, Value> entry;
+
     private final Map<Cell, String> names;
 
     /**
@@ -95,7 +97,8 @@ final class Guess implements Loop.Invariant {
     @Override
     public Claim at(Term j, Function<Cell, Value> contents) {
         Term.Variable k = values.symbols.variable("k", Kinds.INT);
-        Term inEarlier = Term.forall(List.of(k), Term.implies(between(first, k, minus(j, ONE)), inIteration(innerFacts, k)));
+        Term inEarlier =
+                Term.forall(List.of(k), Term.implies(between(first, k, minus(j, ONE)), inIteration(innerFacts, k)));
         Term inLast = Term.or(equal(j, first), inIteration(continues, minus(j, ONE)));
         return new Claim(at(changed, j), Term.and(List.of(inLast, earlierElementFacts(continues, j), inEarlier)));
     }
@@ -258,7 +261,8 @@ final class Guess implements Loop.Invariant {
                     Term.Variable k = values.symbols.variable("k", Kinds.INT);
                     Term earlier = times(Arithmetic.number(factor), minus(k, inIteration(position, ZERO)));
                     all.add(Term.forall(
-                            List.of(k), Term.implies(between(first, earlier, minus(j, ONE)), inIteration(part, earlier))));
+                            List.of(k),
+                            Term.implies(between(first, earlier, minus(j, ONE)), inIteration(part, earlier))));
                 }
             }
         }
@@ -300,11 +304,13 @@ final class Guess implements Loop.Invariant {
                 && minus(y.size(), x.size()).equals(ONE)) {
             descriptions.put(name, "grows by one element in each iteration");
             Value added = y.at(y.size());
-            return j -> sequences.joined(x, new Seq(minus(j, first), k -> inIteration(added, plus(k, minus(first, ONE)))));
+            return j ->
+                    sequences.joined(x, new Seq(minus(j, first), k -> inIteration(added, plus(k, minus(first, ONE)))));
         } else if (old instanceof Seq x && next instanceof Seq y && y.size().equals(x.size())) {
             descriptions.put(name, "has its next element assigned in each iteration");
             Value stored = y.at(iteration);
-            return j -> new Seq(x.size(), k -> values.ite(between(first, k, minus(j, ONE)), inIteration(stored, k), x.at(k)));
+            return j -> new Seq(
+                    x.size(), k -> values.ite(between(first, k, minus(j, ONE)), inIteration(stored, k), x.at(k)));
         } else if (old instanceof Table x && next instanceof Table y) {
             return table(x, y, name);
         }
@@ -324,7 +330,8 @@ final class Guess implements Loop.Invariant {
                 count == null
                         ? "has the value assigned in the previous iteration"
                         : "counts the servers that satisfy a condition");
-        return j -> new Prim(count == null ? lastAssigned(old.term(), next.term(), j) : plus(old.term(), count.apply(j)));
+        return j ->
+                new Prim(count == null ? lastAssigned(old.term(), next.term(), j) : plus(old.term(), count.apply(j)));
     }
 
     /**
@@ -380,7 +387,9 @@ final class Guess implements Loop.Invariant {
             return j -> new Table(s -> {
                 Term k = sequences.indexOf(keys, s);
                 return values.ite(
-                        between(first, k, minus(j, ONE)), inIteration(put, k), old.get().apply(s));
+                        between(first, k, minus(j, ONE)),
+                        inIteration(put, k),
+                        old.get().apply(s));
             });
         }
         descriptions.put(name, "is unchanged (default guess)");
@@ -428,7 +437,8 @@ final class Guess implements Loop.Invariant {
         } else if (value instanceof Keyed keyed) {
             return new Keyed(keyed.type(), inIteration(keyed.key(), j), keyed.content());
         } else if (value instanceof Either either) {
-            return values.ite(inIteration(either.condition(), j), inIteration(either.yes(), j), inIteration(either.no(), j));
+            return values.ite(
+                    inIteration(either.condition(), j), inIteration(either.yes(), j), inIteration(either.no(), j));
         } else if (value instanceof Seq seq) {
             return new Seq(inIteration(seq.size(), j), k -> inIteration(seq.at(k), j));
         } else if (value instanceof Rec rec) {

@@ -163,7 +163,8 @@ final class Loop {
         Map<Cell, Value> expected = new LinkedHashMap<>(entry);
         expected.putAll(claim.cells);
         machine.place = place;
-        machine.demand(between(first, iteration, MAX_ITERATIONS), "the loop terminates within 2^31 iterations", details);
+        machine.demand(
+                between(first, iteration, MAX_ITERATIONS), "the loop terminates within 2^31 iterations", details);
         machine.demand(claim.holds, what, details);
         expected.forEach((cell, value) -> machine.values.same(
                 machine.read(cell),

@@ -39,7 +39,9 @@ record Assignments(boolean ofSteps) {
         SemanticNode[] args = use.getArgs();
         Definition definition = SymbolLookup.definition(use, instance);
         if (definition != null) {
-            return readOnlyKnown(known, instance, args) ? after(definition.body(), definition.instance(), known) : known;
+            return readOnlyKnown(known, instance, args)
+                    ? after(definition.body(), definition.instance(), known)
+                    : known;
         }
         return switch (SymbolLookup.builtIn(use)) {
             case "$ConjList", "\\land", "[]" -> {

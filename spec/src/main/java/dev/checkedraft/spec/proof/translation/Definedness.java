@@ -230,7 +230,9 @@ public final class Definedness {
         Term holds = translator.formula(parts.get(0), env);
         return Term.and(
                 first,
-                given(continuesOn ? holds : Term.not(holds), () -> inOrder(parts.subList(1, parts.size()), continuesOn, env)));
+                given(
+                        continuesOn ? holds : Term.not(holds),
+                        () -> inOrder(parts.subList(1, parts.size()), continuesOn, env)));
     }
 
     private Term ifThenElse(OpApplNode node, Environment env) {
