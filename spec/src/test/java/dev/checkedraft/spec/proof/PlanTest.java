@@ -56,6 +56,12 @@ class PlanTest {
         assertEquals(List.of(), missing);
     }
 
+    /** {@code raft verify} skips this proof, so no other per-commit check reads its plan together with its module. */
+    @Test
+    void guardedReadsPlanMatchesItsModule() throws IOException {
+        assertTrue(Proof.read(SPEC.root(), "GuardedReadsInduction").claims().contains("GuardedReadsAreCurrent"));
+    }
+
     /** A false claim of each sort, with all others as its reason. */
     @ParameterizedTest
     @ValueSource(
