@@ -122,7 +122,9 @@ final class LostTraces {
         Path first = directory.resolve(NodeTrace.file(1));
         return Files.exists(first) && Files.size(first) > 0
                 ? TraceReader.open(
-                        new TraceParts(directory, () -> true, gap -> {}), first.toString(), TraceLimits.DEFAULT)
+                        new TraceParts(directory, () -> true, gap -> {}, () -> {}),
+                        first.toString(),
+                        TraceLimits.DEFAULT)
                 : null;
     }
 }

@@ -1,8 +1,13 @@
 package dev.checkedraft.cluster;
 
+import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.trace.PipeSource;
+import dev.checkedraft.trace.TraceSource;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,14 +31,39 @@ public final class OnlineValidation {
     /** Starts to validate the traces of these nodes. */
     public OnlineValidation(List<Path> directories) {
         Consumer<String> gaps = gaps(gap, verdict);
-        List<String> names = directories.stream().map(Path::toString).toList();
-        LiveValidation.Source files =
-                (directory, isStopped) -> new TraceParts(Path.of(directory), isComplete::get, gaps);
-        LiveValidation validation =
-                LiveValidation.of(names, true, files, ValidatorOptions.DEFAULT.raftOnly(), verdict::complete);
+        List<TraceSource> sources = directories.stream()
+                .<TraceSource>map(directory -> new NodeSource(directory, isComplete, gaps))
+                .toList();
+        Judge judge = new Judge(ValidatorOptions.DEFAULT.raftOnly(), Acceptance.NOTHING, false);
+        LiveValidation validation = new LiveValidation(sources, true, judge);
         Thread thread = new Thread(() -> run(validation, verdict), "online validation");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** One node's trace, across its parts and its replaced disks. It ends when all nodes have stopped, or with the validation. */
+    private static final class NodeSource extends PipeSource {
+        private final Path directory;
+        private final AtomicBoolean isComplete;
+        private final Consumer<String> gaps;
+        private volatile boolean isUnneeded;
+
+        NodeSource(Path directory, AtomicBoolean isComplete, Consumer<String> gaps) {
+            super(directory.toString(), 0);
+            this.directory = directory;
+            this.isComplete = isComplete;
+            this.gaps = gaps;
+        }
+
+        @Override
+        protected InputStream openOnce() {
+            return new TraceParts(directory, () -> isComplete.get() || isUnneeded, gaps, this::pause);
+        }
+
+        @Override
+        public void stop() {
+            isUnneeded = true;
+        }
     }
 
     /** Records the first gap, unless there was a verdict before it. */
@@ -50,7 +80,7 @@ public final class OnlineValidation {
 
     private static void run(LiveValidation validation, CompletableFuture<TraceReport> verdict) {
         try {
-            validation.run();
+            validation.run(verdict::complete);
         } catch (InterruptedException | IllegalStateException e) { // reported by finish()
             verdict.completeExceptionally(e);
         }

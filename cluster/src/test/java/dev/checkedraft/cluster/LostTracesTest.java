@@ -76,7 +76,7 @@ class LostTracesTest {
         for (String node : List.of("n1", "n2")) {
             Path file = trace(node, HEADER);
             List<String> gaps = new ArrayList<>();
-            try (TraceParts parts = new TraceParts(data.resolve(node), () -> true, gaps::add)) {
+            try (TraceParts parts = new TraceParts(data.resolve(node), () -> true, gaps::add, () -> {})) {
                 assertEquals(HEADER.length(), parts.readAllBytes().length);
                 if (node.equals("n1")) {
                     Files.delete(file);

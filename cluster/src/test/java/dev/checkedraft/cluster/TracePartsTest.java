@@ -22,7 +22,7 @@ class TracePartsTest {
         Path first = directory.resolve(NodeTrace.file(1));
         Files.writeString(first, "one\nhal");
         boolean[] complete = {false};
-        try (TraceParts parts = new TraceParts(directory, () -> complete[0], gap -> fail(gap))) {
+        try (TraceParts parts = new TraceParts(directory, () -> complete[0], gap -> fail(gap), () -> {})) {
             byte[] buffer = new byte[100];
             int count = parts.read(buffer, 0, buffer.length);
             assertEquals("one\n", new String(buffer, 0, count, StandardCharsets.UTF_8));

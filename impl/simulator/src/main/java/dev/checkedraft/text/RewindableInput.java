@@ -7,23 +7,11 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A stream that can be read a second time: a file by opening it again, and a pipe by keeping what was read, up to a limit. */
+/** A pipe that can be read a second time, because it keeps what was read, up to a limit. */
 public final class RewindableInput extends InputStream {
     private final InputStream in;
     private final int limit;
     private @Nullable ByteArrayOutputStream kept = new ByteArrayOutputStream();
-
-    /** Opens a source at its start. */
-    public interface Opener {
-        InputStream open() throws IOException;
-    }
-
-    private @Nullable Opener opener;
-
-    public RewindableInput(Opener opener) throws IOException {
-        this(opener.open(), 0);
-        this.opener = opener;
-    }
 
     /** @param limit the most bytes to keep */
     public RewindableInput(InputStream in, int limit) {
@@ -56,9 +44,6 @@ public final class RewindableInput extends InputStream {
 
     /** The whole stream from its start, in place of this one; null if more than the limit has been read. */
     public @Nullable InputStream rewind() throws IOException {
-        if (opener != null) {
-            return opener.open();
-        }
         return kept == null ? null : new SequenceInputStream(new ByteArrayInputStream(kept.toByteArray()), in);
     }
 

@@ -326,7 +326,8 @@ final class HeaderParser extends StateParser {
             throw problem("expected a \"stored\" of at most " + length + ", the length of the log, found " + stored);
         }
         if (commit > length) {
-            throw problem("expected a log whose last term is " + term + " or less, and " + commit + " entries or more");
+            throw problem(
+                    "expected a \"commitIndex\" of at most " + length + ", the length of the log, found " + commit);
         }
     }
 

@@ -24,7 +24,11 @@ public final class MessageLogReader {
 
     /** Returns the next message, or null at the end of the log. */
     public @Nullable ReportedMessage next() throws IOException {
-        return in.lines.next() ? parser.message() : null;
+        if (!in.nextLine()) {
+            return null;
+        }
+        parser.name = in.name;
+        return parser.message();
     }
 
     /** The time of the last message returned, as the log has it; empty if it has none. */

@@ -34,13 +34,7 @@ public final class TraceReader implements Closeable {
 
     /** Opens a trace file and reads its header. A node's rotated trace goes on in its later parts. */
     public static TraceReader open(Path file) throws IOException {
-        TraceInput in = TraceInput.open(file);
-        try {
-            return new TraceReader(in);
-        } catch (IOException | RuntimeException e) {
-            in.close();
-            throw e;
-        }
+        return TraceInput.openTrace(TraceSource.of(file, new PartFinder(), 0));
     }
 
     /**
@@ -82,24 +76,14 @@ public final class TraceReader implements Closeable {
      */
     public @Nullable TraceEvent next() throws IOException {
         ServerFilter without = filter;
-        while (nextLine()) {
+        while (in.nextLine()) {
+            events.name = in.name;
             TraceEvent event = without == null ? events.event() : without.event(events.event());
             if (event != null) {
-
                 return event;
             }
         }
         return null;
-    }
-
-    private boolean nextLine() throws IOException {
-        while (!lines.next()) {
-            if (!in.nextPart()) {
-                return false;
-            }
-            events.name = in.name;
-        }
-        return true;
     }
 
     /** The line number of the last event returned, starting at 1; that of the header before the first event. */

@@ -65,12 +65,10 @@ public final class VariantReader extends StateParser {
 
     /** The keys of the next event; null at the end. A built-in event that the spec lacks has only its name. */
     public @Nullable Map<String, Object> next() throws IOException {
-        while (!input.lines.next()) {
-            if (!input.nextPart()) {
-                return null;
-            }
-            name = input.name;
+        if (!input.nextLine()) {
+            return null;
         }
+        name = input.name;
         return line("an event", this::readEvent);
     }
 

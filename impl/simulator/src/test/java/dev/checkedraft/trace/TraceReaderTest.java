@@ -282,7 +282,7 @@ class TraceReaderTest {
         {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"role":"Leader"}}} | expected a "currentTerm" of at least 1 for the leader a
         {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"log":{"length":2}}}} | expected a "lastTerm" in the initial log
         {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"log":{"length":2,"lastTerm":1}}}} | whose last term is 0 or less
-        {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"currentTerm":1,"commitIndex":3,"log":{"length":2,"lastTerm":1}}}} | and 3 entries or more
+        {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"currentTerm":1,"commitIndex":3,"log":{"length":2,"lastTerm":1}}}} | expected a "commitIndex" of at most 2, the length of the log, found 3
         {"format":"checked-raft-trace","version":2,"servers":["a"],"initial":{"a":{"currentTerm":2,"log":{"from":1,"entries":[{"term":2,"value":"x"},{"term":1,"value":"y"}]}}}} | terms that never decrease
         """)
     void reportsInvalidHeadersInOneLine(String line, String expected) {

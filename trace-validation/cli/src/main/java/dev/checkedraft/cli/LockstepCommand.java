@@ -99,7 +99,7 @@ final class LockstepCommand implements Callable<Integer> {
             AtomicFile.check(save);
         }
         Duration patience = Duration.ofMillis((long) (deadline * 1_000));
-        ExitHook atExit = new ExitHook(LockstepCommand::stop);
+        StopSignals signals = StopSignals.exitWith(LockstepCommand::stop);
         try (ServerPort port = new ServerPort(() -> PortProcess.start(command), patience)) {
             Set<Feature> features = port.features();
             return replayed != null
@@ -109,7 +109,7 @@ final class LockstepCommand implements Callable<Integer> {
             print(e.lines());
             return exitCode(e);
         } finally {
-            atExit.remove();
+            signals.close();
         }
     }
 

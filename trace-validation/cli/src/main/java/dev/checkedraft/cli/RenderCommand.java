@@ -11,7 +11,7 @@ import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.report.picture.Picture;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.text.PrintableText;
-import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,9 +57,9 @@ final class RenderCommand implements Callable<Integer> {
         TraceReport report;
         Picture picture;
         long began = System.nanoTime();
-        try (TraceReader reader = TraceReader.open(trace)) {
+        try (TraceInput input = TraceInput.open(trace)) {
             Judgement judgement = new Judge(options, Acceptance.NOTHING, false)
-                    .ofFiles(List.of(reader), Set.of(), events -> progress.show("%,d events validated", events));
+                    .ofTraces(List.of(input), Set.of(), events -> progress.show("%,d events validated", events));
             progress.clear();
             report = TraceReport.of(trace.toString(), judgement, false, (System.nanoTime() - began) / 1e9);
             picture = new Picture(trace, judgement.verdict()).withGrade(report.grading());

@@ -1,6 +1,7 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.trace.TraceRotation;
+import dev.checkedraft.text.PrintableText;
+import dev.checkedraft.trace.PartFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the traces that the arguments of {@code raft validate} refer to. */
@@ -21,26 +23,36 @@ final class TraceArguments {
 
     private TraceArguments() {}
 
-    /** The first file of each trace. Its reader finds the later parts of a rotated trace. */
-    static List<String> traces(List<String> arguments) throws IOException {
+    /** The first file of each trace. Its reader finds the later parts, and reports a missing one. */
+    static List<String> traces(List<String> arguments, PartFinder parts) throws IOException {
         List<String> files = new ArrayList<>();
         for (String argument : arguments) {
             files.addAll(expand(argument));
         }
+        Set<Path> named = files.stream().map(TraceArguments::absolute).collect(Collectors.toSet());
         Set<Path> laterParts = new HashSet<>();
         for (String file : files) {
-            if (!laterParts.contains(absolute(file))) {
-                laterParts.addAll(TraceRotation.after(absolute(file)));
+            if (!laterParts.contains(absolute(file)) && Files.isRegularFile(Path.of(file))) {
+                List<Path> later = laterParts(Path.of(file), parts);
+                later.forEach(part -> laterParts.add(absolute(part.toString())));
+                Path neighbor = parts.unreadableNeighbor(later.isEmpty() ? Path.of(file) : later.get(later.size() - 1));
+                if (neighbor != null && !named.contains(absolute(neighbor.toString()))) {
+                    System.err.println("raft: "
+                            + PrintableText.of(neighbor + " does not start with an event, so it is"
+                                    + " not read as a part of " + file));
+                }
             }
         }
         files.removeIf(file -> laterParts.contains(absolute(file)));
-        for (String file : files) {
-            List<Path> parts = TraceRotation.after(Path.of(file));
-            if (Files.exists(Path.of(file))) {
-                TraceRotation.checkNoGapAfter(parts.isEmpty() ? Path.of(file) : parts.get(parts.size() - 1));
-            }
-        }
         return files;
+    }
+
+    private static List<Path> laterParts(Path file, PartFinder parts) {
+        try {
+            return parts.after(file);
+        } catch (IOException e) {
+            return List.of(); // The trace's reader meets the same error, which then concerns only this trace.
+        }
     }
 
     private static Path absolute(String file) {

@@ -21,6 +21,7 @@ import dev.checkedraft.report.tlaexport.TraceModule;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.PrintableText;
+import dev.checkedraft.trace.PartFinder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -182,6 +183,8 @@ final class ValidateCommand implements Callable<Integer> {
     @Mixin
     private GivenOptions given = new GivenOptions();
 
+    private final PartFinder parts = new PartFinder();
+
     /** The verdict on a single run; null if it cannot be read. */
     private @Nullable Verdict singleVerdict;
 
@@ -190,7 +193,7 @@ final class ValidateCommand implements Callable<Integer> {
         if (frontier < 1) {
             throw new IllegalArgumentException("--frontier must be 1 or more, not " + frontier);
         }
-        List<String> traces = TraceArguments.traces(files);
+        List<String> traces = TraceArguments.traces(files, parts);
         boolean isLive = follow || traces.contains("-");
         if (traces.indexOf("-") != traces.lastIndexOf("-")) {
             throw new IllegalArgumentException("standard input can be read only once");
@@ -254,7 +257,7 @@ final class ValidateCommand implements Callable<Integer> {
             return validateLive(traces);
         }
         TraceFormulas formulas = invariant == null ? null : formulas(FormulaArgument.of(invariant), traces);
-        CompleteTraces complete = new CompleteTraces(new Judge(options(), acceptance(), goOn), without);
+        CompleteTraces complete = new CompleteTraces(new Judge(options(), acceptance(), goOn), without, parts);
         if (!merge && traces.size() > 1) {
             return finish(withInvariant(formulas, complete.each(traces), traces), false);
         }
@@ -269,7 +272,7 @@ final class ValidateCommand implements Callable<Integer> {
 
     private TraceFormulas formulas(FormulaArgument argument, List<String> traces) throws IOException {
         TraceFormulas formulas =
-                new TraceFormulas(isOfMembers -> argument.parse(SpecFolder.of(folder), isOfMembers), options());
+                new TraceFormulas(isOfMembers -> argument.parse(SpecFolder.of(folder), isOfMembers), options(), parts);
         formulas.prepare(traces);
         return formulas;
     }
@@ -320,32 +323,25 @@ final class ValidateCommand implements Callable<Integer> {
                 frontier, ValidatorOptions.DEFAULT.messages(), ValidatorOptions.DEFAULT.bytes(), strict, spec);
     }
 
-    /**
-     * Validates traces while they are being written. Ends with a final verdict or with the JVM, in which case a
-     * shutdown hook validates what is already written.
-     */
+    /** Validates traces while they are being written. Ctrl-C only ends the traces, and their verdicts follow as usual. */
     private int validateLive(List<String> traces) throws IOException, InterruptedException {
         List<TraceReport> reports = new ArrayList<>();
-        LiveValidation validation = LiveValidation.of(traces, merge, follow, options(), report -> {
-            reports.add(report);
-            if (!merge && traces.size() > 1) {
-                printOneOfMany(report);
-            }
-        });
-        if (failsOnlyIfUnsafe()) {
-            validation.failOnlyIfUnsafe();
-        }
-        ExitHook atExit = new ExitHook(() -> {
+        LiveValidation validation = LiveValidation.of(traces, merge, follow, new Judge(options(), acceptance(), false));
+        StopSignals signals = StopSignals.run(() -> {
             if (Boolean.getBoolean("raft.terminal")) {
                 System.err.println("raft: checking what is already written");
             }
             validation.stop();
-            return Main.checkOutput(finish(reports, true));
         });
         try {
-            validation.run();
+            validation.run(report -> {
+                reports.add(report);
+                if (!merge && traces.size() > 1) {
+                    printOneOfMany(report);
+                }
+            });
         } finally {
-            atExit.remove();
+            signals.close();
         }
         return finish(reports, true);
     }
@@ -395,7 +391,7 @@ final class ValidateCommand implements Callable<Integer> {
                     .write(page);
         }
         if (coverage != null) {
-            CoverageFile.add(coverage, evidence(reports));
+            CoverageFile.add(coverage, evidence(reports), spec);
         }
         return TraceReport.exit(reports);
     }

@@ -2,6 +2,9 @@ package dev.checkedraft.report;
 
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
+import dev.checkedraft.trace.TraceHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -12,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,12 +40,13 @@ public final class CoverageFile {
     /**
      * Adds evidence to that in the file, if it exists and is not empty. Parallel calls take turns, also in other processes.
      *
+     * @param spec the spec that the evidence is of
      * @return the total
      * @throws IllegalArgumentException if the file does not contain evidence, or is for another version of the spec
      */
-    public static synchronized Evidence add(Path file, Evidence evidence) throws IOException {
+    public static synchronized Evidence add(Path file, Evidence evidence, TraceSpec spec) throws IOException {
         if (Files.exists(file) && !Files.isRegularFile(file)) {
-            return write(file, Evidence.NONE, evidence);
+            return write(file, Evidence.NONE, evidence, spec);
         }
         while (true) {
             // Both stay open to the end, because closing any channel of a file releases its lock.
@@ -49,7 +54,7 @@ public final class CoverageFile {
                 locked.lock();
                 try (FileChannel current = open(file)) {
                     if (isLockedHere(current)) {
-                        return write(file, read(file, Channels.newInputStream(locked)), evidence);
+                        return write(file, read(file, Channels.newInputStream(locked)), evidence, spec);
                     }
                 }
             }
@@ -92,9 +97,22 @@ public final class CoverageFile {
         }
     }
 
-    private static Evidence write(Path file, Evidence before, Evidence added) throws IOException {
-        Evidence all =
-                (before.events() > 0 && added.events() > 0 ? relocated(before, added, file) : before).plus(added);
+    private static Evidence write(Path file, Evidence before, Evidence added, TraceSpec spec) throws IOException {
+        Set<Branch> branches = added.branches().keySet();
+        Evidence current = before;
+        if (before.events() > 0 && added.events() > 0 && !branches.isEmpty()) {
+            current = relocated(before, branches);
+        }
+        if (current == null) {
+            // A trace with membership changes counts only some of the branches, and a trace without counts all.
+            TraceHeader fixed = new TraceHeader(List.of("n1"), Set.of(), Map.of());
+            current = relocated(before, SpecEvaluator.of(fixed, spec).branches());
+        }
+        if (current == null) {
+            throw new IllegalArgumentException(
+                    file + ": written for a version of Raft.tla with different branches: remove the file first");
+        }
+        Evidence all = current.plus(added);
         AtomicFile.writeString(file, all.json() + "\n");
         return all;
     }
@@ -103,15 +121,16 @@ public final class CoverageFile {
      * Returns the evidence with the current locations of its branches in the spec. Branches are identified by their
      * text, because their lines may have moved, and old files lack the end of each branch. A branch that the file
      * lacks has not been taken yet.
+     *
+     * @return null if the evidence has a branch that is not among the current ones
      */
-    private static Evidence relocated(Evidence before, Evidence now, Path file) {
-        if (before.branches().keySet().equals(now.branches().keySet())
-                || now.branches().isEmpty()) {
+    private static @Nullable Evidence relocated(Evidence before, Collection<Branch> current) {
+        if (before.branches().keySet().equals(Set.copyOf(current))) {
             return before;
         }
         Map<Branch, Long> counts = new LinkedHashMap<>();
         List<Map.Entry<Branch, Long>> left = new ArrayList<>(before.branches().entrySet());
-        for (Branch branch : now.branches().keySet()) {
+        for (Branch branch : current) {
             counts.put(branch, 0L);
             for (Map.Entry<Branch, Long> old : left) {
                 Branch then = old.getKey();
@@ -125,8 +144,7 @@ public final class CoverageFile {
         left.removeIf(old ->
                 REMOVED.contains(old.getKey().operator() + " " + old.getKey().text()));
         if (!left.isEmpty()) {
-            throw new IllegalArgumentException(
-                    file + ": written for a version of Raft.tla with different branches: remove the file first");
+            return null;
         }
         return new Evidence(
                 before.events(),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.CoverageFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ class ParallelCoverageTest {
     public static void main(String[] files) throws IOException {
         Evidence evidence = Evidence.parse(Files.readString(Path.of(files[0])));
         for (int k = 0; k < CALLS; k++) {
-            CoverageFile.add(Path.of(files[1]), evidence);
+            CoverageFile.add(Path.of(files[1]), evidence, TraceSpec.BUILT_IN);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.checkedraft.replay.TestRuns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -58,6 +59,33 @@ class RotatedTraceTest {
     void rejectsAMissingPart() throws IOException {
         Files.delete(part(2));
         assertSays(2, part(2) + ": this part of the trace is missing", part(1));
+    }
+
+    @Test
+    void missingPartCostsOnlyItsOwnTrace() throws IOException {
+        Files.copy(part(1), part(7));
+        Files.delete(part(2));
+        assertSays(2, "2 traces: 1 accepted, 0 diverged, 0 unsafe, 0 undecided, 1 unreadable", node);
+    }
+
+    @Test
+    void unreadableFileIsAPartOnlyIfTheTraceGoesOn() throws IOException {
+        Files.writeString(part(4), "Running test 2\n");
+        assertSays(0, part(4) + " does not start with an event", part(1));
+        assertSays(2, "2 traces: 1 accepted", node);
+        Files.move(part(4), part(2), StandardCopyOption.REPLACE_EXISTING);
+        assertSays(2, part(2) + ":1:", part(1));
+    }
+
+    @Test
+    void readsALogOfMessagesInParts() throws IOException {
+        String vote = "{\"type\":\"RequestVoteResponse\",\"term\":1,\"from\":\"a\",\"to\":\"b\",\"voteGranted\":true}";
+        Files.write(
+                part(1),
+                List.of("{\"format\":\"checked-raft-messages\",\"version\":1,\"servers\":[\"a\",\"b\",\"c\"]}"));
+        Files.writeString(part(2), vote);
+        Files.writeString(part(3), vote.replace("\"b\"", "\"c\""));
+        assertSays(1, part(3) + ":1", node);
     }
 
     @Test

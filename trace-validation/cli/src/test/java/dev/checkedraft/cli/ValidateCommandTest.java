@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.CoverageFile;
 import dev.checkedraft.report.JUnitXml;
 import dev.checkedraft.report.TraceReport;
@@ -15,8 +16,10 @@ import dev.checkedraft.trace.TraceWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,6 +138,28 @@ class ValidateCommandTest {
         assertEquals(5300, Evidence.parse(Files.readString(coverage)).events());
     }
 
+    /** A trace with membership changes counts only some of the spec's branches. */
+    @Test
+    void coverageAddsUpInAnyOrder() throws IOException {
+        String members = dir.resolve("members.trace").toString();
+        CommandRun.raft("simulate", "--members", "--nodes=5", "--steps=200", "-o", members);
+        Set<Evidence> totals = new HashSet<>();
+        for (List<String> order : List.of(
+                List.of(accepted, members, members),
+                List.of(members, accepted, members),
+                List.of(members, members, accepted))) {
+            Path coverage = Files.createTempFile(dir, "coverage", ".json");
+            for (String trace : order) {
+                CommandRun run = validate(trace, "--coverage", coverage.toString());
+                assertEquals(0, run.exit(), run::toString);
+            }
+            totals.add(Evidence.parse(Files.readString(coverage)));
+        }
+        Path atOnce = dir.resolve("at-once.json");
+        validate(accepted, members, members, "--coverage", atOnce.toString());
+        assertEquals(Set.of(Evidence.parse(Files.readString(atOnce))), totals);
+    }
+
     @Test
     void coverageKeepsChoices() throws IOException {
         Choice choice = new Choice(2, new TraceLocation("C:\\t.ndjson", 7));
@@ -148,8 +173,8 @@ class ValidateCommandTest {
                 Map.of("reads", new Evidence.Share(1, 2)),
                 Map.of("Ping", 3L));
         Path coverage = dir.resolve("choices.json");
-        CoverageFile.add(coverage, one);
-        assertEquals(one.plus(one), CoverageFile.add(coverage, one));
+        CoverageFile.add(coverage, one, TraceSpec.BUILT_IN);
+        assertEquals(one.plus(one), CoverageFile.add(coverage, one, TraceSpec.BUILT_IN));
         assertEquals(one.plus(one), Evidence.parse(Files.readString(coverage)));
     }
 

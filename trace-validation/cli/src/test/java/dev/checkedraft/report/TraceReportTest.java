@@ -12,9 +12,11 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.trace.PartFinder;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceSource;
 import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +43,8 @@ class TraceReportTest {
         ValidatorOptions options = strict ? ValidatorOptions.DEFAULT : ValidatorOptions.DEFAULT.anyRaft();
         TraceHeader header = new TraceHeader(List.of("n1", "n2"), Set.of(), Map.of());
         Judge judge = new Judge(options, Acceptance.NOTHING, false);
-        return TraceReport.of("t.ndjson", judge.ofReplay(header, List.of("t.ndjson"), verdict, null), false, 0.5);
+        TraceSource gone = TraceSource.of(Path.of("t.ndjson"), new PartFinder(), 0);
+        return TraceReport.of("t.ndjson", judge.ofReplay(header, List.of(gone), verdict), false, 0.5);
     }
 
     @Test

@@ -200,8 +200,8 @@ class StatedHarmTest {
     void followedTraceEndsAtAConflictWithItsInitialStates(String name) throws InterruptedException {
         List<TraceReport> reports = new ArrayList<>();
         List<String> files = List.of("cli/src/test/resources/stated/" + name + ".ndjson");
-        LiveValidation.of(files, false, true, ValidatorOptions.DEFAULT.anyRaft(), reports::add)
-                .run();
+        LiveValidation.of(files, false, true, new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, false))
+                .run(reports::add);
         assertEquals(List.of("unsafe"), reports.stream().map(TraceReport::grade).toList());
     }
 }

@@ -10,11 +10,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.cli.CommandRun;
+import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.TraceAssertions;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.TraceValidator;
@@ -118,18 +120,16 @@ final class WaysIn {
         }
     }
 
-    /** Like {@code --follow}, but ends with the file. */
+    /** Like {@code --follow}, stopped when the file is complete. */
     private static int follow(Path trace) {
         ValidatorOptions all = ValidatorOptions.DEFAULT;
+        Judge judge =
+                new Judge(new ValidatorOptions(50, all.messages(), all.bytes(), false), Acceptance.NOTHING, false);
         List<TraceReport> reports = new ArrayList<>();
+        LiveValidation validation = LiveValidation.of(List.of(trace.toString()), false, true, judge);
+        validation.stop();
         try {
-            LiveValidation.of(
-                            List.of(trace.toString()),
-                            false,
-                            false,
-                            new ValidatorOptions(50, all.messages(), all.bytes(), false),
-                            reports::add)
-                    .run();
+            validation.run(reports::add);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }

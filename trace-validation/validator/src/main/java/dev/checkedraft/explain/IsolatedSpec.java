@@ -6,10 +6,8 @@ import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.spec.evaluation.Evaluator;
-import dev.checkedraft.text.RewindableInput;
 import dev.checkedraft.trace.TraceInput;
-import dev.checkedraft.trace.TraceLimits;
-import java.io.ByteArrayInputStream;
+import dev.checkedraft.trace.TraceSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
@@ -79,13 +77,7 @@ final class IsolatedSpec {
     String check(String name, Optional<byte[]> lines) throws IOException {
         Judge judge = new Judge(ValidatorOptions.DEFAULT.withSpec(spec), Acceptance.NOTHING, false);
         Judgement judgement = lines.isPresent()
-                ? judge.ofTrace(
-                        name,
-                        new TraceInput(
-                                new RewindableInput(() -> new ByteArrayInputStream(lines.get())),
-                                name,
-                                TraceLimits.DEFAULT),
-                        null)
+                ? judge.ofTrace(TraceInput.open(TraceSource.of(name, lines.get())), null)
                 : judge.ofFile(Path.of(name));
         return TraceAssertions.passed(judgement).json();
     }

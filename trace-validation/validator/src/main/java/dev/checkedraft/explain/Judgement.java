@@ -29,6 +29,11 @@ public record Judgement(
         Outcome outcome,
         boolean isMerged,
         String editNote) {
+    /** The judgement on a run about which nothing can be said, for the reason that the verdict gives. */
+    public static Judgement undecided(Verdict verdict, Acceptance acceptance) {
+        return new Judgement(verdict, List.of(), null, null, null, acceptance, Outcome.UNDECIDED, false, "");
+    }
+
     /** The violations of rules, also those that are accepted. */
     public List<RuleVerdict.Violation> violations() {
         return rules == null ? List.of() : rules.violations();

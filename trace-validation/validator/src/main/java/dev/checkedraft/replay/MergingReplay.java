@@ -136,7 +136,8 @@ public final class MergingReplay {
     /** Whether a matching message was sent on the way to this state but not to all others. */
     private boolean isSentIn(SpecState state, PackedMessage wanted) {
         return state.onlyHere().stream().anyMatch(packet -> packet.agreesWith(wanted))
-                || !parts.inputs.unloggedSends()
+                || !parts.inputs
+                        .unloggedSends()
                         .matching(state.vars(), state.leaderships(), wanted)
                         .messages()
                         .isEmpty();

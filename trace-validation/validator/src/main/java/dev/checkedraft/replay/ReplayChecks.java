@@ -75,7 +75,9 @@ final class ReplayChecks {
     @Nullable
     Verdict ofRead(EventValues values, TraceLocation where, List<SpecState> frontier) {
         String breach = safety.checkRead(values, frontier, where, evidence);
-        return breach == null ? safety.verdict(values, where, evidence) : divergences.at(values, where, frontier, breach);
+        return breach == null
+                ? safety.verdict(values, where, evidence)
+                : divergences.at(values, where, frontier, breach);
     }
 
     /** Reports a violation that appears once an event has corrected an {@link Assumption} about the logs. */

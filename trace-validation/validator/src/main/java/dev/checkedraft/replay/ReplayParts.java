@@ -53,7 +53,8 @@ final class ReplayParts {
         Ambiguity ambiguity = new Ambiguity(agreement, cluster.servers().size(), header.late());
         StartingRoles roles = diverged == null ? new StartingRoles(spec, header) : diverged.assumptions.roles;
         AssumedTerms terms = diverged == null ? new AssumedTerms(spec, header, initial) : diverged.assumptions.terms;
-        AssumedMatches matches = new AssumedMatches(spec, agreement, header.late().contains("matchIndex"));
+        AssumedMatches matches =
+                new AssumedMatches(spec, agreement, header.late().contains("matchIndex"));
         assumptions = new Assumptions(roles, matches, terms, options.strict());
         evidence = new EvidenceCount(spec.branches(), header.observes());
         untried = new Untried(ambiguity, options.strict(), likely == Replay.ALL);

@@ -1,10 +1,10 @@
 package dev.checkedraft.validate;
 
 import dev.checkedraft.replay.MergingReplay;
+import dev.checkedraft.replay.MergingReplay.Readiness;
+import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.Resumption;
 import dev.checkedraft.replay.Untried;
-import dev.checkedraft.replay.Replay;
-import dev.checkedraft.replay.MergingReplay.Readiness;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.trace.TraceAction;

@@ -2,10 +2,8 @@ package dev.checkedraft.validate;
 
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
-import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +16,7 @@ public final class MergedRun {
     /** The maximum number of divergences in a run. More indicate a mistake in the trace, not bugs in the implementation. */
     public static final int MAX_DIVERGENCES = 1_000;
 
-    private final List<TraceReader> traces;
+    private final List<MergedTrace> traces;
     private final Merger merger;
 
     /** @throws IllegalArgumentException if the traces' headers differ in more than {@code about} */
@@ -27,8 +25,13 @@ public final class MergedRun {
         for (TraceReader trace : traces) {
             Merger.checkSame(header, trace.header(), trace.name());
         }
-        this.traces = traces;
+        this.traces = traces.stream().map(MergedTrace::of).toList();
         merger = new Merger(TraceValidator.open(traces.get(0), options), traces.size());
+    }
+
+    MergedRun(List<MergedTrace> traces, Merger merger) {
+        this.traces = traces;
+        this.merger = merger;
     }
 
     /**
@@ -57,19 +60,18 @@ public final class MergedRun {
         return order.build();
     }
 
-    /** Validates up to the end of the traces or the first event that decides the verdict. */
+    /** Validates the events that have arrived, up to the first that decides the verdict. */
     public void goOn() throws IOException {
         boolean hasProgress = true;
         while (hasProgress) {
             hasProgress = false;
             for (int k = 0; k < traces.size(); k++) {
-                if (merger.wants(k)) {
-                    TraceReader trace = traces.get(k);
-                    TraceEvent event = trace.next();
-                    if (event == null) {
+                if (merger.wants(k) && traces.get(k).hasArrived()) {
+                    MergedTrace.Line line = traces.get(k).next();
+                    if (line == null) {
                         merger.end(k);
                     } else {
-                        merger.add(k, event, new TraceLocation(trace.name(), trace.line()));
+                        merger.add(k, line.event(), line.where());
                     }
                     hasProgress = true;
                 }
@@ -95,8 +97,18 @@ public final class MergedRun {
     /** Reads the rest of all traces. This detects servers with events in two of them, even after the verdict. */
     public void end() throws IOException {
         for (int k = 0; k < traces.size(); k++) {
-            merger.claimRest(k, traces.get(k));
+            end(k);
         }
+    }
+
+    /** Reads the rest of one trace. */
+    void end(int trace) throws IOException {
+        merger.claimRest(trace, traces.get(trace));
+    }
+
+    /** Whether later events can no longer change the verdict. */
+    boolean isDecided() {
+        return merger.search().finalVerdict() != null;
     }
 
     public Verdict verdict() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Validates one run from several traces, typically one per server. All events of a server must be in one trace, in
@@ -95,13 +96,19 @@ public final class Merger {
         return search.finalVerdict() == null;
     }
 
-    /** The verdict on the events replayed so far. */
+    /**
+     * The verdict on the events replayed so far. Once every trace has {@linkplain #end ended}, it covers all events that were
+     * added.
+     */
     public Verdict verdict() {
+        if (IntStream.range(0, ended.length).allMatch(k -> ended[k])) {
+            drain();
+        }
         return validator.withRules(search.verdict());
     }
 
     /**
-     * Validates one run from several traces.
+     * Validates one run from several traces. The verdict is undecided if they have no events.
      *
      * @throws dev.checkedraft.trace.TraceFormatException if a trace is malformed
      * @throws IllegalArgumentException if their headers differ in more than {@code about}, or two have events of the
@@ -111,7 +118,7 @@ public final class Merger {
         MergedRun run = new MergedRun(traces, options);
         run.goOn();
         run.end();
-        return run.verdict();
+        return TraceValidator.ofWholeTrace(traces.get(0).name(), run.verdict());
     }
 
     MergeSearch search() {
@@ -130,13 +137,13 @@ public final class Merger {
     }
 
     /** Reads the rest of a trace, only to check which servers it has events of. */
-    void claimRest(int source, TraceReader trace) throws IOException {
+    void claimRest(int source, MergedTrace trace) throws IOException {
         if (ended[source]) {
             return;
         }
         try {
-            for (TraceEvent event = trace.next(); event != null; event = trace.next()) {
-                claim(source, event, new TraceLocation(trace.name(), trace.line()));
+            for (MergedTrace.Line line = trace.next(); line != null; line = trace.next()) {
+                claim(source, line.event(), line.where());
             }
         } catch (TraceFormatException e) {
             // The verdict was reached before this malformed line.

@@ -2,6 +2,7 @@ package dev.checkedraft.validate;
 
 import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.Resumption;
+import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.anyraft.UnknownValues;
@@ -13,7 +14,6 @@ import dev.checkedraft.safety.recorded.TraceRules;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
-import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
@@ -45,14 +45,6 @@ import tlc2.tool.TLCState;
  * concurrently.
  */
 public final class TraceValidator {
-    /**
-     * The maximum number of events read after an undecided verdict, to list all fields that the trace should report.
-     */
-    private static final int MAX_READ_AHEAD = 20_000;
-
-    /** The number of events between two progress reports. */
-    private static final int PROGRESS = 1000;
-
     private final String name;
     private final TraceHeader header;
     private final ValidatorOptions options;
@@ -240,48 +232,32 @@ public final class TraceValidator {
     }
 
     /**
-     * Validates a trace up to its end, or to the first event that decides the verdict.
+     * Validates a trace up to its end, or to the first event that decides the verdict. The verdict is undecided if the reader
+     * has no events left, since nothing is checked then.
      *
      * @throws dev.checkedraft.trace.TraceFormatException if the trace is malformed; then there is no verdict on the
      *     events before the error
      */
     public static Verdict validate(TraceReader reader, ValidatorOptions options) throws IOException {
-        TraceValidator validator = open(reader, options);
-        TraceEvent event = reader.next();
-        while (event != null && validator.feed(event, new TraceLocation(reader.name(), reader.line()))) {
-            event = reader.next();
-        }
-        validator.readAhead(() -> {
-            TraceEvent next = reader.next();
-            return next == null ? null : validator.values(next);
-        });
-        return validator.verdict();
+        return ofWholeTrace(reader.name(), SingleRun.validate(reader, null, options, (event, where) -> {}));
     }
 
     /**
-     * Validates a trace while a separate thread reads ahead. This is faster for long, complete traces if a processor is
+     * Like {@link #validate}, while a separate thread reads ahead. This is faster for long, complete traces if a processor is
      * idle.
      *
-     * @param progress receives the number of events validated, every {@value #PROGRESS} events
+     * @param progress receives the number of events validated, every 1,000 events
      */
     public static Verdict validateReadingAhead(TraceReader reader, ValidatorOptions options, LongConsumer progress)
             throws IOException {
-        TlcValues cluster = new TlcValues(reader.header().servers());
-        UnknownValues unknownValues = new UnknownValues(reader.header());
-        try (ReadAhead<EventValues> ahead =
-                ReadAhead.of(reader, event -> new EventValues(unknownValues.removeFrom(event), cluster))) {
-            // The trace is read while the evaluator is being created.
-            TraceValidator validator = open(reader, options);
-            EventValues values = ahead.next();
-            while (values != null && validator.feed(values, ahead.where())) {
-                if (validator.replay.events() % PROGRESS == 0) {
-                    progress.accept(validator.replay.events());
-                }
-                values = ahead.next();
-            }
-            validator.readAhead(ahead::next);
-            return validator.verdict();
-        }
+        return ofWholeTrace(reader.name(), SingleRun.validateReadingAhead(reader, options, progress));
+    }
+
+    /** The verdict on a whole trace, which is undecided if the trace has no events. */
+    static Verdict ofWholeTrace(String name, Verdict soFar) {
+        return soFar instanceof Verdict.Accepted && soFar.evidence().events() == 0
+                ? new Verdict.Undecided(new TraceLocation(name, 1), SingleRun.NO_EVENTS, soFar.evidence())
+                : soFar;
     }
 
     /**
@@ -304,7 +280,7 @@ public final class TraceValidator {
         return feed(values(event), where);
     }
 
-    private boolean feed(EventValues given, TraceLocation where) {
+    boolean feed(EventValues given, TraceLocation where) {
         if (isDecided) {
             return false;
         }
@@ -326,24 +302,9 @@ public final class TraceValidator {
         return !isDecided;
     }
 
-    private interface EventSource {
-        @Nullable
-        EventValues next() throws IOException;
-    }
-
-    /** After an undecided verdict, reads more of the trace, to list all fields that it should report at once. */
-    private void readAhead(EventSource rest) throws IOException {
-        try {
-            for (int k = 0; k < MAX_READ_AHEAD && replay.untried().omitsTooMuch(); k++) {
-                EventValues values = rest.next();
-                if (values == null) {
-                    return;
-                }
-                replay.untried().readAhead(values);
-            }
-        } catch (TraceFormatException e) {
-            // The verdict was reached before this malformed line.
-        }
+    /** What the current replay has left out. */
+    Untried untried() {
+        return replay.untried();
     }
 
     /** A server's state in the spec after the events so far; null if several states explain them. */

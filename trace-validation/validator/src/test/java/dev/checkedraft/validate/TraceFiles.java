@@ -4,7 +4,7 @@ import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.safety.rules.Acceptance;
-import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,16 +27,16 @@ public final class TraceFiles {
 
     /** Like {@code raft validate --merge}. */
     public static Judgement judge(Path folder) throws IOException {
-        List<TraceReader> readers = new ArrayList<>();
+        List<TraceInput> inputs = new ArrayList<>();
         try {
             for (Path file : in(folder)) {
-                readers.add(TraceReader.open(file));
+                inputs.add(TraceInput.open(file));
             }
             return new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, false)
-                    .ofFiles(readers, Set.of(), null);
+                    .ofTraces(inputs, Set.of(), null);
         } finally {
-            for (TraceReader reader : readers) {
-                reader.close();
+            for (TraceInput input : inputs) {
+                input.close();
             }
         }
     }

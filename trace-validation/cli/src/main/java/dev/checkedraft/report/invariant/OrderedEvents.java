@@ -1,10 +1,13 @@
 package dev.checkedraft.report.invariant;
 
 import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.trace.PartFinder;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceSource;
 import dev.checkedraft.validate.MergedRun;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,20 +31,20 @@ final class OrderedEvents implements Closeable {
         this.order = order.iterator();
     }
 
-    static OrderedEvents open(List<String> files, ValidatorOptions options) throws IOException {
+    static OrderedEvents open(List<String> files, PartFinder parts, ValidatorOptions options) throws IOException {
         if (files.size() == 1) {
-            return open(files, IntStream.generate(() -> 0));
+            return open(files, parts, IntStream.generate(() -> 0));
         }
-        try (OrderedEvents unordered = open(files, IntStream.empty())) {
-            return open(files, MergedRun.order(unordered.readers, options));
+        try (OrderedEvents unordered = open(files, parts, IntStream.empty())) {
+            return open(files, parts, MergedRun.order(unordered.readers, options));
         }
     }
 
-    private static OrderedEvents open(List<String> files, IntStream order) throws IOException {
+    private static OrderedEvents open(List<String> files, PartFinder parts, IntStream order) throws IOException {
         OrderedEvents events = new OrderedEvents(order);
         try {
             for (String file : files) {
-                events.readers.add(TraceReader.open(Path.of(file)));
+                events.readers.add(TraceInput.openTrace(TraceSource.of(Path.of(file), parts, 0)));
             }
         } catch (IOException e) {
             events.close();

@@ -12,6 +12,7 @@ import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.text.Plurals;
+import dev.checkedraft.trace.PartFinder;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
@@ -59,10 +60,12 @@ public final class TraceFormulas {
 
     private final Parser parser;
     private final ValidatorOptions options;
+    private final PartFinder parts;
     private final Map<Boolean, Loaded> loaded = new HashMap<>();
 
-    public TraceFormulas(Parser parser, ValidatorOptions options) {
+    public TraceFormulas(Parser parser, ValidatorOptions options, PartFinder parts) {
         this.options = options;
+        this.parts = parts;
         this.parser = parser;
     }
 
@@ -161,7 +164,7 @@ public final class TraceFormulas {
         }
         OrderedEvents opened;
         try {
-            opened = OrderedEvents.open(files, options);
+            opened = OrderedEvents.open(files, parts, options);
         } catch (IOException e) {
             return List.of(notChecked("it needs a trace that reports server states"));
         }

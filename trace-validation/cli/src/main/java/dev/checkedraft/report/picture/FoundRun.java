@@ -10,7 +10,7 @@ import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
-import dev.checkedraft.validate.TraceValidator;
+import dev.checkedraft.validate.SingleRun;
 import dev.checkedraft.validate.VariantValidator;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -91,7 +91,7 @@ public record FoundRun(String title, List<String> findings, AtomicFile.Content t
             try (TraceReader reader = TraceReader.open(Files.newInputStream(file), NAME, TraceLimits.DEFAULT)) {
                 ValidatorOptions options = ValidatorOptions.DEFAULT;
                 boolean isOurs = reader.header().version() == TraceHeader.VERSION;
-                verdict = TraceValidator.validate(reader, isOurs ? options : options.anyRaft());
+                verdict = SingleRun.validate(reader, null, isOurs ? options : options.anyRaft(), (event, where) -> {});
             }
             new Page(new Picture(file, verdict, title, this)).writeTo(out);
         } catch (Unreplayable | TraceFormatException e) {

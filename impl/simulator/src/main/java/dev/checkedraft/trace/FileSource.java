@@ -1,0 +1,48 @@
+package dev.checkedraft.trace;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** A complete trace file, followed by its later parts if it has any. */
+final class FileSource extends TraceSource {
+    private final Path first;
+    private final PartFinder parts;
+
+    FileSource(Path first, PartFinder parts) {
+        super(first.toString());
+        this.first = first;
+        this.parts = parts;
+    }
+
+    @Override
+    public InputStream open() throws IOException {
+        return open(first);
+    }
+
+    /**
+     * Looks for the next part first, which the finder remembers. Otherwise a running node could append to this file after it
+     * was read and then start a new part, and the lines in between would be skipped.
+     */
+    private InputStream open(Path file) throws IOException {
+        parts.next(file);
+        return Files.newInputStream(file);
+    }
+
+    @Override
+    public @Nullable Part partAfter(String file) throws IOException {
+        Path next = parts.next(Path.of(file));
+        if (next == null) {
+            parts.checkNoGapAfter(Path.of(file));
+            return null;
+        }
+        return new Part(next.toString(), open(next));
+    }
+
+    @Override
+    public boolean isRereadable() {
+        return true;
+    }
+}

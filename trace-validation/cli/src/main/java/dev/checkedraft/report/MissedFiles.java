@@ -1,0 +1,131 @@
+package dev.checkedraft.report;
+
+import dev.checkedraft.trace.FirstLine;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Notices a file that a {@link RotatedFile} has never opened, because the log was rotated twice between two polls. The only sign
+ * is a new sibling with a rotated name, such as {@code t.ndjson.1} or {@code t-2026-01-31.ndjson}. Such a sibling may still be
+ * empty, and get its lines later.
+ */
+final class MissedFiles implements Closeable {
+    /** The number or date that log rotation adds to a name. */
+    private static final String SUFFIX = "[._-]\\d[\\dT_.:-]*";
+
+    /** The most siblings to watch. Older ones are forgotten. */
+    private static final int MAX_WATCHED = 32;
+
+    /** A sibling as it was seen. The size tells it from a later file that reuses its inode. */
+    private record Version(Object identity, long size) {}
+
+    /** A sibling that may have had the followed name, under the name that it had when it was found. */
+    private record Suspect(String name, OpenLog file) {}
+
+    private final Path path;
+    private final String name;
+    private final Pattern rotatedName;
+    private final Deque<Suspect> suspects = new ArrayDeque<>();
+    private Map<Version, Path> known;
+
+    MissedFiles(Path path) {
+        this.path = path;
+        name = String.valueOf(path.getFileName());
+        int extension = name.contains(".") ? name.lastIndexOf('.') : name.length();
+        rotatedName = Pattern.compile(Pattern.quote(name) + SUFFIX + "|" + Pattern.quote(name.substring(0, extension))
+                + SUFFIX + Pattern.quote(name.substring(extension)));
+        known = siblings(path, rotatedName);
+    }
+
+    /**
+     * Starts to watch the siblings that have appeared since the last call. Call this after each rotation.
+     *
+     * @param opened the identities of the files that are being read
+     */
+    void lookForSiblings(List<Object> opened) throws IOException {
+        Map<Version, Path> before = known;
+        known = siblings(path, rotatedName);
+        for (Map.Entry<Version, Path> sibling : known.entrySet()) {
+            if (!before.containsKey(sibling.getKey()) && !opened.contains(sibling.getKey().identity)) {
+                watch(sibling.getValue(), opened);
+            }
+        }
+    }
+
+    private void watch(Path sibling, List<Object> opened) throws IOException {
+        OpenLog file;
+        try {
+            file = OpenLog.open(sibling);
+        } catch (FileSystemException e) {
+            return; // It is being rotated again, which leads to another look, or it belongs to another user.
+        }
+        if (opened.contains(file.identity)) {
+            file.close();
+            return;
+        }
+        suspects.addLast(new Suspect(String.valueOf(sibling.getFileName()), file));
+        if (suspects.size() > MAX_WATCHED) {
+            suspects.removeFirst().file.close();
+        }
+    }
+
+    /**
+     * The name of a watched sibling that has lines of the followed trace; null if none has.
+     *
+     * @param hasHeader whether the followed trace has its header, so that a sibling with a header is another trace
+     */
+    @Nullable
+    String withLines(BooleanSupplier hasHeader) throws IOException {
+        for (Suspect suspect : suspects) {
+            suspect.file.poll();
+            FirstLine start = suspect.file.firstLine();
+            // Unrelated traces are often named like t-2.ndjson, but hardly like t.ndjson.2.
+            boolean isOurs = suspect.name.startsWith(name)
+                    ? suspect.file.size() > 0 && !(start == FirstLine.HEADER && hasHeader.getAsBoolean())
+                    : start == FirstLine.EVENT;
+            if (isOurs) {
+                return suspect.name;
+            }
+        }
+        return null;
+    }
+
+    private static Map<Version, Path> siblings(Path path, Pattern rotatedName) {
+        Map<Version, Path> found = new HashMap<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(path.resolveSibling("."))) {
+            for (Path file : all) {
+                try {
+                    if (rotatedName.matcher(String.valueOf(file.getFileName())).matches()
+                            && Files.isRegularFile(file)) {
+                        found.put(new Version(GrowingFile.identity(file), Files.size(file)), file);
+                    }
+                } catch (FileSystemException e) {
+                    // The file is being rotated again, which leads to another look.
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            // A file can be followed in a directory that cannot be listed.
+        }
+        return found;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Suspect suspect : suspects) {
+            suspect.file.close();
+        }
+    }
+}

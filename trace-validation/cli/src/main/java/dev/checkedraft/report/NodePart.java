@@ -1,0 +1,99 @@
+package dev.checkedraft.report;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+
+/**
+ * One part of the trace that a {@code RaftHost} writes. Nothing rotates it, but a node that restarts cuts off its last lines, and
+ * writes the complete ones again. So only complete lines are read, and a file that has become shorter is waited for.
+ */
+final class NodePart implements GrowingFile {
+    private final Path path;
+    private final Consumer<String> gaps;
+    private final Object identity;
+    private final FileChannel file;
+    private long position;
+
+    /** The size at which the part ends; negative while it may grow. */
+    private long finalSize = -1;
+
+    private boolean isReplaced;
+
+    NodePart(Path path, Consumer<String> gaps) throws IOException {
+        this.path = path;
+        this.gaps = gaps;
+        identity = GrowingFile.identity(path);
+        file = FileChannel.open(path);
+    }
+
+    @Override
+    public void poll() throws IOException {
+        try {
+            isReplaced |= finalSize < 0 && !identity.equals(GrowingFile.identity(path));
+        } catch (NoSuchFileException e) {
+            // A finished part may be compressed or deleted. It can still be read here.
+        }
+    }
+
+    @Override
+    public int read(ByteBuffer into) throws IOException {
+        poll();
+        if (isReplaced) {
+            return lose("the file was replaced while it was read: validate it again");
+        }
+        long left = (finalSize < 0 ? endOfLastLine() : finalSize) - position;
+        if (left <= 0 && finalSize < 0) {
+            return 0;
+        } else if (left == 0) {
+            return -1;
+        }
+        int count = left < 0 ? -1 : file.read(into.slice().limit((int) Math.min(into.remaining(), left)), position);
+        if (count < 0) {
+            return finalSize < 0 ? 0 : lose("the file is shorter than what was read from it: validate it again");
+        }
+        position += count;
+        return count;
+    }
+
+    private int lose(String reason) {
+        gaps.accept(reason);
+        return -1;
+    }
+
+    private long endOfLastLine() throws IOException {
+        ByteBuffer last = ByteBuffer.allocate(1);
+        long end = file.size();
+        while (end > position && (file.read(last.clear(), end - 1) < 1 || last.get(0) != '\n')) {
+            end--;
+        }
+        return end;
+    }
+
+    @Override
+    public long end(long limit) throws IOException {
+        if (finalSize < 0) {
+            poll();
+            finalSize = Math.min(file.size(), limit);
+        }
+        return finalSize;
+    }
+
+    @Override
+    public boolean rewind() throws IOException {
+        poll();
+        if (isReplaced || (finalSize >= 0 && file.size() < Math.max(position, finalSize))) {
+            return false;
+        }
+        position = 0;
+        return true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,184 @@
+package dev.checkedraft.report;
+
+import dev.checkedraft.explain.Judge;
+import dev.checkedraft.explain.Judgement;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.recorded.MessageLogRules;
+import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.trace.MessageLogReader;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.TraceInput;
+import dev.checkedraft.trace.TraceSource;
+import dev.checkedraft.trace.TraceSource.Loss;
+import dev.checkedraft.validate.LiveMerge;
+import dev.checkedraft.validate.VariantValidator;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The one path from bytes to a report: validates a single run from its {@link TraceSource}s, in the calling thread. It does not
+ * matter here whether a source is a file, a pipe or a growing file, or whether a stop has ended it. The only difference is that
+ * a source may have missed lines, and then the report says so.
+ */
+final class RunValidation {
+    private final List<TraceSource> sources;
+    private final Judge judge;
+    private final Set<String> ignored;
+    private final String name;
+    private final long began = System.nanoTime();
+
+    /** The verdict on the trace; null for a log of messages, and if the trace could not be read. */
+    private @Nullable Verdict verdict;
+
+    /**
+     * @param sources a single trace or log, or one for each server
+     * @param ignored the servers to leave out
+     */
+    RunValidation(List<TraceSource> sources, Judge judge, Set<String> ignored) {
+        this.sources = sources;
+        this.judge = judge;
+        this.ignored = ignored;
+        name = sources.stream().map(TraceSource::name).collect(Collectors.joining(" + "));
+    }
+
+    /**
+     * Reads the sources one after the other, or as the merge needs their events.
+     *
+     * @param progress receives the number of events so far; null to read in the calling thread alone
+     */
+    TraceReport report(@Nullable LongConsumer progress) {
+        return reportOf(() -> {
+            List<TraceInput> inputs = new ArrayList<>();
+            try {
+                for (TraceSource source : sources) {
+                    inputs.add(TraceInput.open(source));
+                }
+                return ignored.isEmpty() && inputs.stream().allMatch(TraceInput::isMessageLog)
+                        ? checkMessages(inputs)
+                        : checkTraces(inputs, progress);
+            } finally {
+                for (TraceInput input : inputs) {
+                    input.close();
+                }
+            }
+        });
+    }
+
+    /** Reads the sources at the same time, so that a source which waits for its next line does not hold up the others. */
+    TraceReport reportLive() {
+        return sources.size() == 1
+                ? report(null)
+                : reportOf(() -> ofTraces(withoutVariants("--merge", this::mergeLive)));
+    }
+
+    private Judgement mergeLive() throws IOException {
+        LiveMerge.Result merged = LiveMerge.validate(sources, judge.options());
+        return judge.ofReplay(merged.header(), sources, merged.verdict());
+    }
+
+    /** The report if the heap was too small for this run. */
+    TraceReport outOfMemory() {
+        return TraceReport.outOfMemory(name, seconds());
+    }
+
+    @Nullable
+    Verdict verdict() {
+        return verdict;
+    }
+
+    private interface Step<T> {
+        T run() throws IOException;
+    }
+
+    private TraceReport reportOf(Step<TraceReport> validation) {
+        TraceReport report;
+        try {
+            report = validation.run();
+        } catch (NotEvaluated e) {
+            report = TraceReport.undecided(name, e.reason(), seconds());
+        } catch (IOException | IllegalArgumentException e) {
+            report = TraceReport.unreadable(name, ErrorText.ofTrace(e), seconds());
+        }
+        return withLosses(report);
+    }
+
+    private TraceReport checkTraces(List<TraceInput> inputs, @Nullable LongConsumer progress) throws IOException {
+        return ofTraces(
+                inputs.size() == 1 && ignored.isEmpty() && !judge.goesOn()
+                        ? judge.ofTrace(inputs.get(0), progress)
+                        : withoutVariants(
+                                "--merge, --go-on or --without", () -> judge.ofTraces(inputs, ignored, progress)));
+    }
+
+    /** Runs a validation with options that the replay against a variant's Next lacks, and says so if a trace needs that replay. */
+    private Judgement withoutVariants(String options, Step<Judgement> validation) throws IOException {
+        try {
+            return validation.run();
+        } catch (IOException | RuntimeException e) {
+            VariantValidator.refuseAfter(e, judge.options().spec(), options);
+            throw e;
+        }
+    }
+
+    private TraceReport ofTraces(Judgement judgement) {
+        verdict = judgement.verdict();
+        return TraceReport.of(name, judgement, judge.goesOn(), seconds());
+    }
+
+    private TraceReport checkMessages(List<TraceInput> inputs) throws IOException {
+        List<MessageLogReader> readers = new ArrayList<>();
+        for (TraceInput input : inputs) {
+            readers.add(input.messages());
+        }
+        MessageLogRules rules =
+                new MessageLogRules(readers.get(0).header(), judge.options().bytes());
+        for (MessageLogReader reader : readers) {
+            if (!reader.header().equals(readers.get(0).header())) {
+                throw new IOException(reader.where() + ": expected the same header as in the other logs of this run");
+            }
+            for (ReportedMessage next = reader.next(); next != null && !rules.isFull(); next = reader.next()) {
+                rules.add(next, reader.where(), reader.time());
+            }
+        }
+        boolean hasEnded = sources.stream().allMatch(source -> source.unreadEnd() == null);
+        Judgement judgement = judge.ofMessages(rules.verdict(hasEnded));
+        return TraceReport.ofMessages(name, rules.messages(), judgement, judge.goesOn(), seconds());
+    }
+
+    /** The report, or an undecided one if lines that were never checked could change it. */
+    private TraceReport withLosses(TraceReport report) {
+        for (TraceSource source : sources) {
+            Loss gap = source.gap();
+            if (gap != null) {
+                boolean hasFinding = report.exit() == ExitCode.FAILED || report.exit() == ExitCode.USAGE;
+                return undecided(gap, hasFinding ? "; that may be the cause of " + report.line() : "", report);
+            }
+        }
+        boolean isOpen = report.exit() == ExitCode.OK
+                || (report.exit() == ExitCode.UNDECIDED && report.line().endsWith(Judge.NO_EVENTS));
+        for (TraceSource source : sources) {
+            Loss end = source.unreadEnd();
+            if (end != null && isOpen) {
+                return undecided(end, "", report);
+            }
+        }
+        return report;
+    }
+
+    private TraceReport undecided(Loss loss, String more, TraceReport report) {
+        if (verdict == null) {
+            return TraceReport.undecided(name, loss.where() + ": " + loss.reason() + more, seconds());
+        }
+        Verdict open = new Verdict.Undecided(loss.where(), loss.reason() + more, report.evidence());
+        return ofTraces(Judgement.undecided(open, judge.acceptance()));
+    }
+
+    private double seconds() {
+        return (System.nanoTime() - began) / 1e9;
+    }
+}

@@ -1,0 +1,140 @@
+package dev.checkedraft.validate;
+
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceSource;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Runs a {@link MergedRun} on traces that are still being written, and waits whenever the run needs an event that has not
+ * arrived.
+ *
+ * <p>A stop cuts each trace off at a slightly different moment, so one trace may have received a message whose send is missing
+ * from another. In complete traces, that would be a divergence. After a stop, it is undecided.
+ */
+public final class LiveMerge {
+    private static final String WAITING = "stopped while this event was waiting for another server's events; if the"
+            + " traces are complete, validate them without --follow";
+
+    /** The verdict on a run, and the header of its traces. */
+    public record Result(TraceHeader header, Verdict verdict) {}
+
+    private final Object lock = new Object();
+    private final List<ArrivingTrace> traces = new ArrayList<>();
+    private final ValidatorOptions options;
+
+    private LiveMerge(List<TraceSource> sources, ValidatorOptions options) {
+        this.options = options;
+        for (TraceSource source : sources) {
+            traces.add(new ArrivingTrace(source, lock, options.bytes() / 4 / sources.size()));
+        }
+    }
+
+    /** Validates one run until an event decides the verdict or all sources have ended, and then stops the sources. */
+    public static Result validate(List<TraceSource> sources, ValidatorOptions options) throws IOException {
+        LiveMerge merge = new LiveMerge(sources, options);
+        merge.traces.forEach(ArrivingTrace::start);
+        try {
+            return merge.validate();
+        } finally {
+            merge.traces.forEach(ArrivingTrace::abandon);
+        }
+    }
+
+    private Result validate() throws IOException {
+        TraceHeader header = firstHeader();
+        Merger merger = new Merger(
+                TraceValidator.open(header, options, traces.get(0).source.name()), traces.size());
+        MergedRun run = new MergedRun(
+                traces.stream().map(trace -> checked(trace, header)).toList(), merger);
+        do {
+            run.goOn();
+        } while (!run.isDecided() && awaitWantedEvent(merger));
+
+        TraceLocation waiting = run.isDecided() ? null : merger.firstWaiting().orElse(null);
+        // Events also wait while their order is ambiguous. The end of the traces resolves that.
+        traces.forEach(ArrivingTrace::releaseEnd);
+        if (!run.isDecided()) {
+            run.goOn();
+        }
+        Verdict verdict = run.verdict();
+        if (waiting != null && run.isDecided() && !(verdict instanceof Verdict.Undecided)) {
+            verdict = new Verdict.Undecided(waiting, WAITING, verdict.evidence());
+        }
+        traces.forEach(trace -> trace.source.stop());
+        for (int k = 0; k < traces.size(); k++) {
+            if (traces.get(k).source.isRereadable()) {
+                run.end(k);
+            }
+        }
+        return new Result(header, verdict);
+    }
+
+    /** Waits for the header of any trace. The validation does not need the others before their first events. */
+    private TraceHeader firstHeader() throws IOException {
+        ArrivingTrace.await(
+                lock,
+                () -> traces.stream().anyMatch(trace -> trace.header() != null || trace.isReady())
+                        || traces.stream().allMatch(ArrivingTrace::hasEnded));
+        for (ArrivingTrace trace : traces) {
+            TraceHeader header = trace.header();
+            if (header != null) {
+                return header;
+            }
+        }
+        traces.stream()
+                .filter(ArrivingTrace::isReady)
+                .findFirst()
+                .orElse(traces.get(0))
+                .throwFailure();
+        throw new IllegalStateException("a trace has ended without a header or an error");
+    }
+
+    /** The same trace, but its header is compared with that of the run before its first event or its end is returned. */
+    private static MergedTrace checked(ArrivingTrace trace, TraceHeader expected) {
+        return new MergedTrace() {
+            private boolean isChecked;
+
+            @Override
+            public boolean hasArrived() throws IOException {
+                boolean hasArrived = trace.hasArrived();
+                checkHeader();
+                return hasArrived;
+            }
+
+            @Override
+            public @Nullable Line next() throws IOException {
+                Line line = trace.next();
+                checkHeader();
+                return line;
+            }
+
+            private void checkHeader() {
+                TraceHeader header = isChecked ? null : trace.header();
+                if (header != null) {
+                    Merger.checkSame(expected, header, trace.source.name());
+                    isChecked = true;
+                }
+            }
+        };
+    }
+
+    /** Waits until a trace that the merger needs can go on. Returns false if all such traces have ended. */
+    private boolean awaitWantedEvent(Merger merger) throws IOException {
+        List<ArrivingTrace> wanted = IntStream.range(0, traces.size())
+                .filter(merger::wants)
+                .mapToObj(traces::get)
+                .toList();
+        ArrivingTrace.await(
+                lock,
+                () -> wanted.stream().anyMatch(ArrivingTrace::isReady)
+                        || wanted.stream().allMatch(ArrivingTrace::hasEnded));
+        return wanted.stream().anyMatch(ArrivingTrace::isReady);
+    }
+}

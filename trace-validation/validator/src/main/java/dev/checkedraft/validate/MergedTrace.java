@@ -1,0 +1,30 @@
+package dev.checkedraft.validate;
+
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceReader;
+import java.io.IOException;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** One of the traces of a {@link MergedRun}. */
+interface MergedTrace {
+    /** An event and its line. */
+    record Line(TraceEvent event, TraceLocation where) {}
+
+    /** The next event; null at the end of the trace. */
+    @Nullable
+    Line next() throws IOException;
+
+    /** Whether the next event or the end has arrived. If not, the run goes on with the other traces. */
+    default boolean hasArrived() throws IOException {
+        return true;
+    }
+
+    /** The trace that a reader returns. */
+    static MergedTrace of(TraceReader reader) {
+        return () -> {
+            TraceEvent event = reader.next();
+            return event == null ? null : new Line(event, new TraceLocation(reader.name(), reader.line()));
+        };
+    }
+}

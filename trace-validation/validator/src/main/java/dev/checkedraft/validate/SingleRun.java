@@ -1,0 +1,119 @@
+package dev.checkedraft.validate;
+
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.anyraft.UnknownValues;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceFormatException;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceSource;
+import java.io.IOException;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Validates one run from a single trace: feeds the events of a reader to a {@link TraceValidator} until there is a verdict. */
+public final class SingleRun {
+    /** Why a trace without events is undecided. */
+    public static final String NO_EVENTS = "nothing was checked, because the trace has no events";
+
+    /** The maximum number of events read after an undecided verdict, to list all fields that the trace should report. */
+    private static final int MAX_READ_AFTER_VERDICT = 20_000;
+
+    /** The number of events between two progress reports. */
+    private static final int PROGRESS = 1000;
+
+    private interface Events {
+        @Nullable
+        EventValues next() throws IOException;
+    }
+
+    private SingleRun() {}
+
+    /**
+     * Validates each event as soon as its line has been read.
+     *
+     * @param source the reader's source, which is stopped if the verdict needs no more waiting; null if it never waits
+     * @param listener is given each event before it is validated
+     */
+    public static Verdict validate(
+            TraceReader reader,
+            @Nullable TraceSource source,
+            ValidatorOptions options,
+            BiConsumer<TraceEvent, TraceLocation> listener)
+            throws IOException {
+        TraceValidator validator = TraceValidator.open(reader, options);
+        if (source != null && source.isFollowed()) {
+            // A conflict with the header's initial states does not end the replay, and a followed trace never ends.
+            source.onPause(() -> {
+                if (validator.verdict() instanceof Verdict.Unsafe) {
+                    source.stop();
+                }
+            });
+        }
+        try {
+            for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
+                TraceLocation where = new TraceLocation(reader.name(), reader.line());
+                listener.accept(event, where);
+                if (!validator.feed(event, where)) {
+                    break;
+                }
+            }
+        } finally {
+            if (source != null) {
+                source.onPause(null);
+            }
+        }
+        if (source != null && validator.untried().omitsTooMuch()) {
+            source.stop();
+        }
+        return verdictWithAdvice(validator, () -> {
+            TraceEvent next = reader.next();
+            return next == null ? null : validator.values(next);
+        });
+    }
+
+    /**
+     * Validates a complete trace while another thread parses it, which is faster if a processor is idle.
+     *
+     * @param progress receives the number of events validated, every {@value #PROGRESS} events
+     */
+    public static Verdict validateReadingAhead(TraceReader reader, ValidatorOptions options, LongConsumer progress)
+            throws IOException {
+        TlcValues cluster = new TlcValues(reader.header().servers());
+        UnknownValues unknownValues = new UnknownValues(reader.header());
+        try (ReadAhead<EventValues> ahead =
+                ReadAhead.of(reader, event -> new EventValues(unknownValues.removeFrom(event), cluster))) {
+            // The trace is read while the evaluator is being created.
+            TraceValidator validator = TraceValidator.open(reader, options);
+            long events = 0;
+            EventValues values = ahead.next();
+            while (values != null && validator.feed(values, ahead.where())) {
+                if (++events % PROGRESS == 0) {
+                    progress.accept(events);
+                }
+                values = ahead.next();
+            }
+            return verdictWithAdvice(validator, ahead::next);
+        }
+    }
+
+    /** The verdict. If it is undecided for lack of fields, first reads more events, to name all missing fields at once. */
+    private static Verdict verdictWithAdvice(TraceValidator validator, Events rest) throws IOException {
+        try {
+            for (int k = 0; k < MAX_READ_AFTER_VERDICT && validator.untried().omitsTooMuch(); k++) {
+                EventValues values = rest.next();
+                if (values == null) {
+                    break;
+                }
+                validator.untried().readAhead(values);
+            }
+        } catch (TraceFormatException e) {
+            // The verdict was reached before this malformed line.
+        }
+        return validator.verdict();
+    }
+}
