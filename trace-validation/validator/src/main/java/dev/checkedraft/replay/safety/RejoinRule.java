@@ -26,14 +26,41 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /**
- * Checks what {@code spec/Rejoin.tla} demands of a server that has lost its disk. Apart from that loss, its steps are those
- * of the other specs, and the replay checks them.
+ * Checks the rejoin rule of {@code spec/Rejoin.tla} for a server that has lost its disk. The replay checks each event
+ * as a step of the other specs, and asks this class for the extra conditions. They are a Java copy of that module; see
+ * {@code substitutes.txt}.
  *
- * <p>An event depends on other servers only through facts that stay true: a start, a committed barrier, a vote. So in merged
- * traces it can wait for them, as for a message.
+ * <p>A correct rejoin has three events:
+ *
+ * <ol>
+ *   <li>LoseDisk: n3 starts with an empty disk and a new <i>incarnation ID</i>, which reports and the spec call a
+ *       start.
+ *   <li>HandleRejoin: the leader, whose log ends at index 7, records index 8 as the <i>barrier</i> for that
+ *       incarnation.
+ *   <li>HandleAppendEntries: after that leader has committed index 8, n3 installs a committed snapshot that reaches the
+ *       barrier.
+ * </ol>
+ *
+ * <p>{@link #breach} rejects these cases:
+ *
+ * <ul>
+ *   <li><b>A reused ID.</b> n3 loses its disk twice, and calls both incarnations "a".
+ *   <li><b>Early participation.</b> n3 handles a RequestVote, or entries, before it has installed the snapshot.
+ *   <li><b>An invalid barrier.</b> A follower records a barrier, or a leader records one for an ID that no LoseDisk has
+ *       had.
+ *   <li><b>No barrier.</b> n3 installs a snapshot as incarnation "b", but the only barrier is for its incarnation "a".
+ *   <li><b>An early snapshot.</b> The snapshot ends at index 7, or the leader that recorded the barrier has not
+ *       committed it, or the snapshot's last entry is not committed.
+ *   <li><b>A vote for an earlier incarnation.</b> n3 campaigns in term 5, loses its disk, and rejoins in term 4. It
+ *       campaigns in term 5 again, with another log, and counts a delayed vote for its first request.
+ * </ul>
+ *
+ * <p>An event depends on other servers only through facts that stay true: an incarnation exists, a barrier is
+ * committed, a vote was granted. So when traces are merged, an event can wait for these facts, as it waits for a
+ * message.
  */
 public final class RejoinRule {
-    /** Why a LoseDisk is no step if its {@code state} differs. */
+    /** The reason to report when the {@code state} of a LoseDisk event is not that of a new server. */
     public static final String NOT_EMPTY =
             "a server that has lost its disk is a follower in term 0, without a vote, a commit index or entries";
 
@@ -53,35 +80,39 @@ public final class RejoinRule {
         }
     }
 
-    /** The position that a leader has noted for a start. */
+    /** The position at which a leader's next entry would go when it handled the Rejoin of an incarnation. */
     private record Barrier(String start, String leader, Position at) {}
 
-    /** A vote for the request of a candidate, which named this last position. */
+    /** A vote that {@code from} has granted, with the last log position in the RequestVote that it answered. */
     private record Vote(String from, String candidate, long term, Position last) {}
 
     private final TraceHeader header;
     private final SpecEvaluator spec;
 
-    /** The names of all starts with an empty disk, and the last of each server that has had one. */
+    /** The incarnation IDs of all LoseDisk events so far. */
     private final Set<String> starts = new HashSet<>();
 
+    /** For each server that has lost a disk, its latest incarnation ID. */
     private final Map<String, String> lastStarts = new HashMap<>();
+    /** The servers that have lost a disk and still need a snapshot. */
     private final Set<String> rejoining = new HashSet<>();
 
-    /** For each server that has rejoined, the index of the snapshot with which it has. */
+    /** For each server that has rejoined, the last index of the snapshot with which it rejoined. */
     private final Map<String, Long> rejoinedAt = new HashMap<>();
 
-    /** The barriers of the starts that are rejoining, and those of them that their own leaders have committed. */
+    /** The recorded barriers. An incarnation's barriers are removed when it rejoins or loses its disk again. */
     private final List<Barrier> barriers = new ArrayList<>();
 
+    /** The barriers that were committed by the leader that recorded them: {@code IsAdmitted} of Rejoin.tla. */
     private final Set<Barrier> admitted = new HashSet<>();
 
-    /** The votes for servers that have lost a disk, since they have. */
+    /** The votes granted to candidates that had lost a disk by the time of the vote. */
     private final Set<Vote> votes = new HashSet<>();
 
-    /** The longest log that a server has known to be committed since the first disk was lost. */
+    /** The longest committed log that a server has had after a step during which some server was rejoining. */
     private Value committed = TupleValue.EmptyTuple;
 
+    /** Whether the fields above may be wrong: after a divergence, with backtracking, or after an unreported vote. */
     private boolean isUncertain = false;
 
     public RejoinRule(TraceHeader header, SpecEvaluator spec) {
@@ -89,7 +120,10 @@ public final class RejoinRule {
         this.spec = spec;
     }
 
-    /** The rule for a replay that goes on after a divergence at this event. */
+    /**
+     * The rule for a replay that resumes after diverging at this event. If a disk has been lost by then, the new rule
+     * can no longer decide any event.
+     */
     public RejoinRule after(TraceEvent diverged) {
         RejoinRule next = new RejoinRule(header, spec);
         next.starts.addAll(starts);
@@ -108,12 +142,16 @@ public final class RejoinRule {
         return hasLostDisk() || event.action().isOfRejoin();
     }
 
-    /** Notes that the replay may take events back. */
+    /** Notes that the replay may undo events. This class cannot undo them, so it can no longer check a disk loss. */
     public void mayBacktrack() {
         isUncertain = true;
     }
 
-    /** Why the trace does not show whether this event keeps the rule; null if it does. */
+    /**
+     * Why the rejoin rule cannot be checked for this event; null if it can, or if no disk loss is involved.
+     *
+     * @param states the number of spec states that are consistent with the trace so far
+     */
     public @Nullable String whyUnknown(TraceEvent event, int states) {
         if (!appliesTo(event)) {
             return null;
@@ -134,18 +172,21 @@ public final class RejoinRule {
         return null;
     }
 
+    /** Whether a HandleRejoin may belong to a LoseDisk that happened before the trace's initial states. */
     private boolean mayNameStartBeforeTrace(TraceEvent event) {
         return !header.initial().isEmpty()
                 && event.action() == TraceAction.HANDLE_REJOIN
                 && !starts.contains(String.valueOf(event.value()));
     }
 
+    /** Whether the cluster is one that Rejoin.tla models: majority quorums, and configurations in effect on append. */
     private boolean hasQuorumsOfRule() {
         return spec.membership().onAppend()
                 && spec.membership().quorums().entrySet().stream()
                         .allMatch(sizes -> sizes.getValue().equals(Quorums.majorities(sizes.getKey())));
     }
 
+    /** Whether an election message, or a message to a rejoining server, omits a field that the rule needs. */
     private boolean lacksFields(TraceEvent event) {
         boolean isElection = event.action() == TraceAction.HANDLE_REQUEST_VOTE
                 || event.action() == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE;
@@ -163,12 +204,12 @@ public final class RejoinRule {
         return lacksOwn || m.term() == UNKNOWN || m.from().isEmpty();
     }
 
-    /** Whether the event is the snapshot with which a server rejoins, or stands in its place. */
+    /** Whether a rejoining server handles an AppendEntries, which must then be the snapshot with which it rejoins. */
     public boolean endsRejoining(TraceEvent event) {
         return event.action() == TraceAction.HANDLE_APPEND_ENTRIES && rejoining.contains(event.node());
     }
 
-    /** Why the rule does not allow this event in this state; null if it does. Call {@link #whyUnknown} first. */
+    /** Why the rejoin rule forbids this event in this state; null if it does not. Call {@link #whyUnknown} first. */
     public @Nullable String breach(EventValues values, TLCState state) {
         TraceEvent event = values.event;
         String node = event.node();
@@ -190,7 +231,7 @@ public final class RejoinRule {
         return null;
     }
 
-    /** {@code InstallSnapshot} of Rejoin.tla. */
+    /** Why a rejoining server may not install a snapshot ({@code InstallSnapshot} of Rejoin.tla); null if it may. */
     private @Nullable String whyNotAdmitted(String node, ReportedMessage snapshot) {
         Position last = new Position(snapshot.lastTerm(), snapshot.lastIndex());
         List<Barrier> noted = barriers.stream()
@@ -216,7 +257,10 @@ public final class RejoinRule {
         return isCommitted ? null : "its snapshot ends at " + last + ", which is not committed";
     }
 
-    /** {@code Counted} of Rejoin.tla. */
+    /**
+     * Why a rejoined candidate may not count this vote ({@code Counted} of Rejoin.tla); null if it may, or if it
+     * ignores the vote.
+     */
     private @Nullable String whyNotCounted(EventValues values, TLCState state) {
         ReportedMessage m = ReportedMessage.of(TraceMessage.REQUEST_VOTE_RESPONSE, values.event.msg());
         boolean counts = m.accepts()
@@ -230,7 +274,7 @@ public final class RejoinRule {
                         + " that is not for its current RequestVote";
     }
 
-    /** Records a step that keeps the rule. */
+    /** Updates the incarnations, barriers and votes after a step that the rejoin rule allows. */
     public void record(EventValues values, TLCState before, TLCState after) {
         TraceEvent event = values.event;
         if (!appliesTo(event) || isUncertain) {
@@ -247,7 +291,7 @@ public final class RejoinRule {
             rejoining.add(node);
             rejoinedAt.remove(node);
         } else if (rejoining.contains(node)) {
-            // AnyRaft.tla lets a server refuse the snapshot, or lose it in a crash. Then it has not rejoined.
+            // AnyRaft.tla lets a server reject the snapshot. The server then keeps rejoining.
             long index =
                     ReportedMessage.of(TraceMessage.APPEND_ENTRIES, event.msg()).lastIndex();
             if (LogValue.length(log) >= index) {
@@ -256,6 +300,7 @@ public final class RejoinRule {
                 forgetBarriers(node);
             }
         } else if (LogValue.length(log) < rejoinedAt.getOrDefault(node, 0L)) {
+            // A crash has lost the snapshot, which was not yet on disk. The server must rejoin again.
             rejoining.add(node);
         } else if (event.action() == TraceAction.HANDLE_REJOIN) {
             barriers.add(new Barrier(start, node, new Position(term, LogValue.length(log) + 1L)));
@@ -280,8 +325,11 @@ public final class RejoinRule {
     }
 
     /**
-     * {@code Vote} of Rejoin.tla. Without {@code sent}, the trace does not show that a vote was for this request, and not for an
-     * earlier one. Nor is it if the voter only repeats it, although its own log is ahead.
+     * Records a vote for a candidate that has lost a disk: {@code Vote} of Rejoin.tla.
+     *
+     * <p>A granted vote is not recorded if the voter's log is ahead of the request: the voter then only repeats its
+     * vote for an earlier request of the same term. If the event does not report the response in {@code sent}, it is
+     * unknown which request won the vote, and the rule can no longer be checked.
      */
     private void recordVote(EventValues values, Value log) {
         ReportedMessage request = ReportedMessage.of(TraceMessage.REQUEST_VOTE, values.event.msg());
