@@ -81,7 +81,7 @@ public final class RejoinRule {
     }
 
     /** The position at which a leader's next entry would go when it handled the Rejoin of an incarnation. */
-    private record Barrier(String start, String leader, Position at) {}
+    private record Barrier(String incarnation, String leader, Position at) {}
 
     /** A vote that {@code from} has granted, with the last log position in the RequestVote that it answered. */
     private record Vote(String from, String candidate, long term, Position last) {}
@@ -90,10 +90,10 @@ public final class RejoinRule {
     private final SpecEvaluator spec;
 
     /** The incarnation IDs of all LoseDisk events so far. */
-    private final Set<String> starts = new HashSet<>();
+    private final Set<String> incarnations = new HashSet<>();
 
     /** For each server that has lost a disk, its latest incarnation ID. */
-    private final Map<String, String> lastStarts = new HashMap<>();
+    private final Map<String, String> latestIncarnations = new HashMap<>();
     /** The servers that have lost a disk and still need a snapshot. */
     private final Set<String> rejoining = new HashSet<>();
 
@@ -126,16 +126,16 @@ public final class RejoinRule {
      */
     public RejoinRule after(TraceEvent diverged) {
         RejoinRule next = new RejoinRule(header, spec);
-        next.starts.addAll(starts);
+        next.incarnations.addAll(incarnations);
         if (diverged.action() == TraceAction.LOSE_DISK) {
-            next.starts.add(String.valueOf(diverged.value()));
+            next.incarnations.add(String.valueOf(diverged.value()));
         }
         next.isUncertain = next.hasLostDisk();
         return next;
     }
 
     public boolean hasLostDisk() {
-        return !starts.isEmpty();
+        return !incarnations.isEmpty();
     }
 
     private boolean appliesTo(TraceEvent event) {
@@ -157,10 +157,10 @@ public final class RejoinRule {
             return null;
         } else if (header.omits().contains(TraceAction.HANDLE_REJOIN.label())) {
             return "disk loss cannot be checked while servers are excluded";
-        } else if (mayNameStartBeforeTrace(event)) {
+        } else if (mayPrecedeTrace(event)) {
             return "the disk may have been lost before the initial states: begin the trace while no server"
                     + " is rejoining";
-        } else if (!hasQuorumsOfRule()) {
+        } else if (!isModeledCluster()) {
             return "Rejoin.tla does not model disk loss with non-majority quorums, or with membership changes"
                     + " that take effect on commit";
         } else if (!header.observes().contains(StateField.COMMIT_INDEX.label())) {
@@ -173,14 +173,14 @@ public final class RejoinRule {
     }
 
     /** Whether a HandleRejoin may belong to a LoseDisk that happened before the trace's initial states. */
-    private boolean mayNameStartBeforeTrace(TraceEvent event) {
+    private boolean mayPrecedeTrace(TraceEvent event) {
         return !header.initial().isEmpty()
                 && event.action() == TraceAction.HANDLE_REJOIN
-                && !starts.contains(String.valueOf(event.value()));
+                && !incarnations.contains(String.valueOf(event.value()));
     }
 
     /** Whether the cluster is one that Rejoin.tla models: majority quorums, and configurations in effect on append. */
-    private boolean hasQuorumsOfRule() {
+    private boolean isModeledCluster() {
         return spec.membership().onAppend()
                 && spec.membership().quorums().entrySet().stream()
                         .allMatch(sizes -> sizes.getValue().equals(Quorums.majorities(sizes.getKey())));
@@ -195,13 +195,13 @@ public final class RejoinRule {
             return false;
         }
         ReportedMessage m = ReportedMessage.of(kind, event.msg());
-        boolean lacksOwn = switch (kind) {
+        boolean lacksOwnField = switch (kind) {
             case REQUEST_VOTE -> m.logIndex() == UNKNOWN || m.logTerm() == UNKNOWN;
             case REQUEST_VOTE_RESPONSE -> m.agrees() == null;
             case APPEND_ENTRIES -> m.lastIndex() == UNKNOWN || m.lastTerm() == UNKNOWN;
             default -> false;
         };
-        return lacksOwn || m.term() == UNKNOWN || m.from().isEmpty();
+        return lacksOwnField || m.term() == UNKNOWN || m.from().isEmpty();
     }
 
     /** Whether a rejoining server handles an AppendEntries, which must then be the snapshot with which it rejoins. */
@@ -213,9 +213,9 @@ public final class RejoinRule {
     public @Nullable String breach(EventValues values, TLCState state) {
         TraceEvent event = values.event;
         String node = event.node();
-        String start = String.valueOf(event.value());
+        String incarnation = String.valueOf(event.value());
         if (event.action() == TraceAction.LOSE_DISK) {
-            return starts.contains(start) ? "the start ID " + start + " was already used by an earlier restart" : null;
+            return incarnations.contains(incarnation) ? "the start ID " + incarnation + " was already used by an earlier restart" : null;
         } else if (endsRejoining(event)) {
             return whyNotAdmitted(node, ReportedMessage.of(TraceMessage.APPEND_ENTRIES, event.msg()));
         } else if (rejoining.contains(node)) {
@@ -224,8 +224,8 @@ public final class RejoinRule {
             if (!Variables.leads(state, values.node)) {
                 return node + " is not the leader";
             }
-            return starts.contains(start) ? null : "no server restarted with an empty disk under the start ID " + start;
-        } else if (event.action() == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE && lastStarts.containsKey(node)) {
+            return incarnations.contains(incarnation) ? null : "no server restarted with an empty disk under the start ID " + incarnation;
+        } else if (event.action() == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE && latestIncarnations.containsKey(node)) {
             return whyNotCounted(values, state);
         }
         return null;
@@ -234,20 +234,20 @@ public final class RejoinRule {
     /** Why a rejoining server may not install a snapshot ({@code InstallSnapshot} of Rejoin.tla); null if it may. */
     private @Nullable String whyNotAdmitted(String node, ReportedMessage snapshot) {
         Position last = new Position(snapshot.lastTerm(), snapshot.lastIndex());
-        List<Barrier> noted = barriers.stream()
-                .filter(barrier -> barrier.start().equals(lastStarts.get(node)))
+        List<Barrier> recorded = barriers.stream()
+                .filter(barrier -> barrier.incarnation().equals(latestIncarnations.get(node)))
                 .toList();
-        if (noted.isEmpty()) {
+        if (recorded.isEmpty()) {
             return "no leader has recorded a rejoin barrier for this restart of " + node;
         } else if (snapshot.logIndex() != 0) {
             return node + " has lost its disk, and handles entries before it has installed a snapshot";
         }
-        List<Barrier> reached = noted.stream()
+        List<Barrier> reached = recorded.stream()
                 .filter(barrier -> barrier.at().index() <= last.index())
                 .toList();
         if (reached.isEmpty()) {
             return "its snapshot ends at " + last + ", before the barrier at "
-                    + noted.get(0).at();
+                    + recorded.get(0).at();
         } else if (reached.stream().noneMatch(admitted::contains)) {
             return reached.get(0).leader() + " has not committed the barrier at "
                     + reached.get(0).at();
@@ -281,13 +281,13 @@ public final class RejoinRule {
             return;
         }
         String node = event.node();
-        String start = String.valueOf(event.value());
+        String incarnation = String.valueOf(event.value());
         Value log = Variables.log(after, values.node);
         long term = Variables.term(after, values.node);
         if (event.action() == TraceAction.LOSE_DISK) {
             forgetBarriers(node);
-            starts.add(start);
-            lastStarts.put(node, start);
+            incarnations.add(incarnation);
+            latestIncarnations.put(node, incarnation);
             rejoining.add(node);
             rejoinedAt.remove(node);
         } else if (rejoining.contains(node)) {
@@ -303,7 +303,7 @@ public final class RejoinRule {
             // A crash has lost the snapshot, which was not yet on disk. The server must rejoin again.
             rejoining.add(node);
         } else if (event.action() == TraceAction.HANDLE_REJOIN) {
-            barriers.add(new Barrier(start, node, new Position(term, LogValue.length(log) + 1L)));
+            barriers.add(new Barrier(incarnation, node, new Position(term, LogValue.length(log) + 1L)));
         } else if (event.action() == TraceAction.HANDLE_REQUEST_VOTE) {
             recordVote(values, log);
         }
@@ -320,7 +320,7 @@ public final class RejoinRule {
     }
 
     private void forgetBarriers(String node) {
-        barriers.removeIf(barrier -> barrier.start().equals(lastStarts.get(node)));
+        barriers.removeIf(barrier -> barrier.incarnation().equals(latestIncarnations.get(node)));
         admitted.retainAll(barriers);
     }
 
@@ -335,7 +335,7 @@ public final class RejoinRule {
         ReportedMessage request = ReportedMessage.of(TraceMessage.REQUEST_VOTE, values.event.msg());
         Boolean grants = ReportedMessage.of(TraceMessage.REQUEST_VOTE_RESPONSE, values.event.sent())
                 .agrees();
-        if (!lastStarts.containsKey(request.from())) {
+        if (!latestIncarnations.containsKey(request.from())) {
             return;
         }
         Position last = new Position(request.logTerm(), request.logIndex());
