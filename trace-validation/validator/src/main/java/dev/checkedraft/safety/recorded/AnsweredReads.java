@@ -15,20 +15,27 @@ import java.util.List;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Finds stale reads by the lines of a trace alone, whatever steps its servers take. */
+/**
+ * Finds stale reads in a trace, for {@link TraceRules}. It compares each answer with the commit indexes reported before
+ * the read arrived, so it also works on a trace that does not follow the spec.
+ */
 final class AnsweredReads {
     /**
-     * @param mayLead whether its server may have led when it arrived
-     * @param isDeposed whether it then lacked a commit that a server had reported in a later term than its own
+     * What was known at the moment when a read arrived or was answered.
+     *
+     * @param committed the highest index known to be committed
+     * @param mayLackCommits whether a higher index may have been committed without being reported
+     * @param mayLead whether the read's server may have been leader
+     * @param isDeposed whether that possible leader lacked a commit that was reported in a term later than its own
      */
     private record Read(
             long committed, boolean mayLackCommits, boolean mayLead, boolean isDeposed, SourceLine source) {}
 
     private final ReportedCommits commits;
-    /** The reads without an answer, by server and name. */
+    /** The unanswered reads, by server and then by read ID. */
     private final Map<String, Map<String, Read>> pending = new HashMap<>();
 
-    /** The term of the server that was the first to show the highest commit index. */
+    /** The term that a server was in when it first showed the highest commit index so far. */
     private long committedIn;
 
     final Checked checked = new Checked();
@@ -40,6 +47,8 @@ final class AnsweredReads {
     }
 
     /**
+     * Adds the next event: a step of a read, or any event that may report a commit.
+     *
      * @param server the event's server, before the event
      * @param isOrdered whether the trace shows the order of events at different servers
      */
@@ -66,7 +75,10 @@ final class AnsweredReads {
         }
     }
 
-    /** Takes the read that arrived at the server which answers, or else any of its name. */
+    /**
+     * Removes and returns the pending read with this ID; null if there is none. A read that arrived at the answering
+     * server ({@code own}) takes precedence over one that arrived elsewhere.
+     */
     private @Nullable Read answered(Map<String, Read> own, String name) {
         Read read = own.remove(name);
         for (Map<String, Read> others : pending.values()) {
@@ -109,7 +121,7 @@ final class AnsweredReads {
         return stale;
     }
 
-    /** The first answer that could not be checked; null if there is none. */
+    /** Describes the first answer that could not be checked, and why; null if all were checked. */
     @Nullable
     String unchecked() {
         return unchecked;

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Finds the lines of a recording that show a violation of a rule. */
+/**
+ * Finds the lines to quote for a violation. A {@code RuleMonitor} names its evidence as {@link Promise}s, and this
+ * class looks up the lines in which those promises were recorded.
+ */
 final class Citations {
     private final RecordedPromises promises;
     private final Map<Position, Commit> commits = new HashMap<>();
@@ -25,19 +28,22 @@ final class Citations {
         this.promises = promises;
     }
 
-    /** Remembers the position to which a commit refers. */
+    /** Remembers the first commit of a position, so that its line can be cited later. */
     void commit(Position position, Commit commit) {
         commits.putIfAbsent(position, commit);
     }
 
-    /** Cites a line if a check finds a violation. */
+    /** Runs {@code check}, and adds this line to the citations of any violation that the check reports. */
     void with(SourceLine source, String text, Runnable check) {
         given.put(source, text);
         check.run();
         given.clear();
     }
 
-    /** The line of a violation: that of the promise being checked, unless a candidate's own requests conflict. */
+    /**
+     * The line at which to report a violation. This is {@code current}, the line being checked, unless a candidate's
+     * own vote requests conflict. It is then the last of those requests.
+     */
     SourceLine lineOf(RuleViolation violation, SourceLine current) {
         Promise first = violation.evidence().stream().findFirst().orElse(null);
         TermPromises term = first == null ? null : promises.terms.get(first.term());
@@ -51,7 +57,7 @@ final class Citations {
                 .orElse(current);
     }
 
-    /** The lines with these promises, except for the line of the violation itself. */
+    /** The lines that record the promises in {@code evidence}, in reading order, without the violation's own line. */
     List<Line> of(List<Promise> evidence, SourceLine violation) {
         cited.clear();
         cited.putAll(given);
@@ -104,7 +110,7 @@ final class Citations {
         }
     }
 
-    /** Returns whether the server has asked for votes. */
+    /** Cites a server's vote requests in a term, and returns whether it has any. */
     private boolean citeRequest(String server, TermPromises term) {
         term.requests.forEach((request, source) -> {
             if (request.candidate().equals(server)) {
@@ -124,6 +130,7 @@ final class Citations {
         }
     }
 
+    /** Cites the line that shows the log with which a term's leader was elected. */
     private void citeBase(TermPromises term) {
         for (String leader : (term.leaders.isEmpty() ? term.senders : term.leaders).keySet()) {
             if (citeRequest(leader, term)) {

@@ -9,8 +9,10 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Compares the entries that are reported as committed. It infers nothing about leaders, so it finds two entries at one
- * index whatever else a recording lacks, or contradicts. It keeps the first and the last such entry of each term.
+ * Finds two entries that are reported as committed but cannot be in the same log, such as index 5 of term 2 and index 4
+ * of term 3. It infers nothing about leaders, so it works whatever else a recording lacks or contradicts.
+ *
+ * <p>Terms never decrease along a log, so it is enough to keep the lowest and the highest committed entry of each term.
  */
 final class CommittedEntries {
     private record Commit(String server, Position position, SourceLine source) {}

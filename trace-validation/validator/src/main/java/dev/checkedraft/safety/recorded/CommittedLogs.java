@@ -19,22 +19,23 @@ import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Compares the lengths of logs with the commit indexes that a trace states, in its header or in its events.
+ * Finds lost committed entries, by comparing log lengths with the commit indexes in a trace's header and events.
  *
- * <p>One server may lose committed entries in a crash, if no commit depended on its copy. But no server drops them while it
- * runs, and those that lack one never form a quorum, which could elect a leader without it.
+ * <p>A single server may lose committed entries in a crash, if no commit depended on its copy. But two things are
+ * violations: a running server drops entries that it has treated as committed, or the servers that lack a committed
+ * entry form a quorum, which could elect a leader without that entry.
  */
 final class CommittedLogs {
-    /** A server's log had only so many entries, although more were committed by then. */
+    /** A moment at which a server's log had only {@code length} entries, although {@code committed} were committed. */
     private record Shortfall(long length, long committed, SourceLine source) {}
 
     private static final class Server {
         long length = UNKNOWN;
-        /** The most entries that it has held and treated as committed since it started, and the line that shows it. */
+        /** The most entries that the server has both held and treated as committed since its last restart. */
         long own;
 
         SourceLine ownSource = SourceLine.NONE;
-        /** The committed entries that it held when the trace began. It may have acknowledged them before. */
+        /** The number of committed entries in the server's initial state. It may have acknowledged them earlier. */
         long heldAtStart;
 
         @Nullable
@@ -53,7 +54,12 @@ final class CommittedLogs {
     private @Nullable String uncounted;
     private @Nullable String doubt;
 
-    /** @param quorums null if the voters may change, or servers are left out */
+    /**
+     * Creates the check for one trace.
+     *
+     * @param quorums null if membership may change, or servers are excluded
+     * @param lacksServers whether servers were excluded from the trace
+     */
     CommittedLogs(TraceHeader header, @Nullable Quorums quorums, boolean lacksServers) {
         this.lacksServers = lacksServers;
         this.header = header;
@@ -79,7 +85,10 @@ final class CommittedLogs {
         checkHeld(source);
     }
 
-    /** The servers that seem to lack a newly committed entry may have got it in lines that are missing. */
+    /**
+     * Raises a doubt if a quorum seems to lack the highest committed entry. This is no certain violation, since those
+     * servers may have received the entry in missing lines.
+     */
     private void checkHeld(SourceLine source) {
         if (doubt == null && isQuorum(name -> server(name).length != UNKNOWN && server(name).length < committed)) {
             doubt = "the commit of index " + committed + " at " + source.where()
@@ -87,7 +96,7 @@ final class CommittedLogs {
         }
     }
 
-    /** Whether these servers can certainly elect a leader. */
+    /** Whether the servers that satisfy the predicate can certainly elect a leader on their own. */
     private boolean isQuorum(Predicate<String> some) {
         Membership membership = header.membership();
         if (quorums != null) {
@@ -104,7 +113,11 @@ final class CommittedLogs {
         return servers.computeIfAbsent(name, first -> new Server());
     }
 
-    /** @param isOrdered whether all lines so far happened before this one, which those of several files need not */
+    /**
+     * Checks the log length and the commit index in the next event.
+     *
+     * @param isOrdered whether all earlier lines happened before this one, which need not hold across several files
+     */
     void add(TraceStep step, boolean isOrdered, SourceLine source) {
         String name = step.event().node();
         Server server = server(name);
@@ -123,7 +136,7 @@ final class CommittedLogs {
         boolean commitsMore = state.commitIndex() > committed;
         committed = Math.max(committed, state.commitIndex());
         update(server, state, isOrdered ? committed : committedAtStart, source);
-        // With a lower commit index, or none, the line may follow a restart that the trace lacks.
+        // The line must repeat the commit index. With a lower one, or none, it may follow an unrecorded restart.
         if (log != null && log.length() < Math.min(server.own, state.commitIndex())) {
             broken(
                     source.says(name + " has committed " + Plurals.of(server.own, "entries")
@@ -161,7 +174,10 @@ final class CommittedLogs {
         }
     }
 
-    /** Each quorum includes a server on whose copy the commit depended, and that has to keep it for ever. */
+    /**
+     * Reports a violation if this line leaves a whole quorum without some committed entry. Every quorum includes a
+     * server on whose copy the commit depended, and that server must never lose the entry.
+     */
     private void checkQuorum(String name, SourceLine source) {
         Shortfall own = server(name).shortfall;
         if (own == null || !own.source.equals(source)) {
@@ -201,13 +217,16 @@ final class CommittedLogs {
         return violation;
     }
 
-    /** The first loss of an entry that was committed at the start, while quorums cannot be counted; null if there is none. */
+    /**
+     * Describes the first loss of an initially committed entry after a membership change, when quorums cannot be
+     * counted; null if there is none.
+     */
     @Nullable
     String uncounted() {
         return uncounted;
     }
 
-    /** The first line that may be such a loss; null if there is none. */
+    /** Describes the first line that may show a lost committed entry, but not with certainty; null if there is none. */
     @Nullable
     String doubt() {
         return doubt;

@@ -15,23 +15,32 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Finds two different values at one position. It keeps hashes, in pages of consecutive indexes, and forgets the page that
- * was used least recently beyond {@value #MAX_PAGES} of them.
+ * Finds two different values at the same log position (term and index). To bound memory, it stores only hashes, in
+ * pages of consecutive indexes, and evicts the least recently used page beyond {@value #MAX_PAGES}.
  *
- * <p>A witness gets entries without their values. So a no-op only certainly differs from a value if its holder ever has a value.
+ * <p>A witness receives entries without their values, which look like no-ops, and the header may fail to list a
+ * witness. So a no-op in place of a value is a certain violation only if the server that holds the no-op has a value
+ * elsewhere.
  */
 final class EntryValues {
     private static final int PAGE_SIZE = 64;
     private static final int MAX_PAGES = 16_384;
 
-    /** Stands for the holder of the no-op if two values differ, and neither is one. No server has this name. */
+    /**
+     * The key in {@link #differences} for two different values of which neither is a no-op. No server has this name.
+     */
     private static final String NO_NO_OP = " ";
 
-    /** For each index, the hash of its value and the line that first had it. The file is null if there is none. */
+    /**
+     * Consecutive positions of one term. Each slot has a value's hash and source line; its file is null if it is empty.
+     */
     private static final class Page {
         final int[] hashes = new int[PAGE_SIZE];
         final @Nullable String[] files = new @Nullable String[PAGE_SIZE];
-        /** The holder, if it had a no-op, or "" if an unnamed one may have been a witness; otherwise null. */
+        /**
+         * For each slot, the server that held a no-op there, or "" if the holder is unknown and the entry may lack its
+         * value; otherwise null.
+         */
         final @Nullable String[] doubtfulHolders = new @Nullable String[PAGE_SIZE];
 
         final long[] lines = new long[PAGE_SIZE];
@@ -45,19 +54,20 @@ final class EntryValues {
         }
     }
 
-    /** The pages by the term and the index of their first positions. */
+    /** The pages in least-recently-used order. The key packs a page's term and first index. */
     private final Map<Long, Page> pages = new LinkedHashMap<>(16, 0.75f, true);
 
     private @Nullable Page recent;
 
-    /** For each term, the first index of the last page that is forgotten. */
+    /** For each term, the highest first index of an evicted page. */
     private final Map<Long, Long> forgotten = new HashMap<>();
-    /** The first line with an entry that such a page may have had. */
+    /** The first line with an entry whose earlier value may have been evicted; null if there is none. */
     private @Nullable SourceLine uncompared;
 
     private final Set<String> witnesses;
+    /** The servers that have held a value, and so are no witnesses. */
     private final Set<String> withValues = new HashSet<>();
-    /** The first two values that differ, by the holder of the one that is a no-op, or by {@link #NO_NO_OP}. */
+    /** The first difference for each server that holds a no-op in place of a value, and for {@link #NO_NO_OP}. */
     private final Map<String, Violation> differences = new LinkedHashMap<>();
 
     private boolean hasConfiguration;
@@ -88,9 +98,11 @@ final class EntryValues {
     }
 
     /**
-     * A server sends or holds entries, from an index on.
+     * Compares entries that a server sends or holds with the values seen earlier at their positions.
      *
-     * @param holder the receiver, which is empty if it is unknown; or else the server
+     * @param holder the server whose log gets the entries: the receiver of a message ("" if unknown), or else
+     *     {@code server}
+     * @param index the index of the first entry
      */
     void add(String server, String holder, long index, List<Entry> entries, SourceLine source) {
         boolean isWitness = !witnesses.isEmpty() && witnesses.contains(holder);
@@ -139,7 +151,7 @@ final class EntryValues {
         }
     }
 
-    /** Mixes after each character. With {@link String#hashCode}, short values such as Aa and BB would collide. */
+    /** Hashes a value, mixing after each character. With {@link String#hashCode}, "Aa" and "BB" would collide. */
     private static int hash(String value) {
         long hash = value.length();
         for (int k = 0; k < value.length(); k++) {
@@ -148,12 +160,12 @@ final class EntryValues {
         return Long.hashCode(hash * 0xBF58476D1CE4E5B9L);
     }
 
-    /** Whether an entry changes the voters. */
+    /** Whether any entry so far is a membership change. */
     boolean hasConfiguration() {
         return hasConfiguration;
     }
 
-    /** The first two values that differ; null if there are none. */
+    /** The first certain difference between two values at one position; null if there is none. */
     @Nullable
     Violation difference() {
         return differences.entrySet().stream()
@@ -163,7 +175,7 @@ final class EntryValues {
                 .orElse(null);
     }
 
-    /** The values that could not be compared with earlier ones. */
+    /** Describes the values that could not be compared because a page was evicted; empty if there are none. */
     List<String> unchecked() {
         SourceLine line = uncompared;
         return line == null
@@ -172,7 +184,7 @@ final class EntryValues {
                         + MAX_PAGES * PAGE_SIZE + " positions are kept in memory");
     }
 
-    /** A no-op in the place of a value, if that is the only difference, and a witness would explain it. */
+    /** Describes a no-op in place of a value that a witness would explain; empty if there is a certain difference. */
     List<String> doubts() {
         return differences.entrySet().stream()
                 .limit(difference() == null ? 1 : 0)

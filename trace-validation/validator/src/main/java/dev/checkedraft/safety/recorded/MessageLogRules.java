@@ -16,9 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks a log of sent messages against the five rules. The order between servers does not matter. */
+/** Checks a message log against the five rules of RaftMessages.tla. The order between servers does not matter. */
 public final class MessageLogRules {
-    /** The memory that a term needs at most, with all its promises and their check, for each three servers. */
+    /** An upper estimate of the memory needed to store and check one term's promises, per three servers. */
     private static final long BYTES_PER_TERM = 8 << 10;
 
     private final MessageLogHeader header;
@@ -27,7 +27,9 @@ public final class MessageLogRules {
     private final RuleTranslator translator;
     private final EntryValues values;
 
-    /** The terms of a server's messages. Refusals are left out, since many Rafts fill in their terms carelessly. */
+    /**
+     * The terms of a server's messages. Rejections are ignored, since many implementations put arbitrary terms in them.
+     */
     private static final class Sender implements ServerFacts {
         final String name;
         final long firstTerm;
@@ -49,7 +51,11 @@ public final class MessageLogRules {
     private long lines;
     private long lowestCommit = Long.MAX_VALUE;
 
-    /** @param bytes the memory for the terms of the log. Lines after that is used up are not checked */
+    /**
+     * Creates the check for one message log.
+     *
+     * @param bytes the memory budget. Once the log's terms have used it up, later lines are not checked
+     */
     public MessageLogRules(MessageLogHeader header, long bytes) {
         this.header = header;
         mostTerms = bytes / (BYTES_PER_TERM * ((header.servers().size() + 2) / 3));
@@ -58,7 +64,7 @@ public final class MessageLogRules {
         translator = new RuleTranslator(promises, true);
     }
 
-    /** Checks the next message; {@code time} is empty if the line has none. */
+    /** Records the next message for {@link #verdict}; {@code time} is empty if the line has no timestamp. */
     public void add(ReportedMessage message, TraceLocation where, String time) {
         if (isFull()) {
             return;
@@ -102,7 +108,7 @@ public final class MessageLogRules {
     /**
      * The verdict on the messages so far.
      *
-     * @param hasEnded false if more messages may follow, so that the log is not yet as complete as its header says
+     * @param hasEnded false if more messages may follow. The header's {@code complete} is then not yet relied on
      */
     public RuleVerdict verdict(boolean hasEnded) {
         return isFull()
@@ -171,7 +177,7 @@ public final class MessageLogRules {
         return replay;
     }
 
-    /** Whether the header says that the log is complete, but the checks that need this could not be made. */
+    /** Whether the header calls the log complete, but elections or commits that this should cover went unchecked. */
     private boolean breaksItsPromise(Checked checked) {
         long all = checked.all(Subject.ELECTIONS) + checked.all(Subject.COMMITS);
         long made = checked.checked(Subject.ELECTIONS) + checked.checked(Subject.COMMITS);

@@ -11,21 +11,25 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What the five rules say about a recorded run.
+ * The result of checking a recording against the five rules of RaftMessages.tla.
  *
- * @param violations the rules that are broken, in the order of their terms
- * @param unchecked what the recording is too incomplete to show
- * @param isUndecided false if nothing is unchecked but what the header itself declares to be missing
+ * @param violations the violations, in term order
+ * @param unchecked descriptions of what the recording is too incomplete to check
+ * @param isUndecided whether {@code unchecked} goes beyond what the header itself declares to be missing
+ * @param checked how many elections, commits and reads were checked
  */
 public record RuleVerdict(List<Violation> violations, List<String> unchecked, boolean isUndecided, Checked checked) {
-    /** The condition of a violation in a trace that needs the whole record. */
+    /**
+     * The caveat that reports add to a violation that {@linkplain Violation#needsWholeRecord needs the whole record}.
+     */
     public static final String UNLESS_GAP = "unless lines are missing or repeated";
 
     /**
-     * A line that breaks a rule.
+     * A violation of one rule.
      *
-     * @param shownBy the other lines that show it, in their order
-     * @param needsWholeRecord whether it holds only if no line is missing or repeated
+     * @param at the line that violates the rule
+     * @param shownBy the other lines that serve as evidence, in reading order
+     * @param needsWholeRecord whether the violation is certain only if no line is missing or duplicated
      */
     public record Violation(Rule rule, Line at, List<Line> shownBy, boolean needsWholeRecord)
             implements Acceptance.Graded {
@@ -33,6 +37,7 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
             this(rule, at, shownBy, false);
         }
 
+        /** This violation, marked as certain only if no line is missing or duplicated. */
         Violation ifWhole() {
             return new Violation(rule, at, shownBy, true);
         }
@@ -49,17 +54,17 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
     }
 
     /**
-     * A line of the recording, and what it says.
+     * A line of the recording, with a description of what it shows.
      *
-     * @param time empty if the line has none
-     * @param event null in a log of messages, and where it is not remembered
+     * @param time the line's timestamp; empty if it has none
+     * @param event the line's event; null in a message log, or if the event was not retained
      */
     public record Line(
             TraceLocation where,
             String time,
             String text,
             @Nullable TraceEvent event) {
-        /** The text, with the time. */
+        /** The description, followed by the timestamp if there is one. */
         public String timed() {
             return time.isEmpty() ? text : text + " (time " + time + ")";
         }
@@ -74,12 +79,12 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
         return !violations.isEmpty();
     }
 
-    /** Whether the recording shows that all rules are kept. */
+    /** Whether everything was checked, and no rule is violated. */
     public boolean isKept() {
         return violations.isEmpty() && unchecked.isEmpty();
     }
 
-    /** This verdict on a recording of which a part was not checked. */
+    /** This verdict, made undecided because the described part of the recording was not checked. */
     RuleVerdict without(String part) {
         return new RuleVerdict(
                 violations, Stream.concat(Stream.of(part), unchecked.stream()).toList(), true, checked);

@@ -6,11 +6,11 @@ import dev.checkedraft.trace.TraceLocation;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The line in which a promise was recorded.
+ * The line of a recording that a promise or fact comes from.
  *
- * @param order its number among the lines of all files, in the order in which they were read
- * @param time as the line has it; empty if it has none
- * @param event that of the line; null for a header, and in a log of messages
+ * @param order the line's number among the lines of all files, in reading order
+ * @param time the line's timestamp, as written; empty if it has none
+ * @param event the line's event; null for a header, and in a message log
  */
 record SourceLine(
         TraceLocation where,
@@ -23,6 +23,7 @@ record SourceLine(
         this(where, order, time, null);
     }
 
+    /** This line with a description, for a report. */
     Line says(String text) {
         return new Line(where, time, text, event);
     }

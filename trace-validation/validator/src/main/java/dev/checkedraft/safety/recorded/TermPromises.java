@@ -10,18 +10,21 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What the servers have promised in one term. Only first and furthest promises are kept, so the size does not grow with
- * the number of messages. A <i>possible</i> vote or acknowledgement counts towards a quorum, but binds nobody.
+ * The promises that a recording has for one term. Only the first and the furthest promises of each kind are kept, so
+ * the size does not grow with the number of messages.
+ *
+ * <p>A <i>possible</i> vote or acknowledgement is one that the recording suggests but does not prove. It counts toward
+ * a quorum, but is never held against its sender.
  */
 final class TermPromises {
     record Request(String candidate, Position last) {}
 
     record Ballot(String voter, String candidate) {}
 
-    /** A position, and the line that has it. */
+    /** A log position, and the line that mentions it. */
     record Mark(Position position, SourceLine source) {}
 
-    /** The first and the last entry of one term that are known in a log. They determine those in between. */
+    /** The lowest and the highest known entry of one term in a log. All entries between them have that term too. */
     static final class Span {
         Mark first;
         Mark last;
@@ -33,10 +36,10 @@ final class TermPromises {
     }
 
     /**
-     * A server treats an index as committed.
+     * A server's claim that its log is committed up to an index.
      *
-     * @param logTerm a term whose leader has the server's log up to that index
-     * @param isCertain false if that term is only known from an earlier event
+     * @param logTerm a term whose leader has the same log as the server, up to that index
+     * @param isCertain false if the server's log or term is known only from an earlier event
      */
     record Commit(String server, long logTerm, long index, boolean isCertain, SourceLine source) {
         Commit higher(Commit other) {
@@ -45,14 +48,18 @@ final class TermPromises {
     }
 
     /**
-     * A commit that went further than all before it in a trace.
+     * A commit that raised the highest commit index in a trace. Only earlier lines can justify it.
      *
-     * @param acknowledged the possible acknowledgements of this term until then
-     * @param stored how much of its log the server had on disk, at most
+     * @param acknowledged each server's highest possible acknowledgement in this term at that moment
+     * @param stored an upper bound on the number of entries that the committing server had on disk
      */
     record NewCommit(Commit commit, Map<String, Long> acknowledged, long stored) {}
 
-    /** @param where whether the server's {@code log} or its {@code disk} is too short */
+    /**
+     * A server has only {@code length} entries, although it had acknowledged more.
+     *
+     * @param where {@code "log"} or {@code "disk"}: which of the two is too short
+     */
     record Loss(Mark acknowledged, long length, String where, SourceLine source) {
         boolean isWorseThan(Loss other) {
             return length < other.length || acknowledged.position.term() > other.acknowledged.position.term();
@@ -62,9 +69,15 @@ final class TermPromises {
     final long term;
 
     final Map<Request, SourceLine> requests = new LinkedHashMap<>();
-    /** The logs with which servers may have stood for this term, by their states. Under "" is that of whoever led it. */
+    /**
+     * The end of the log with which each server may have campaigned in this term, according to reported states. The key
+     * "" stands for whichever server became leader.
+     */
     final Map<String, Position> reportedLogs = new HashMap<>();
-    /** The last reported logs of candidates that ask for votes with longer ones. They may have grown in between. */
+    /**
+     * The last reported log of each candidate whose vote request advertises a longer one. The log may have grown
+     * unreported.
+     */
     final Map<String, Position> lastLogs = new HashMap<>();
 
     final Map<Ballot, SourceLine> votes = new LinkedHashMap<>();
@@ -74,68 +87,72 @@ final class TermPromises {
 
     /** Whether anything shows that the term may have a leader. */
     boolean hasLeader;
-    /** The servers that report the role of leader. */
+    /** The servers that report the leader role in this term. */
     final Map<String, SourceLine> leaders = new LinkedHashMap<>();
-    /** The servers that send what a leader sends. One that also follows may only pass the leader's entries on. */
+    /** The servers that send AppendEntries or heartbeats. Such a server may be a follower that forwards them. */
     final Map<String, SourceLine> senders = new LinkedHashMap<>();
-    /** Those of them that send entries, or name one of this term. */
+    /** The {@link #senders} that send entries, or whose {@code prevLogTerm} is this term. */
     final Set<String> sendersOfEntries = new HashSet<>();
-    /** The receivers of acknowledgements, in a log of messages. */
+    /** The servers to which acknowledgements are addressed. Filled only for a message log. */
     final Map<String, SourceLine> followed = new LinkedHashMap<>();
     /** Whether the leader was elected before the trace began. */
     boolean isLedAtStart;
-    /** The first event in which a server itself acts as leader. */
+    /** The first line in which a server reports the leader role or sends entries; null if there is none. */
     @Nullable
     SourceLine firstLeading;
 
-    /** The end of the log with which the leader was elected, if a message has the first entry after it. */
+    /** The end of the log with which the leader was elected; null unless a log or a message shows it. */
     @Nullable
     Mark base;
-    /** The first entry of this term in any log or message. */
+    /** The lowest entry of this term in any log or message; null if there is none. */
     @Nullable
     Mark firstEntry;
-    /** The entries that the leader has sent, by their terms. */
+    /** The entries that the leader has sent or referred to, keyed by entry term. */
     final Map<Long, Span> sent = new TreeMap<>();
-    /** The first request that gives an entry the term 0. */
+    /** The first request with {@code prevLogTerm} 0 at a positive {@code prevLogIndex}; null if there is none. */
     @Nullable
     Mark termless;
-    /** The ends of the logs that the leader has reported, by their terms. */
+    /** The last entries of the logs that the leader has reported, keyed by entry term. */
     final Map<Long, Span> held = new TreeMap<>();
 
-    /** For each receiver, or "" for all, the last entry that a message has carried to it. */
+    /** For each receiver, the highest index that a message has carried to it. The key "" stands for all receivers. */
     final Map<String, Long> carried = new HashMap<>();
-    /** The same for snapshots. */
+    /** Like {@link #carried}, but only for messages that may be snapshots. */
     final Map<String, Long> snapshots = new HashMap<>();
-    /** Whether the leader's own requests are recorded, and whether any lacks the fields that say what it carries. */
+    /** Whether any event that sends one of the leader's requests is recorded. */
     boolean hasRequests;
 
+    /** Whether such a request omits the fields that say which entries it carries. */
     boolean hasUnclearRequest;
 
     final Map<String, Mark> acknowledgements = new LinkedHashMap<>();
-    /** Has every server that has accepted a leader of this term, with index 0 if it has acknowledged nothing. */
+    /** The highest possible acknowledgement of each server that has accepted a leader of this term; index 0 if none. */
     final Map<String, Mark> possibleAcknowledgements = new LinkedHashMap<>();
-    /** The servers whose votes or acknowledgements in this term were recorded without their fields. */
+    /** The servers with a vote or acknowledgement in this term whose line omits a needed field. */
     final Set<String> unclear = new HashSet<>();
 
     final Map<String, Loss> losses = new TreeMap<>();
 
-    /** The highest commit index in the initial states of this term. */
+    /** The highest commit among the initial states that are in this term; null if there is none. */
     @Nullable
     Commit committedAtStart;
 
-    /** The furthest commit of the leader. */
+    /** The highest commit that the leader has reported or sent; null if there is none. */
     @Nullable
     Commit announced;
 
     private record Log(String server, long term, boolean isCertain) {}
 
-    /** The furthest commit of each other server, for each log that it had. */
+    /** The highest commit of each non-leader, kept separately for each leader's log that the server has had. */
     final Map<Log, Commit> commits = new LinkedHashMap<>();
 
-    /** New commits with the same number of acknowledgements are alike, if all are of this term's entries, or none. */
+    /**
+     * A class of equivalent new commits: they have the same number of copies, and either all or none of them commit an
+     * entry of this term. {@code isFirst} tells the class's first commit from its last.
+     */
     private record Alike(long holders, boolean isOfOwnEntry, boolean isFirst) {}
 
-    /** The first and the last of the new commits that are alike. */
+    /** The first and the last new commit of each equivalence class. Checking these stands in for checking all. */
     final Map<Alike, NewCommit> newCommits = new LinkedHashMap<>();
 
     TermPromises(long term) {
@@ -146,14 +163,14 @@ final class TermPromises {
         return requests.keySet().stream().anyMatch(request -> request.candidate.equals(server));
     }
 
-    /** The last index that one of these maps has for a server. */
+    /** The highest index sent to a server, according to {@link #carried} or {@link #snapshots}. */
     static long sentTo(String server, Map<String, Long> byReceiver) {
         return Math.max(byReceiver.getOrDefault(server, 0L), byReceiver.getOrDefault("", 0L));
     }
 
     void vote(Ballot ballot, SourceLine source) {
         possibleVotes.putIfAbsent(ballot, source);
-        // A candidate may still give its vote to another one, until it has needed it.
+        // A self-vote is not binding: until it wins, a candidate may still give its vote to another server.
         if (!ballot.voter.equals(ballot.candidate)) {
             votes.putIfAbsent(ballot, source);
         }
@@ -164,7 +181,7 @@ final class TermPromises {
         raise(possibleAcknowledgements, server, index, source);
     }
 
-    /** Returns whether the server has not acknowledged as much before. */
+    /** Records a certain acknowledgement, and returns whether it is the server's highest so far in this term. */
     boolean acknowledge(String server, long index, SourceLine source) {
         mayAcknowledge(server, index, source);
         return raise(acknowledgements, server, index, source);
@@ -179,7 +196,7 @@ final class TermPromises {
         return isHigher;
     }
 
-    /** Returns whether the leader has not announced as much before. */
+    /** Records the leader's commit index, and returns whether it is the highest so far in this term. */
     boolean announce(String server, long index, SourceLine source) {
         Commit before = announced;
         boolean isHigher = index > (before == null ? 0 : before.index);
@@ -191,7 +208,7 @@ final class TermPromises {
         commits.merge(new Log(commit.server, commit.logTerm, commit.isCertain), commit, Commit::higher);
     }
 
-    /** Remembers a commit with the acknowledgements so far, since later ones do not justify it. */
+    /** Records a new commit together with the acknowledgements so far, since later ones cannot justify it. */
     void commitFirst(Commit commit, long stored) {
         Map<String, Long> acknowledged = new TreeMap<>();
         possibleAcknowledgements.forEach((server, mark) -> acknowledged.put(server, mark.position.index()));

@@ -10,9 +10,18 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds signs that a trace does not begin in its initial states: events rest on an election that it lacks. */
+/**
+ * Finds signs that lines are missing between a trace's initial states and its first event. Both signs are events that
+ * depend on an election that the trace lacks:
+ *
+ * <ul>
+ *   <li>All servers start in term 2 and later reach term 4, but no event starts the election of term 3.
+ *   <li>n1 starts with a vote for itself and no role, and answers a read in that term without having received a quorum
+ *       of votes.
+ * </ul>
+ */
 final class TraceBeginning {
-    /** A server that may be a candidate at the start, with the votes that it is seen to get. */
+    /** A server that may be a candidate in the initial states, and the votes that the trace shows it receiving. */
     private record Candidate(long term, Set<String> votes) {}
 
     private final Map<String, Candidate> candidates = new HashMap<>();
@@ -23,7 +32,9 @@ final class TraceBeginning {
 
     private long highestTerm;
     private boolean mayHaveFirstElection;
-    /** Whether one of the candidates answers a read in its term, without being seen to win it. */
+    /**
+     * Whether one of the {@link #candidates} answers a read in its initial term, without being seen to win that term.
+     */
     private boolean hasUnseenWinner;
 
     TraceBeginning(TraceHeader header) {
@@ -39,7 +50,11 @@ final class TraceBeginning {
         mayHaveFirstElection = header.omits().contains("StartElection");
     }
 
-    /** @param before the server before the event */
+    /**
+     * Looks for the signs in the next event.
+     *
+     * @param before the event's server, before the event
+     */
     void add(TraceStep step, TracedServer before) {
         long term = Math.max(step.state().currentTerm(), step.sentTerm());
         highestTerm = Math.max(highestTerm, term);
@@ -55,6 +70,7 @@ final class TraceBeginning {
         }
     }
 
+    /** Whether the events so far show that the beginning of the trace is missing. */
     boolean isMissing() {
         return hasUnseenWinner || (highestTerm >= nextTerm && !mayHaveFirstElection);
     }

@@ -13,13 +13,13 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * An event with typed fields. If its action handles or sends a message that it does not report, all fields of that
- * message are unknown.
+ * A trace event with its messages and state parsed into typed records. If the action handles or sends a message that
+ * the event does not report, the message is present with unknown fields.
  *
  * @param received null if the action handles no message
- * @param sent null if it sends none
- * @param fields the fields of the state that count
- * @param state the same, typed
+ * @param sent null if the action sends no message
+ * @param fields the event's state fields, except for any that {@link #without} has removed
+ * @param state {@code fields}, parsed
  */
 record TraceStep(
         TraceEvent event,
@@ -50,7 +50,7 @@ record TraceStep(
                 : this;
     }
 
-    /** The message that has arrived, also if the server has ignored it; null if there is none. */
+    /** The message that the server handles or, in an Ignore event, ignores; null if there is none. */
     @Nullable
     ReportedMessage arrived() {
         var msg = action() == TraceAction.IGNORE ? event.msg() : null;
@@ -66,7 +66,10 @@ record TraceStep(
         return sent == null ? UNKNOWN : sent.term();
     }
 
-    /** A server may ignore a message of a newer term without adopting that term, so such a message does not count. */
+    /**
+     * The term of the handled message, or {@code UNKNOWN}. An ignored message does not count, since the server need not
+     * adopt its term.
+     */
     long receivedTerm() {
         return received == null ? UNKNOWN : received.term();
     }

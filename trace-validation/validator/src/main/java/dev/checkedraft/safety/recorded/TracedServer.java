@@ -17,17 +17,19 @@ import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What the events of a server say about its state after the last of them. The trace may have been cut, or may lack events.
- * So term and role are not taken from the header, and are forgotten when an event shows that they are out of date.
+ * What a server's events so far show of its state: term, role, commit index and the terms in its log.
+ *
+ * <p>The trace may have lost its beginning or other events. So the term and the role are not taken from the header, and
+ * become unknown when an event shows that they are out of date.
  */
 final class TracedServer implements ServerFacts {
     private final String name;
-    /** The fields that are unchanged unless an event reports them. */
+    /** The fields that the header observes: an event that omits such a field leaves it unchanged. */
     private final Set<String> observed;
 
     private long term = UNKNOWN;
     private long highestTerm = UNKNOWN;
-    /** Empty if it is unknown. */
+    /** The server's role; empty if it is unknown. */
     private String role = "";
 
     private long commitIndex = UNKNOWN;
@@ -36,12 +38,16 @@ final class TracedServer implements ServerFacts {
     private boolean isLastReported;
     private boolean hasReportedLog;
 
-    /** The terms in the log, each by its first index, from where the events show them to the end of the log. */
+    /** The entry terms in the known suffix of the log, run-length encoded: each run's first index, and its term. */
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
-    /** Up to this index, the entries have not changed since they were given to {@link #committedEntries}. */
+    /** The entries up to this index have been passed on by {@link #committedEntries}, and have not changed since. */
     private long compared;
 
-    /** @param last the end of its log before the first event; null if it is unknown */
+    /**
+     * Creates a server whose term, role and commit index are unknown.
+     *
+     * @param last the end of the server's log before the first event; null if it is unknown
+     */
     TracedServer(String name, Set<String> observed, @Nullable Position last) {
         this.name = name;
         this.observed = observed;
@@ -85,7 +91,11 @@ final class TracedServer implements ServerFacts {
         }
     }
 
-    /** @param continues whether the entries before a change are those that were known */
+    /**
+     * Applies a reported log: a change with its entries or, if {@code change} is null, only the log's new end.
+     *
+     * @param continues whether the entries before the change are still the known ones
+     */
     private void setLog(@Nullable LogChange change, @Nullable Position reported, boolean continues) {
         if (change != null) {
             terms.tailMap(continues && change.from() <= length() + 1 ? change.from() : 0, true)
@@ -99,7 +109,7 @@ final class TracedServer implements ServerFacts {
                 index++;
             }
         } else {
-            // All entries of a term come from one log, so those that were reported before are still there.
+            // If the log still ends in the same term, that term's known entries remain: they come from one leader.
             Map.Entry<Long, Long> run = reported == null ? null : terms.floorEntry(reported.index());
             terms.clear();
             if (reported != null && reported.term() > 0) {
@@ -113,7 +123,10 @@ final class TracedServer implements ServerFacts {
         hasReportedLog = reported != null;
     }
 
-    /** Takes the entries of a request that the server has accepted for the end of its log, unless that has them. */
+    /**
+     * Assumes that the log now ends with the entries of an accepted request, unless the log already has the last of
+     * them. This is for traces that do not report logs.
+     */
     void mayHave(ReportedMessage request) {
         Position end = Position.of(request.lastTerm(), request.lastIndex());
         if (request.hasEntries() && (end.index() > length() || termAt(end.index()) != end.term())) {
@@ -137,7 +150,10 @@ final class TracedServer implements ServerFacts {
         return commitIndex;
     }
 
-    /** Names the first and the last entry of each term that the server has newly committed, or replaced since. */
+    /**
+     * Passes on the committed entries that are new or replaced since the last call: the first and the last of each
+     * term.
+     */
     void committedEntries(Consumer<Position> each) {
         long end = Math.min(commitIndex, length());
         if (end > compared) {
