@@ -15,26 +15,30 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /**
- * The entries with which the long logs of a majority begin, up to the first in whose place a server has committed
- * another one. {@link dev.checkedraft.safety.SafetyChecker} stores only
- * the entries after them. Servers that lack some of them are checked here.
+ * The log prefix that a majority of the servers share when the safety checks begin. A trace may start with millions of
+ * entries, so {@link dev.checkedraft.safety.SafetyChecker} stores only the entries after this prefix. This class checks
+ * the servers that lack part of the prefix.
+ *
+ * <p>The prefix ends before any index at which some server has committed a different entry.
  */
 final class CommonStart {
-    /** Shorter logs, added up, are stored as a whole. */
+    /** If all logs together have at most this many entries, the prefix is empty and the checker stores everything. */
     private static final long MOST_STORED = 10_000;
 
     private final Value entries;
 
-    /** The number of entries. */
+    /** The number of entries in the prefix. */
     final int length;
 
-    /** How many of them are known to be committed. */
+    /** The number of prefix entries that are known to be committed. */
     private int committed = 0;
 
-    /** The servers that lack some of them. */
+    /** The servers whose logs lack part of the prefix. */
     private final Set<Value> behind = new HashSet<>();
 
-    /** The number of entries that the logs have in this state after the common ones. */
+    /**
+     * The number of entries that the checker must store at the start: those after the prefix, summed over all servers.
+     */
     final long others;
 
     CommonStart(TlcValues cluster, TLCState state) {
@@ -82,12 +86,12 @@ final class CommonStart {
         return longest;
     }
 
-    /** Whether a server lacks some of these entries in a state. */
+    /** Whether a server's log lacks part of the prefix in this state. */
     boolean isBehind(Value server, TLCState state) {
         return length > 0 && same(server, state) < length;
     }
 
-    /** Records the log and the commit index of a server. */
+    /** Updates {@link #behind} and {@link #committed} from a server's log and commit index. */
     void record(Value server, TLCState state) {
         if (isBehind(server, state)) {
             behind.add(server);
@@ -97,11 +101,15 @@ final class CommonStart {
         }
     }
 
+    /** The number of prefix entries that a server's log has. */
     private int same(Value server, TLCState state) {
         return LogValue.commonPrefix(Variables.log(state, server), entries);
     }
 
-    /** Whether a server has committed other entries in place of these, none of which was committed there. */
+    /**
+     * Whether a server has committed a different entry in place of an uncommitted prefix entry. The prefix is then
+     * obsolete.
+     */
     boolean isReplaced(Value server, TLCState state) {
         if (!behind.contains(server)) {
             return false;
@@ -110,7 +118,7 @@ final class CommonStart {
         return committed <= same && same < Variables.commitIndex(state, server);
     }
 
-    /** A violation by a server that lacks some of these entries; null if there is none. */
+    /** Checks the safety properties that involve the prefix, after a step of this server; null if they hold. */
     @Nullable
     SafetyViolation check(Value server, TLCState state) {
         if (behind.isEmpty()) {

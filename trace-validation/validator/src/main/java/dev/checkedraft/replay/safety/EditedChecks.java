@@ -12,7 +12,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Decides which Java checks of the simulator and the tester no longer stand for the built-in spec. */
+/**
+ * Decides which of the simulator's and the tester's Java checks to skip because the built-in spec has been edited. Each
+ * such check is a copy of spec text, and is valid only while that text is unchanged.
+ */
 public final class EditedChecks implements SkippedChecks {
     private static final Substitutes SPEC = TraceSpec.BUILT_IN.substitutes();
 
@@ -48,7 +51,7 @@ public final class EditedChecks implements SkippedChecks {
         return names;
     }
 
-    /** Whether a theorem still has the property. */
+    /** Whether a theorem of the spec still asserts this property. */
     private static boolean isClaimed(Property property) {
         return SPEC.isValid("raft-properties")
                 || TheoremProperty.of(SPEC.spec().module("RaftProperties")).stream()

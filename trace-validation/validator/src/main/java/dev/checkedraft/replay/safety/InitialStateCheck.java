@@ -71,8 +71,8 @@ public final class InitialStateCheck {
     }
 
     /**
-     * A violation if a leader's {@code matchIndex} for another server lies beyond the index up to which their logs are
-     * equal.
+     * Reports a leader whose {@code matchIndex} for another server exceeds {@code same}, the length of their logs'
+     * common prefix; null if it does not.
      */
     private @Nullable SafetyViolation checkMatchIndex(String leader, String other, int same) {
         boolean isTooHigh = leads(leader) && state(leader).matchIndex().getOrDefault(other, 0L) > same;

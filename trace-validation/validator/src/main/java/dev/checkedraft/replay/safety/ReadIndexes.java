@@ -5,13 +5,17 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The indexes with which leaders have answered reads. Each also serves all reads that arrived earlier, at any server:
- * see {@code ForwardRead} in Reads.tla. Reads are numbered in the order of their arrival.
+ * The read indexes with which leaders have answered reads. A read index is also valid for every read that arrived
+ * earlier, at any server, which is how followers serve reads: see {@code ForwardRead} in Reads.tla. Reads are numbered
+ * in arrival order.
  */
 final class ReadIndexes {
     private static final int MAX_SIZE = 10_000;
 
-    /** The indexes by the number of their read. They rise with it, since a later and lower one serves more reads. */
+    /**
+     * Read indexes by read number. They increase with the number: an index is dropped when a later read gets an index
+     * that is no higher, since that serves the same reads.
+     */
     private final TreeMap<Long, Long> indexes = new TreeMap<>();
 
     void add(long read, long index) {
@@ -25,14 +29,15 @@ final class ReadIndexes {
             earlier = indexes.lowerEntry(read);
         }
         indexes.put(read, index);
-        // The oldest index also stands for the next one, so that a very old read is never refused for lack of memory.
+        // When the map is full, the two oldest entries merge into the lower index. This errs toward accepting an old
+        // read.
         Map.Entry<Long, Long> oldest = indexes.size() > MAX_SIZE ? indexes.pollFirstEntry() : null;
         if (oldest != null) {
             indexes.put(indexes.firstKey(), oldest.getValue());
         }
     }
 
-    /** The least index of the reads that arrived after this one; null if none of them has an index yet. */
+    /** The lowest read index given to any read that arrived after this read; null if none has been given yet. */
     @Nullable
     Long leastAfter(long read) {
         Map.Entry<Long, Long> next = indexes.higherEntry(read);

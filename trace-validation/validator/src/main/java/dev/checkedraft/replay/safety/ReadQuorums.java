@@ -11,14 +11,14 @@ import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
 
 /**
- * The sets of servers whose confirmations are enough for a read: {@code IsQuorumOf} of Reads.tla. Every later leader
- * needs a vote from one of them.
+ * Decides which sets of servers are enough to confirm a read under one configuration: {@code IsQuorumOf} of Reads.tla.
+ * Such a set must intersect every quorum that could elect a later leader.
  *
- * @param former the voters by which others may still go; null if there are none
+ * @param former the previous configuration, if other servers may still be using it; otherwise null
  */
 record ReadQuorums(
         Membership membership, Voters voters, @Nullable Voters former) {
-    /** Those of each configuration that a server may be using. */
+    /** One instance for each configuration that the server may be using in this state. */
     static List<ReadQuorums> of(SpecEvaluator spec, TLCState state, Value node) {
         Membership membership = spec.membership();
         if (spec.isFixed()) {
@@ -30,6 +30,7 @@ record ReadQuorums(
                 .toList();
     }
 
+    /** Whether confirmations from these servers are enough. */
     boolean include(Set<String> servers) {
         boolean missesFormer =
                 former != null && membership.isQuorum(former, Quorums::election, other -> !servers.contains(other));

@@ -24,52 +24,66 @@ import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /**
- * Checks that the reads in a trace are linearizable. The server that answers a read must know every entry that was
- * committed when the read arrived. It must also have the confirmations that {@code spec/Reads.tla} requires, which is
- * proved for every implementation that AnyRaft.tla allows. An answer without them deviates, even if it happens to
- * be correct. A follower may answer once it has reached the index with which a leader has answered a later read.
+ * Checks that the reads in a trace are linearizable. An answer must pass two checks:
+ *
+ * <ul>
+ *   <li>It reflects every entry that was committed when the read arrived. Otherwise the read is stale, and the trace
+ *       unsafe.
+ *   <li>Its server has the leadership confirmations that {@code spec/Reads.tla} requires. Otherwise the trace deviates,
+ *       even if the answer happens to be correct. A follower may answer once it has reached the read index that a
+ *       leader gave to a later read.
+ * </ul>
+ *
+ * <p>Reads.tla is proved for every implementation that AnyRaft.tla allows.
  *
  * <p>In merged traces, the order of events at different servers is unknown, so only the confirmations are checked. They
- * do not need that order: the trace of each server shows in which term it confirmed a read, and the leader's trace
- * shows its voters.
+ * do not need that order: each server's trace shows the term in which it confirmed a read, and the leader's trace shows
+ * the voters.
  */
 public final class ReadSafety {
     private static final String LACKS_COMMITTED = " lacks entries up to its \"index\" that were committed when the read"
             + " arrived. Omit \"index\" if the server answers without waiting for it";
 
-    /** In the words for an answer that lacks confirmations. */
+    /**
+     * Part of the message for an answer that lacks confirmations. Other classes recognize that message by this text.
+     */
     public static final String NO_QUORUM = ", which is not a quorum";
 
     private static final String NO_OWN_COMMIT = " has not committed an entry of its term";
 
-    /** The maximum number of finished reads whose names are kept, to recognize late confirmations. */
+    /** The number of finished read IDs to keep, to recognize late confirmations. */
     private static final int MAX_FINISHED = 10_000;
 
     /**
-     * A read without an answer yet.
+     * A read that has arrived and is not yet answered.
      *
-     * @param number the number of earlier reads
+     * @param number the number of reads that arrived earlier
      * @param committed the highest commit index that any server had reported when the read arrived
-     * @param term the term that the server led then; 0 if it did not lead
-     * @param quorums those of the configurations that it may have been using then
-     * @param index the least index that it could choose: its commit index, or that of the last entry of earlier terms
-     * @param ownIndex the least commit index for an answer without an index, which includes its term's first entry, if
-     *     it has one. Rafts wait for that entry, so an earlier answer almost always comes from a bug
+     * @param term the term in which the server was leader when the read arrived; 0 if it was not leader
+     * @param quorums the quorums of each configuration that the leader may have been using then
+     * @param index the lowest valid read index: the leader's commit index or its last entry of an earlier term,
+     *     whichever is higher
+     * @param ownIndex the lowest valid commit index for an answer that reports no read index. It includes the first
+     *     entry of the leader's term, if there is one: implementations wait for that entry, so an earlier answer is
+     *     almost always a bug
      */
     private record Read(
             String node, long number, long committed, int term, Set<ReadQuorums> quorums, int index, int ownIndex) {}
 
     /**
-     * What is wrong with an event of a read.
+     * A fault in a read event.
      *
-     * @param isStale whether it misses committed entries. Otherwise it only lacks what Reads.tla requires
+     * @param isStale true if the answer misses committed entries; false if the event only deviates from Reads.tla
      */
     public record Wrong(boolean isStale, String what) {}
 
-    /** A leader had committed an entry of this term when this many reads had arrived, so these have a known index. */
+    /**
+     * Says that a leader had committed an entry of {@code term} by the time that {@code reads} reads had arrived. From
+     * then on, it had a valid read index for each of them.
+     */
     private record Indexed(int term, long reads) {}
 
-    /** The confirmations that a server gave in a term, of reads at a leader. */
+    /** Identifies the confirmations that {@code server}, while in {@code term}, gave for reads at {@code leader}. */
     private record Confirmer(String leader, String server, int term) {}
 
     private final SpecEvaluator spec;
@@ -80,28 +94,35 @@ public final class ReadSafety {
     /** Whether the trace has an event for each confirmation. */
     private final boolean hasConfirmations;
 
-    /** The reads without an answer, by name and server: a follower's read may have the same name at the leader. */
+    /** The unanswered reads, by read ID and then by server. A follower's read may have the same ID at the leader. */
     private final Map<String, Map<String, Read>> pending = new HashMap<>();
 
     private final ReadIndexes indexes = new ReadIndexes();
 
     private final Set<String> finished = Collections.newSetFromMap(latest());
 
-    /** In merged traces, who has confirmed each of the last reads. Its arrival at another leader may be replayed later. */
+    /**
+     * For merged traces: the servers that have confirmed each recent read ID. The read's arrival at another leader may
+     * be replayed after the confirmation.
+     */
     private final Map<String, Set<Confirmer>> confirmersByRead = latest();
 
-    /** Whether reads may have arrived before the trace began, and whether the last event has answered such a read. */
+    /** Whether the trace starts with a leader, so that reads may have arrived before its first event. */
     private final boolean beginsLate;
 
+    /** Whether the last read event answered a read that arrived before the trace began. */
     private boolean isOfEarlierRead;
 
-    /** Whether the last event is an answer whose index is high enough, but whose server lacks the committed entries. */
+    /** Whether the last read event was an answer with a read index, from a server that lacks the committed entries. */
     private boolean isOfOtherEntries;
 
-    /** The number of the last read that each has confirmed. That also confirms all earlier reads at the same leader. */
+    /**
+     * The number of the latest read that each confirmer has confirmed. That also confirms all earlier reads at the same
+     * leader.
+     */
     private final Map<Confirmer, Long> confirmed = new HashMap<>();
 
-    /** For each server, the last time that it gave reads an index. */
+    /** For each server, the latest moment at which it had a valid read index for its pending reads. */
     private final Map<String, Indexed> indexed = new HashMap<>();
 
     /** The terms that each server led while reads were pending. */
@@ -110,7 +131,11 @@ public final class ReadSafety {
     private final ReportedCommits commits;
     private long started = 0;
 
-    /** @param isMerged whether the events of different servers may be in another order than they happened */
+    /**
+     * Creates the check for one replay.
+     *
+     * @param isMerged whether events of different servers may be replayed in a different order than they happened
+     */
     public ReadSafety(SpecEvaluator spec, TraceHeader header, boolean isMerged) {
         this.spec = spec;
         hasOrder = !isMerged;
@@ -119,7 +144,7 @@ public final class ReadSafety {
         commits = new ReportedCommits(header);
     }
 
-    /** A map that keeps the last {@value #MAX_FINISHED} keys. */
+    /** A map that keeps only the last {@value #MAX_FINISHED} keys inserted. */
     private static <T> Map<String, T> latest() {
         return new LinkedHashMap<>() {
             private static final long serialVersionUID = 1;
@@ -131,12 +156,12 @@ public final class ReadSafety {
         };
     }
 
-    /** The property of Reads.tla that such an event can violate. */
+    /** The name of the Reads.tla property that a stale answer with this action violates. */
     public static String property(TraceAction action) {
         return action == TraceAction.LEASE_READ ? "LeasesAreCurrent" : "ReadsAreCurrent";
     }
 
-    /** Records an event that is not of a read, and the state after it. */
+    /** Records an event that is not part of a read, given the spec state after it. */
     public void record(EventValues values, TLCState after) {
         TraceEvent event = values.event;
         if (!pending.isEmpty() && Variables.leads(after, values.node)) {
@@ -157,8 +182,8 @@ public final class ReadSafety {
     }
 
     /**
-     * Whether the events that this event of a read depends on have been replayed: the start of the read, or enough
-     * confirmations. In merged traces they may follow later.
+     * Whether the events that a read event depends on have been replayed: the start of the read, or enough
+     * confirmations. When traces are merged, a read event waits until this holds.
      */
     public boolean isReady(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
@@ -173,9 +198,9 @@ public final class ReadSafety {
     }
 
     /**
-     * Checks an event of a read.
+     * Checks and records a read event.
      *
-     * @param states the states that explain the trace so far
+     * @param states the spec states that are consistent with the trace so far
      * @return null if nothing is wrong
      */
     public @Nullable Wrong check(EventValues values, List<TLCState> states) {
@@ -225,7 +250,10 @@ public final class ReadSafety {
                 : "the read " + id + " was invoked again before it returned";
     }
 
-    /** The reads of this name whose servers led when they arrived, or may lead now. A deposed leader may be one of them. */
+    /**
+     * The pending reads with this ID whose server was leader when they arrived, or may be leader now. The former may
+     * since have been deposed.
+     */
     private List<Read> atLeaders(String id, List<TLCState> states) {
         return pending.getOrDefault(id, Map.of()).values().stream()
                 .filter(read -> read.term > 0
@@ -249,7 +277,10 @@ public final class ReadSafety {
         }
     }
 
-    /** The read of an answer: the one that arrived at its server, or else any of its name; null if there is none. */
+    /**
+     * The pending read that an answer belongs to: the read with its ID at the same server, or else at any server; or
+     * null.
+     */
     private @Nullable Read answeredBy(TraceEvent answer) {
         Map<String, Read> reads = pending.getOrDefault(String.valueOf(answer.value()), Map.of());
         Read own = reads.get(answer.node());
@@ -288,7 +319,10 @@ public final class ReadSafety {
         return violation;
     }
 
-    /** Whether an answer without an index comes from a new leader, which may have told another server to wait. */
+    /**
+     * Whether a seemingly stale answer may only be a new leader's response that tells another server which index to
+     * wait for. The report then advises adding {@code index} to the event.
+     */
     private static boolean mayNameIndex(Read read, EventValues values, TLCState state) {
         return values.event.index() == null
                 && Variables.leads(state, values.node)
@@ -305,8 +339,8 @@ public final class ReadSafety {
     }
 
     /**
-     * Whether the server that answers with an index lacks the last of so many committed entries, in every state. Its
-     * answer is then current only if it waits for another leader to replace its log, which no event shows.
+     * Whether an answer reports a read index, but its server lacks the entry at index {@code committed} in every state.
+     * The answer is then stale unless the server waits for a new leader to replace its log, which no event would show.
      */
     private boolean lacksCommitted(EventValues values, List<TLCState> states, long committed) {
         return values.event.index() != null
@@ -314,7 +348,10 @@ public final class ReadSafety {
                 && states.stream().noneMatch(state -> holds(state, values.node, (int) committed));
     }
 
-    /** Whether a server has the committed entry at this index. The most up-to-date log has all committed entries. */
+    /**
+     * Whether a server has the committed entry at this index. The entry is taken from the most up-to-date log, which
+     * has all committed entries.
+     */
     private boolean holds(TLCState state, Value node, int index) {
         Value own = Variables.log(state, node);
         Value newest = spec.cluster().servers().stream()
@@ -325,20 +362,21 @@ public final class ReadSafety {
                 && Entries.get(own, index).term() == Entries.get(newest, index).term();
     }
 
-    /** Whether a leader answers, which may name an index beyond its commit index. A follower must have reached it. */
+    /** Whether a leader answers. A leader's read index may exceed its commit index; a follower's may not. */
     private static boolean isByLeader(Read read, EventValues values, TLCState state) {
         return read.term > 0 || Variables.leads(state, values.node);
     }
 
-    /** Whether it was possible to decide if this event of a read is correct. */
+    /** Whether the trace had enough information to decide if the read event that was just checked is correct. */
     public boolean isDecided(TraceEvent event) {
         return !event.action().answersRead()
                 || (hasOrder && !isOfEarlierRead && !isOfOtherEntries && commits.shows(event));
     }
 
     /**
-     * Whether the last event may be a stale answer, although nothing is wrong with it: the trace lacks what it
-     * includes or what was committed, has no confirmations of it, and there may be a later leader.
+     * Whether the answer that was just checked may be stale, although no check failed. All of these hold then: the
+     * trace does not show what the answer reflects or what was committed, no confirmations back the answer, and a newer
+     * leader may exist.
      */
     public boolean mayBeStale(EventValues values, List<TLCState> states) {
         boolean isConfirmed = hasConfirmations && values.event.action() == TraceAction.ANSWER_READ;
@@ -350,7 +388,9 @@ public final class ReadSafety {
                 && !states.stream().allMatch(state -> leadsLastTerm(state, values.node));
     }
 
-    /** Why the answer of the last event may be stale, and what to do, if {@link #mayBeStale} holds. */
+    /**
+     * Explains why the answer that was just checked may be stale, and what to report. Call it if {@link #mayBeStale}.
+     */
     public String doubt(TraceEvent answer) {
         return "this read may be stale: "
                 + (isOfOtherEntries
@@ -372,9 +412,9 @@ public final class ReadSafety {
     }
 
     /**
-     * Why the server must not answer a read yet, in every state; null if it may in some state.
+     * Why the server may not answer a read yet; null if it may in at least one of the states.
      *
-     * @param read null for a read by lease
+     * @param read null for a lease read
      */
     private @Nullable String whyNotAnswerable(@Nullable Read read, EventValues values, List<TLCState> states) {
         if (read != null && !hasConfirmations) {
@@ -398,14 +438,17 @@ public final class ReadSafety {
         return knowsCommitted(state, values.node) ? null : values.event.node() + NO_OWN_COMMIT;
     }
 
-    /** Why {@code MayServe} of Reads.tla holds neither for this read, nor for a later one that stands for it. */
+    /**
+     * Why {@code MayServe} of Reads.tla fails for this read, given the read indexes of later reads; null if it holds.
+     */
     private @Nullable String whyNotAnswerable(Read read, EventValues values, TLCState state) {
         String node = values.event.node();
         Long told = values.event.index();
         long commit = Variables.commitIndex(state, values.node);
         boolean isByLeader = isByLeader(read, values, state);
         long index = told == null ? commit : isByLeader ? told : Math.min(told, commit);
-        // Merged traces do not show which reads at a leader began after one at a follower.
+        // Merged traces do not show which of the leader's reads began after a follower's read, so any of them may
+        // serve.
         Long later = hasOrder ? indexes.leastAfter(read.number) : isByLeader ? null : indexes.leastAfter(-1);
         if (later != null && later <= index) {
             return null;
@@ -417,7 +460,7 @@ public final class ReadSafety {
                 : "the leader's read index is " + later + ", but " + node + " has only reached " + index;
     }
 
-    /** Why {@code MayAnswer(i, read)} of Reads.tla does not hold with this index; null if it does. */
+    /** Why {@code MayAnswer(i, read)} of Reads.tla fails with this read index; null if it holds. */
     private @Nullable String whyNotConfirmed(Read read, long index, EventValues values, TLCState state) {
         String node = values.event.node();
         boolean isTold = values.event.index() != null;
@@ -448,7 +491,9 @@ public final class ReadSafety {
                         + inOtherTerms(read, node, confirming);
     }
 
-    /** The index of the last entry in a leader's log that is of an earlier term; 0 if there is none. */
+    /**
+     * The index of the last entry in a leader's log whose term is below the leader's current term; 0 if there is none.
+     */
     private static int lastOfEarlierTerms(TLCState state, Value leader) {
         Value log = Variables.log(state, leader);
         int low = 0;
@@ -471,13 +516,16 @@ public final class ReadSafety {
                 && Entries.get(Variables.log(state, node), commit).term() == Variables.term(state, node);
     }
 
-    /** The last term in which the server that answers a read gave it an index; 0 if it has none. */
+    /** The latest term in which the answering server had a valid read index for this read; 0 if it never had one. */
     private int indexedIn(Read read, EventValues values) {
         Indexed last = read.node.equals(values.event.node()) ? indexed.get(read.node) : null;
         return last != null && read.number < last.reads ? last.term : 0;
     }
 
-    /** Whether the read has an index, and {@code NoOtherLeaderAfter} holds for its term. */
+    /**
+     * Whether the read's index from an earlier moment is still valid: every later term in the server's log is one that
+     * the server led itself ({@code NoOtherLeaderAfter} of Reads.tla).
+     */
     private boolean keepsIndex(Read read, EventValues values, TLCState state) {
         int since = indexedIn(read, values);
         Value log = Variables.log(state, values.node);

@@ -14,20 +14,24 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What the lines of a trace say is committed, and how much of that the answer of each server can include. */
+/**
+ * Tracks the commit indexes and log lengths that a trace reports, to find stale reads. It uses only the trace's lines,
+ * and no spec state.
+ */
 public final class ReportedCommits {
     private static final String COMMIT_INDEX = StateField.COMMIT_INDEX.label();
     private static final String LOG = StateField.LOG.label();
 
     private final Set<String> observed;
-    /** Whether a reported commit index may be an earlier one. */
+    /** Whether the header lists {@code commitIndex} as late, so that a reported value may be outdated. */
     private final boolean isCommitLate;
 
-    /** The commit index of each server, and the length of its log; none if the trace does not show it. */
+    /** Each server's commit index; absent while the trace does not show its current value. */
     private final Map<String, Long> commits = new HashMap<>();
 
+    /** Each server's log length; absent while the trace does not show its current value. */
     private final Map<String, Long> lengths = new HashMap<>();
-    /** The servers whose last event does not show whether they have committed more. */
+    /** The servers that may have advanced their commit index since they last reported it. */
     private final Set<String> silent = new HashSet<>();
 
     private long committed = 0;
@@ -44,7 +48,7 @@ public final class ReportedCommits {
         }
     }
 
-    /** Adds an event that is not of a read. */
+    /** Adds an event that is not part of a read. */
     public void add(TraceEvent event) {
         String server = event.node();
         if (event.state().get(COMMIT_INDEX) instanceof Long index) {
@@ -93,16 +97,17 @@ public final class ReportedCommits {
         return commits.getOrDefault(server, 0L);
     }
 
-    /** Whether the trace shows what an answer includes. */
+    /** Whether the trace shows which entries an answer reflects, by its read index or by its server's commit index. */
     public boolean shows(TraceEvent answer) {
         return answer.index() != null || commits.containsKey(answer.node());
     }
 
     /**
-     * Why the answer to a read is stale; null if the trace does not show that.
+     * Explains why the answer to a read is stale; null if the trace does not show that it is.
      *
-     * @param isByLeader a leader may name an index beyond its commit index. A follower must have reached it
-     * @param then the number of committed entries when the read arrived
+     * @param isByLeader whether a leader answered. A leader's read index may exceed its commit index; a follower's may
+     *     not
+     * @param then the number of entries that were committed when the read arrived
      */
     public @Nullable String staleness(TraceEvent answer, boolean isByLeader, long then) {
         Long told = answer.index();

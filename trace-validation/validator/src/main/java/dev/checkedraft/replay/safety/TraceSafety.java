@@ -38,16 +38,17 @@ public final class TraceSafety {
     private final CommonStart start;
 
     /**
-     * By term, the longest initial log whose last entry is of that term, although its server had not reached the term.
-     * A later leader of the term contradicts it.
+     * For each term, the longest initial log that ends with an entry of that term although its server is in an earlier
+     * term. If a server leads that term later in the trace, the header is the likely cause of a violation.
      */
     private final Map<Long, EarlyEntries> entriesBeforeTerm = new HashMap<>();
 
     private record EarlyEntries(String server, int length) {}
 
     /**
-     * The properties that hold for every step of AnyRaft.tla. There a server may commit an entry before it is on its
-     * own disk, and a leader may lower a {@code matchIndex}. A vote may change in two ways, which AnyRaft.tla checks.
+     * The properties that hold for every step of AnyRaft.tla. Three more are excluded, because that spec lets a server
+     * commit an entry that is not on its own disk, lets a leader lower a {@code matchIndex}, and lets a server withdraw
+     * or forget its vote.
      */
     public static final Set<Property> OF_ANY = Collections.unmodifiableSet(EnumSet.complementOf(EnumSet.of(
             Property.PERSISTED,
@@ -65,11 +66,11 @@ public final class TraceSafety {
     }
 
     /**
-     * Creates checks that begin in a state.
+     * Starts the checks from a state.
      *
-     * @param entries how many log entries they may store at the beginning
-     * @return null if they would have to store more
-     * @throws SafetyViolation if the properties do not hold in the state
+     * @param entries the maximum number of log entries to store for that state
+     * @return null if the state needs more entries than that
+     * @throws SafetyViolation if a property does not hold in the state
      */
     public static @Nullable TraceSafety from(
             TLCState state, TlcValues cluster, Set<Property> properties, long entries) {
@@ -82,7 +83,7 @@ public final class TraceSafety {
         return checks;
     }
 
-    /** Checks the initial state. All logs are added before the first commit index is. */
+    /** Checks the initial state in two passes, so that the checker has all logs before it sees any commit index. */
     private void checkInitial(TLCState state) {
         for (boolean commits : new boolean[] {false, true}) {
             for (String server : cluster.servers()) {
@@ -159,8 +160,8 @@ public final class TraceSafety {
     }
 
     /**
-     * Adds the reason to a violation that the header causes: it gives a server entries of a term that only starts later
-     * in the trace.
+     * Adds an explanation to a violation that the header has caused, by giving a server entries of a term that starts
+     * only later in the trace.
      */
     private static SafetyViolation withHeaderContradiction(EarlyEntries initial, long term, SafetyViolation violation) {
         String why = ". The trace contradicts itself: according to \"initial\" in its header, " + initial.server
@@ -178,8 +179,8 @@ public final class TraceSafety {
     }
 
     /**
-     * Whether the checks must begin anew after a step, because it committed other entries than those with which the logs
-     * began.
+     * Whether the checks must be restarted with {@link #from} after this step, because it committed an entry that
+     * differs from the {@link CommonStart}.
      */
     public boolean isOutdated(EventValues values, TLCState after) {
         return start.isReplaced(values.node, after);
