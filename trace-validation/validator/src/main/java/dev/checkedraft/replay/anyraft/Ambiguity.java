@@ -21,9 +21,9 @@ import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /**
- * Records which fields a trace omits although more than one step would agree with its events. If several steps agree
- * with an event, the replay assumes one of them, preferably a step of Raft.tla. If nothing is recorded, every event had
- * only one possible step.
+ * Records the fields whose omission lets several spec steps match an event, so that a report can tell the user which
+ * fields to add. In such a case the replay assumes one of the steps, preferably a step of Raft.tla. If nothing is
+ * recorded, every event had only one possible step.
  */
 public final class Ambiguity {
     /** The actions that can change a commit index. */
@@ -42,31 +42,35 @@ public final class Ambiguity {
     private final int servers;
     private final Set<String> late;
 
-    /** The omitted fields that would have excluded other steps, by action. */
+    /** For each action name, the omitted fields that would have excluded other steps. */
     private final Map<String, Set<String>> omitted = new LinkedHashMap<>();
 
     /**
-     * Whether a commit index is unknown. The highest possible one is then assumed, which allows the most later steps.
-     * That is sufficient if the trace never reports a commit index.
+     * Whether some event has left a commit index unknown. The replay then assumes the highest possible value, which
+     * allows the most later steps. That guess is harmless if the trace never reports a commit index.
      */
     private boolean isCommitUnknown;
 
     private boolean isCommitReported;
 
     /**
-     * The servers whose commit index is unknown after their last event. That does not matter if the server crashes
-     * next: the restart reports a new one, and no other server depended on the old one.
+     * The servers whose last event left their commit index unknown. This is harmless if the server's next event is a
+     * Restart that reports a new commit index, since no other server depended on the old value.
      */
     private final Set<String> commitUnknownAt = new HashSet<>();
 
-    /** @param late the fields that are read late */
+    /**
+     * Creates an empty record.
+     *
+     * @param late the state fields that the header lists as {@code late}
+     */
     public Ambiguity(Agreement agreement, int servers, Set<String> late) {
         this.agreement = agreement;
         this.servers = servers;
         this.late = late;
     }
 
-    /** To be called before an event is replayed. */
+    /** Call before replaying an event. It settles whether the server's previous, unknown commit index matters. */
     public void beforeEvent(EventValues values) {
         isCommitReported |= values.reportsCommit();
         if (commitUnknownAt.isEmpty()) {
@@ -78,7 +82,9 @@ public final class Ambiguity {
         isCommitUnknown |= commitUnknownAt.remove(values.event.node()) && !isReportedAgain;
     }
 
-    /** To be called after an event was explained by one of the steps that agree with it. */
+    /**
+     * Call after an event has been explained. It records which of the event's omitted fields left a choice of steps.
+     */
     public void afterEvent(EventValues values, TLCState before) {
         if (agreement.determinesState(values) && values.determinesSentMessages()) {
             return;
@@ -93,8 +99,8 @@ public final class Ambiguity {
     }
 
     /**
-     * Whether a server that refuses entries may nevertheless have appended them: its log is as long as it would be with
-     * them.
+     * Whether it is unknown if an AppendEntries has replaced entries. The event reports a log length but no last term,
+     * and the length fits both the old log and the log that ends with the message's entries.
      */
     private static boolean mayHaveReplaced(EventValues values, TLCState before) {
         PackedMessage handled = values.handled;
@@ -107,14 +113,14 @@ public final class Ambiguity {
                 && handled.get(PackedMessage.PREV_LOG_INDEX) < size.length();
     }
 
-    /** Records what an event after the last replayed one omits. */
+    /** Records the fields omitted by an event that the replay has not reached. */
     public void readAhead(EventValues values) {
         isCommitReported |= values.event.state().containsKey("commitIndex");
         isCommitUnknown |= MAY_COMMIT.contains(values.event.action()) && !isKnown(values, "commitIndex");
         record(values, "Leader".equals(values.event.state().get("role")));
     }
 
-    /** The fields that the trace must report to exclude other steps; null if there are none. */
+    /** Lists the fields that the trace should report to remove the ambiguity; null if there are none. */
     public @Nullable String missingFields() {
         List<String> all = new ArrayList<>();
         omitted.forEach((action, fields) -> all.add(String.join(", ", fields) + " of " + action));
@@ -124,12 +130,18 @@ public final class Ambiguity {
         return all.isEmpty() ? null : String.join("; ", all);
     }
 
-    /** Whether an assumed commit index may turn out to be too high. */
+    /**
+     * Whether the replay has guessed a commit index in a trace that reports others, so that the guess may be too high.
+     */
     public boolean isCommitOpen() {
         return isCommitUnknown && isCommitReported;
     }
 
-    /** @param leads whether the server becomes leader in this event */
+    /**
+     * Records the omitted fields that matter for the event's action.
+     *
+     * @param leads whether the server becomes leader in this event
+     */
     private void record(EventValues values, boolean leads) {
         switch (values.event.action()) {
             case START_ELECTION -> addUnreported(values, "log", servers <= 1);
@@ -174,7 +186,9 @@ public final class Ambiguity {
         }
     }
 
-    /** Adds a field if it is read late, so that the event may not show its change. */
+    /**
+     * Records an unknown field only if it is read late. The event may then have changed the field without showing it.
+     */
     private void addLate(EventValues values, String field) {
         addUnreported(values, field, late.contains(field));
     }
@@ -186,7 +200,7 @@ public final class Ambiguity {
         }
     }
 
-    /** A refusal means that the entries were not appended, and an acknowledgement of the last one that all were. */
+    /** Whether the response shows if the entries were appended: it rejects them, or acknowledges the last of them. */
     private static boolean isAppendKnown(EventValues values) {
         Map<String, Object> sent = values.event.sent();
         return values.event.msg() != null
@@ -213,7 +227,7 @@ public final class Ambiguity {
         return role != null && role.equals(Variables.LEADER) && !Variables.leads(before, values.node);
     }
 
-    /** Whether the event determines the AppendEntries that it sent, except for its commit index. */
+    /** Whether the event determines the AppendEntries that it sends, apart from the message's commit index. */
     public static boolean isSendDetermined(EventValues values) {
         return unknownFields(values.sent).isEmpty();
     }

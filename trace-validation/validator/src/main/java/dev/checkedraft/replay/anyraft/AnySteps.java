@@ -32,8 +32,8 @@ public final class AnySteps {
     static final Value FALSE = BoolValue.ValFalse;
 
     /**
-     * How many entries after a new commit index to search for one of the leader's own term, which it must have flushed
-     * to count itself.
+     * How many entries beyond a new commit index to search for an entry of the leader's own term. The leader must have
+     * flushed such an entry to count its own copy.
      */
     static final int MAX_LOOKAHEAD = 1000;
 
@@ -42,7 +42,7 @@ public final class AnySteps {
     private final EventValues values;
     private final Value node;
 
-    /** The state from which the event's step is taken: after the steps that no event reports. */
+    /** The state from which the event's step is taken, after any steps that the trace does not report. */
     private final TLCState before;
 
     /** Whether to find all steps, not just one. */
@@ -50,7 +50,7 @@ public final class AnySteps {
 
     private final List<AnyStep> found = new ArrayList<>();
 
-    /** The states after steps that contradict the event. */
+    /** The states after steps that the spec allows, but that contradict the event. */
     private final List<TLCState> contradicting = new ArrayList<>();
 
     private @Nullable AnyAction firstAttempt;
@@ -65,7 +65,9 @@ public final class AnySteps {
         this(query, query.before(), all);
     }
 
-    /** @param from the state after steps that no event reports, from which the event's step is taken */
+    /**
+     * Prepares a search that starts from {@code from}: the query's state, after steps that the trace does not report.
+     */
     @SuppressWarnings("ReferenceEquality") // only avoids a copy
     AnySteps(StepQuery query, TLCState from, boolean all) {
         this.query = query;
@@ -175,9 +177,9 @@ public final class AnySteps {
     }
 
     /**
-     * Tries a step in which a server may become leader, with and without a no-op.
+     * Tries a step in which a server may become leader, with and without appending a no-op.
      *
-     * @param first the arguments before that of the no-op
+     * @param first the action's arguments before {@code noop}
      */
     private void tryElection(String action, boolean leads, Value... first) {
         for (Value noop : leads ? List.of(TRUE, FALSE) : List.of(TRUE)) {
@@ -245,8 +247,8 @@ public final class AnySteps {
     }
 
     /**
-     * Tries HandleAppendEntries. Returns whether there is such a step; then steps with a lower commit index allow
-     * nothing more.
+     * Tries HandleAppendEntries, with whatever flush it needs. Returns whether there is such a step. The caller can
+     * then skip lower commit indexes, which would allow no further behavior.
      */
     private boolean tryAppendEntries(Value adopt, Value append, int commit, Value success, int matches) {
         Value[] arguments = {node, query.handled(), adopt, append, FALSE, number(commit), success, number(matches)};
@@ -313,9 +315,10 @@ public final class AnySteps {
     }
 
     /**
-     * Tries a step that may add entries to the log. It flushes them only if a commit requires that.
+     * Tries a step that may add entries to the log. The step flushes them only if a commit requires that.
      *
-     * @param first the arguments before the last two, which request a flush and give the commit index
+     * @param commits the commit indexes to try
+     * @param first the action's arguments before its last two, the flush flag and the commit index
      */
     private void tryAppending(String action, Collection<Integer> commits, Value... first) {
         for (int commit : commits) {
@@ -339,10 +342,11 @@ public final class AnySteps {
     }
 
     /**
-     * Tries a step in which a leader may commit. If it must count itself, it first has to flush an entry of its own
-     * term at or after the new commit index.
+     * Tries a step in which a leader may commit. If the leader must count its own copy, it first flushes an entry of
+     * its own term at or after the new commit index.
      *
-     * @return whether there is a step without a flush; then steps with a lower commit index allow nothing more
+     * @return whether there is a step without a flush. The caller can then skip lower commit indexes, which would allow
+     *     no further behavior
      */
     private boolean tryCommitting(int commit, String action, Value... arguments) {
         if (tryStep(before, action, arguments)) {
@@ -357,7 +361,9 @@ public final class AnySteps {
         return false;
     }
 
-    /** Tries a step after flushing the log up to an index, if necessary. */
+    /**
+     * Tries a step after flushing the log up to an index. Returns false if that flush is impossible or changes nothing.
+     */
     private boolean tryAfterFlush(int index, String action, Value... arguments) {
         TLCState flushed = query.flushed(before, index);
         return flushed != null && flushed != before && tryStep(flushed, action, arguments);

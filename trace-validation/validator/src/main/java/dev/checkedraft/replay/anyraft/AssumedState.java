@@ -25,21 +25,21 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
 /**
- * The assumed state after an event that no step of the spec explains. Reported fields have their reported values. All
- * others are as after the spec's step, or unchanged if the spec has no step.
+ * The state from which the replay resumes after an event that no spec step explains. Fields that the event reports have
+ * their reported values. All other fields are as after the spec's step, or unchanged if the spec has no step.
  *
  * @param state the servers' variables
- * @param sent the messages sent, as far as they are known
+ * @param sent the messages that the event sent, as far as they are known
  */
 public record AssumedState(TLCState state, List<PackedMessage> sent) {
     /** The maximum number of unknown entries assumed in a log. A larger reported length is ignored. */
     private static final int MAX_UNKNOWN_ENTRIES = 1_000_000;
 
     /**
-     * Assumes that everything the event reports is true.
+     * Builds the state by assuming that everything the event reports is true.
      *
-     * @param before a state that explains the events before
-     * @param step the state after the spec's step; {@code before} if it has none
+     * @param before a spec state that is consistent with the earlier events
+     * @param step the state after the spec's step; {@code before} if the spec has no step
      * @param handled the message that the event handled, as far as it is known
      */
     public static AssumedState of(
@@ -60,11 +60,12 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
             }
         }
         if (values.isOfLeader() && !values.event.state().containsKey("role") && !maySendLate(values, state)) {
-            Variables.set(state, "role", node, Variables.LEADER); // the event of its election may be missing
+            // Only a leader does this, so its election event may be missing.
+            Variables.set(state, "role", node, Variables.LEADER);
         }
         Value role = Variables.role(state, node);
         if (!role.equals(Variables.FOLLOWER) && Variables.term(state, node) == 0) {
-            Variables.set(state, "currentTerm", node, IntValue.gen(1)); // the first term with an election
+            Variables.set(state, "currentTerm", node, IntValue.gen(1)); // Elections start at term 1.
         }
         if (!role.equals(Variables.CANDIDATE)) {
             Variables.set(state, "votesGranted", node, SetEnumValue.EmptySet);
@@ -75,7 +76,9 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         return new AssumedState(state, sent(spec, state, values, handled));
     }
 
-    /** Whether the event may send a message of an ended leadership, which says nothing about the server's role now. */
+    /**
+     * Whether the event may be the delayed send of a former leader, which says nothing about the server's current role.
+     */
     private static boolean maySendLate(EventValues values, TLCState state) {
         Map<String, Object> msg = values.event.msg();
         boolean hasSteppedDown = Variables.role(state, values.node).equals(Variables.FOLLOWER)
@@ -120,7 +123,9 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         Variables.set(state, "commitIndex", node, IntValue.gen(commit));
     }
 
-    /** A log of this size, truncated or extended with unknown entries; the same log if the size is not credible. */
+    /**
+     * The log, truncated or extended with unknown entries to have this size; unchanged if that needs too many entries.
+     */
     private static Value withSize(Value log, LogSize size, TLCState state, Value node) {
         int length = (int) size.length();
         int term =

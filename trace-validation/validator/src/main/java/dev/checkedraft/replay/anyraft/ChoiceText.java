@@ -34,7 +34,7 @@ public final class ChoiceText {
     /**
      * Describes how a step differs from Raft.tla; null if it does not.
      *
-     * @param raft the states after Raft.tla's action of the same name, at most one
+     * @param raft the state after Raft.tla's action of the same name; empty if that action is not enabled
      * @param raftSent the messages sent by that action
      */
     public static @Nullable String of(
@@ -46,7 +46,7 @@ public final class ChoiceText {
         return new ChoiceText(values, before, step).describe(raft, raftSent);
     }
 
-    /** Whether this text describes a refusal of an AppendEntries that Raft.tla accepts. */
+    /** Whether a description from {@link #of} says that a server rejected an AppendEntries that Raft.tla accepts. */
     public static boolean isRefusedAppend(@Nullable String choice) {
         return choice != null
                 && choice.startsWith(Action.HANDLE_APPEND_ENTRIES.label() + ":")
@@ -163,7 +163,7 @@ public final class ChoiceText {
         }
     }
 
-    /** Whether a variable of the server has another value after the step than in this state. */
+    /** Whether the server's value of a variable after the step differs from its value in {@code other}. */
     private boolean differs(String variable, TLCState other) {
         return !at(after, variable).equals(at(other, variable));
     }

@@ -25,10 +25,10 @@ public final class DiskVariables {
     private DiskVariables() {}
 
     /**
-     * Flushes the entries that a step requires to be on disk.
+     * Flushes the entries that a Raft.tla step requires to be on disk.
      *
-     * @param after the state after a step of Raft.tla, with the disk as before the step; may be changed
-     * @return the state after the flush; null if only AnyRaft.tla can decide whether this is a step
+     * @param after the state after the step, with the disk still as it was before. This method may modify it
+     * @return the state after the flush; null if the step must be evaluated with AnyRaft.tla instead
      */
     public static @Nullable TLCState withRequiredFlush(
             SpecEvaluator spec,
@@ -53,8 +53,8 @@ public final class DiskVariables {
     }
 
     /**
-     * The state after a step, with as much on disk as the event reports. This is allowed because a server may flush at
-     * any time.
+     * The state after a step, flushed up to the event's reported {@code stored}. A server may flush at any time, so
+     * this needs no event of its own.
      */
     public static TLCState withReportedFlush(SpecEvaluator spec, EventValues values, TLCState after) {
         if (!(values.event.state().get(TraceEvent.STORED) instanceof Long index)) {

@@ -10,29 +10,32 @@ import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
 
 /**
- * The last states in which servers were still in a term or role that they have left since. A message sent in such a
- * state may leave or arrive much later. Immutable.
+ * For each server, its last state in each recent term or role that it has since left. {@link RareSteps} uses these
+ * states to explain a message that the server produced back then, but that is sent or handled much later. Immutable.
  */
 public final class EarlierStates {
     public static final EarlierStates NONE = new EarlierStates(Map.of());
 
-    /** The maximum number of states remembered for each server as leader, and in other roles. */
+    /** The number of states to keep for each server as leader, and again for its other roles together. */
     private static final int MAX_STATES = 64;
 
-    /** By server, most recent first. */
+    /** Each server's earlier states, most recent first. */
     private final Map<Value, List<TLCState>> states;
 
     private EarlierStates(Map<Value, List<TLCState>> states) {
         this.states = states;
     }
 
-    /** Whether a server can send the same messages in both states. It can flush its log at any time. */
+    /**
+     * Whether a server can send the same messages in both states. The disk is ignored, since it can be flushed at any
+     * time.
+     */
     public static boolean sendsSame(Value node, TLCState one, TLCState other) {
         return Stream.of("currentTerm", "votedFor", "role", "commitIndex", "log")
                 .allMatch(name -> Variables.valueAt(one, name, node).equals(Variables.valueAt(other, name, node)));
     }
 
-    /** The earlier states after a step of {@code node}. */
+    /** These states, plus {@code before} if this step of {@code node} changes its term or role. */
     public EarlierStates afterStep(Value node, TLCState before, TLCState after) {
         if (Variables.term(before, node) == Variables.term(after, node)
                 && Variables.role(before, node).equals(Variables.role(after, node))) {
@@ -52,7 +55,10 @@ public final class EarlierStates {
         return new EarlierStates(all);
     }
 
-    /** A leader that commits and steps down in one step could have stepped down after it, and sent its commit index. */
+    /**
+     * The state to remember for a step. If a leader commits and steps down in one step, the state gets the new commit
+     * index: the leader could have committed, sent that index, and then stepped down.
+     */
     private static TLCState withLastCommit(Value node, TLCState before, TLCState after) {
         boolean commitsLast = Variables.leads(before, node)
                 && Variables.term(before, node) == Variables.term(after, node)

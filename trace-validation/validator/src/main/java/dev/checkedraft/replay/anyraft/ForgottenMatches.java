@@ -19,7 +19,10 @@ import tlc2.value.impl.Value;
 public final class ForgottenMatches {
     private ForgottenMatches() {}
 
-    /** The state before an event, with every {@code matchIndex} lowered that the event reports as lower. */
+    /**
+     * The state before an event, after ForgetMatch has lowered each {@code matchIndex} that the event reports as lower.
+     * The sender of the handled message is left out.
+     */
     static TLCState apply(EventValues values, SpecEvaluator spec, TLCState before, @Nullable RecordValue message) {
         // A server that steps down resets matchIndex anyway.
         return "Leader".equals(values.event.state().getOrDefault("role", "Leader"))
@@ -32,7 +35,10 @@ public final class ForgottenMatches {
                 : before;
     }
 
-    /** The same for these servers only. */
+    /**
+     * The state after ForgetMatch has lowered the {@code matchIndex} of the given servers, where the event reports a
+     * lower value.
+     */
     public static TLCState lower(EventValues values, SpecEvaluator spec, TLCState before, Predicate<Value> servers) {
         if (!(values.event.state().get("matchIndex") instanceof Map<?, ?> reported)) {
             return before;

@@ -50,8 +50,9 @@ public final class InitialState {
     }
 
     /**
-     * How many entries of a server's initial log are on its disk: as reported; otherwise those that it knows to be
-     * committed, and those that a leader knows it to hold. If the trace observes {@code stored}, all are by default.
+     * The number of entries of a server's initial log that are on its disk. If the header does not report
+     * {@code stored}, this is the whole log in a trace that observes {@code stored}. In other traces, it is the entries
+     * that the server has committed or that a leader's {@code matchIndex} covers.
      */
     private static int stored(TraceHeader header, String server) {
         if (reported(header, server, TraceEvent.STORED) instanceof Long reported) {
@@ -74,9 +75,9 @@ public final class InitialState {
     }
 
     /**
-     * A state in which a server is leader. For servers whose {@code matchIndex} the header does not report, the highest
-     * possible one is assumed: the length of the prefix that their log shares with the leader's. That prefix is then on
-     * their disk, unless the header reports what is.
+     * A copy of {@code before} in which a server is leader. Where the header reports no {@code matchIndex}, the highest
+     * possible value is assumed: the length of the prefix that the follower's log shares with the leader's. That prefix
+     * is then assumed to be on the follower's disk, unless the header reports {@code stored}.
      */
     public static TLCState leading(SpecEvaluator spec, TraceHeader header, TLCState before, String leader) {
         Map<?, ?> reported = reported(header, leader, "matchIndex") instanceof Map<?, ?> indexes ? indexes : Map.of();
@@ -104,7 +105,7 @@ public final class InitialState {
         return Variables.set(state, "role", name, Variables.LEADER);
     }
 
-    /** A state in which a server is a candidate, which has counted the votes of these servers. */
+    /** A copy of {@code before} in which a server is a candidate that has received the votes of {@code voters}. */
     public static TLCState standing(TLCState before, Value candidate, List<Value> voters) {
         TLCState state = before.copy();
         Value granted = new SetEnumValue(voters.toArray(Value[]::new), false);
@@ -114,9 +115,9 @@ public final class InitialState {
     }
 
     /**
-     * The servers' logs. If the header gives only the length and the last term of a log, its other terms are unknown. It
-     * is then assumed to continue the log with the next lower last term. If entries of that one are committed, this is
-     * true, because the leader of a later term has them.
+     * The servers' initial logs. If the header gives only a log's length and last term, its other terms are unknown.
+     * The log is then assumed to extend the log with the next lower last term. That is certainly true for committed
+     * entries, which the leader of every later term has.
      */
     private static Map<String, Value> logs(TraceHeader header) {
         List<String> servers = new ArrayList<>(header.initial().keySet());
@@ -146,7 +147,9 @@ public final class InitialState {
         return reported(header, server, "log") instanceof LogSize size ? size : new LogSize(0, 0);
     }
 
-    /** A log of this size that continues one of the others with entries of its last term. */
+    /**
+     * A log of this size: the best-fitting prefix of one of the other logs, padded with entries of the given last term.
+     */
     private static Value assumed(LogSize size, Collection<Value> others) {
         int length = (int) size.length();
         int term = (int) size.lastTerm();

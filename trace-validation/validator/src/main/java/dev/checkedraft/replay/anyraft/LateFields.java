@@ -25,7 +25,7 @@ public final class LateFields {
     }
 
     /**
-     * The event without the late fields that may show the state before it.
+     * The event without any late field whose value is unchanged, since that value may have been read before the event.
      *
      * @param before the state before the event
      */

@@ -65,7 +65,10 @@ final class ParameterCandidates {
         return flag == UNKNOWN ? YES_FIRST : flag == 1 ? YES : NO;
     }
 
-    /** Whether the follower appends the entries. It is tried last if the response refuses them. */
+    /**
+     * Possible values of {@code append}: whether the follower appends the entries. After a rejection, FALSE comes
+     * first.
+     */
     List<Value> appendsEntries() {
         return sent(PackedMessage.FLAG, UNKNOWN) == 0 ? NO_FIRST : YES_FIRST;
     }
@@ -85,8 +88,8 @@ final class ParameterCandidates {
     }
 
     /**
-     * Whether the server becomes a follower of the sender. A candidate may refuse the leader of its own term and remain
-     * a candidate.
+     * Possible values of {@code adopt}: whether the server becomes a follower of the sender. A candidate may reject the
+     * leader of its own term and remain a candidate.
      */
     List<Value> becomesFollower() {
         boolean remains = query.field("term") == query.term()
@@ -100,7 +103,7 @@ final class ParameterCandidates {
     /**
      * Possible commit indexes after the event, highest first.
      *
-     * @param matches an index up to which another server's log is known to match after the event
+     * @param matches the {@code matchIndex} that the event gives to a follower; 0 if there is none
      */
     Collection<Integer> commitIndexes(int matches) {
         if (query.known("commitIndex") instanceof IntValue known) {
@@ -142,18 +145,20 @@ final class ParameterCandidates {
 
     // ----------------------------------------------------------------------------------------------------------- logs
 
-    /** The proposed value. An empty one is a no-op: a leader may append it at any time. */
+    /** The value of a Propose. An empty value is a no-op, which a leader may append at any time. */
     Value proposedValue() {
         Value reported = values.proposed;
         return reported != null ? reported : values.event.value() == null ? UNKNOWN_VALUE : NO_OP;
     }
 
-    /** Possible arguments of the event's SendAppendEntries or SendHeartbeat; one list if the trace determines them. */
+    /**
+     * Possible argument lists for the event's SendAppendEntries or SendHeartbeat; only one if the trace determines it.
+     */
     List<Value[]> sendArguments() {
         List<Value[]> all = new ArrayList<>();
         if (values.event.action() == TraceAction.SEND_APPEND_ENTRIES) {
             int previous = sent(PackedMessage.PREV_LOG_INDEX, UNKNOWN);
-            // If unknown, assume the highest, which lets the receiver commit as much as possible.
+            // If leaderCommit is unknown, assume the highest value, which lets the receiver commit as much as possible.
             Value commit = number(sent(PackedMessage.LEADER_COMMIT, query.commitIndex()));
             for (Value to : receivers()) {
                 for (int prev : previous == UNKNOWN ? downFrom(query.logLength()) : List.of(previous)) {
@@ -193,7 +198,10 @@ final class ParameterCandidates {
                 .toList();
     }
 
-    /** Whether a leader remains one after an acknowledgement or, at a newer term, steps down only after adopting it. */
+    /**
+     * Possible values of {@code stays} in HandleAppendEntriesResponse. FALSE means that the leader steps down and keeps
+     * its term, even if the response has a newer term.
+     */
     List<Value> staysLeader() {
         if (!Variables.leads(before, node)) {
             return YES;
@@ -264,14 +272,14 @@ final class ParameterCandidates {
         return to == UNKNOWN ? others() : List.of(query.spec().cluster().name(to));
     }
 
-    /** The index up to which a follower reports its log without a request. */
+    /** The index that a follower acknowledges without a request: as reported, or else the end of its log. */
     int reportedIndex() {
         return sent(PackedMessage.MATCH_INDEX, query.logLength());
     }
 
     /**
-     * Possible arguments of RemoveConflict, if the event reports a shorter log: the conflict is at prevLogIndex or at
-     * the first entry that differs.
+     * Possible argument lists for RemoveConflict; empty unless the event reports a shorter log. The conflict is either
+     * at prevLogIndex or at the first entry that differs from the message.
      */
     List<Value[]> removeConflictArguments() {
         Integer left = values.logLength();
@@ -328,7 +336,7 @@ final class ParameterCandidates {
 
     // ------------------------------------------------------------------------------------------------------- messages
 
-    /** A field of the message sent, or {@code ifUnknown} if the event does not report it. */
+    /** A field of the message that the event sends, or {@code ifUnknown} if the event does not report that field. */
     private int sent(int slot, int ifUnknown) {
         PackedMessage sent = values.sent;
         return sent == null || sent.get(slot) == UNKNOWN ? ifUnknown : sent.get(slot);
@@ -338,7 +346,7 @@ final class ParameterCandidates {
         return Variables.hasField(query.handled(), field);
     }
 
-    /** The last index that the AppendEntries handled covers. */
+    /** The index of the last entry that the handled AppendEntries covers. */
     private int lastCovered() {
         return query.field("prevLogIndex") + LogValue.length(Variables.field(query.handled(), "entries"));
     }

@@ -30,11 +30,15 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
 /**
- * Finds steps of {@code AnyRaft.tla} that only few Rafts take, for an event that no other step explains. Most of them
- * have no event of their own: the state that the next event reports shows that the server took them just before.
+ * Finds steps of {@code AnyRaft.tla} that only a few Raft implementations take, for an event that {@link AnySteps}
+ * cannot explain. Most of these steps have no event of their own. The state in the server's next event shows that it
+ * took such a step just before.
  */
 public final class RareSteps {
-    /** The events of votes, and those that a message outside the spec, such as a PreVote, may lead to. */
+    /**
+     * The events in which a server may learn a commit index without an AppendEntries: vote messages, and the events
+     * that a message outside the spec, such as a PreVote, may cause.
+     */
     private static final Set<TraceAction> LEARNS_COMMIT_INDEX = Set.of(
             TraceAction.HANDLE_REQUEST_VOTE,
             TraceAction.HANDLE_REQUEST_VOTE_RESPONSE,
@@ -61,7 +65,7 @@ public final class RareSteps {
 
     /** Finds acknowledgements in the trace so far. */
     public interface Acknowledgements {
-        /** The highest that each server has sent to a leader in a term, as records of the spec. */
+        /** The highest acknowledgement that each server has sent to this leader in this term, as spec messages. */
         List<RecordValue> to(String leader, int term);
     }
 
@@ -128,8 +132,9 @@ public final class RareSteps {
     }
 
     /**
-     * Tries an election in which a server that is not a voter gives itself no vote. The spec allows that for a voter,
-     * too. But a voter that stores no vote almost always counts it, and this event shows that bug best.
+     * Tries an election in which a non-voter campaigns without voting for itself. The spec also allows that for a
+     * voter, but it is not tried: a voter that stores no self-vote almost always counts one anyway, and this event is
+     * the best place to report that bug.
      */
     private void standWithoutVote() {
         if (isRemoved()) {
@@ -157,8 +162,8 @@ public final class RareSteps {
     // --------------------------------------------------------------------------------------------------- commit index
 
     /**
-     * Tries to learn the commit index from the sender of a vote or, if the event handles no message, from any server. A
-     * leader can do so once it has stepped down.
+     * Tries a step in which the server learns the commit index from the sender of a vote message or, if the event
+     * handles no message, from any server. A leader can do this only after stepping down.
      */
     private void learnCommitIndex() {
         TraceAction action = values.event.action();
@@ -192,8 +197,9 @@ public final class RareSteps {
     }
 
     /**
-     * Tries to commit entries that the message does not cover, but that the follower has acknowledged to the same leader
-     * before. The spec only requires that they are the leader's; a follower that has not acknowledged them cannot know.
+     * Tries a step in which a follower commits entries beyond those that the message covers, because it has already
+     * acknowledged them to the same leader. The spec only requires that the leader has these entries, but a follower
+     * that has not acknowledged them cannot know that.
      */
     private void commitAcknowledged() {
         Integer commit = raisedCommitIndex();
@@ -212,7 +218,7 @@ public final class RareSteps {
         }
     }
 
-    /** Tries to commit what a quorum acknowledged to this server in a term that it led before. */
+    /** Tries a step in which a former leader commits entries that a quorum acknowledged in the term that it led. */
     private void commitLate() {
         Integer commit = raisedCommitIndex();
         if (commit == null) {
@@ -232,7 +238,8 @@ public final class RareSteps {
 
     private void commitLate(TLCState then, int term, int index, int commit) {
         List<Value> counted = new ArrayList<>(acknowledgements.to(values.event.node(), term));
-        // The server counts itself if it flushed the entry while it led. A trace need not report that.
+        // The server counts its own copy if it flushed the entry while it was leader. A trace need not report that
+        // flush.
         TLCState flushedThen = query.flushed(then, index);
         TLCState flushedNow = query.flushed(before, index);
         RecordValue own = sentBy("Acknowledge", flushedThen, node, node, number(index));
@@ -252,7 +259,10 @@ public final class RareSteps {
         }
     }
 
-    /** Tries to commit by the voters before a leader removed itself, after any acknowledgement that the event handles. */
+    /**
+     * Tries a step in which a leader that has removed itself commits with a quorum of the previous configuration. If
+     * the event handles an acknowledgement, that is counted first.
+     */
     private void commitByFormerVoters() {
         if (!(query.known("commitIndex") instanceof IntValue commit) || !isRemoved()) {
             return;
@@ -285,8 +295,8 @@ public final class RareSteps {
     }
 
     /**
-     * Tries to commit an entry of an earlier term that every voter holds: after the step of the event, or before a
-     * message that shows the commit index.
+     * Tries a step in which a leader commits an entry of an earlier term because every voter holds it. The commit comes
+     * after the event's step or, if the event sends the new commit index, before that step.
      */
     private void commitOldEntry() {
         String choice = "a leader commits an entry of an earlier term that every voter holds";
@@ -310,9 +320,11 @@ public final class RareSteps {
     }
 
     /**
-     * The state after a leader has committed such an entry; null if it cannot. If there are other servers than the
-     * voters, the spec also requires that a quorum held the entry in the entry's own term. In any other case, a leader
-     * that commits an old entry almost always has the bug of Figure 8, so it is not tried.
+     * The state after the leader commits an earlier term's entry that every voter holds; null if it cannot. If some
+     * servers are not voters, the spec also requires that a quorum held the entry in the entry's own term.
+     *
+     * <p>Other commits of old entries are not tried, because they are almost always the bug in Figure 8 of the Raft
+     * paper.
      */
     private @Nullable TLCState withOldEntryCommitted(TLCState state, int commit) {
         TLCState flushed = Variables.leads(state, node) ? query.flushed(state, commit) : null;
@@ -353,7 +365,7 @@ public final class RareSteps {
         return possible.toArray(Value[]::new);
     }
 
-    /** The commit index that the event reports, if it is higher than before and the server does not lead; or null. */
+    /** The commit index that the event reports, if it has increased at a server that is not leader; otherwise null. */
     private @Nullable Integer raisedCommitIndex() {
         return query.known("commitIndex") instanceof IntValue commit
                         && commit.val > query.commitIndex()
@@ -400,7 +412,10 @@ public final class RareSteps {
                 "a follower removes entries that its leader lacks");
     }
 
-    /** Tries to count the entry that a refusal names as acknowledged, if the leader has the same entry. */
+    /**
+     * Tries a step in which a rejection names the follower's entry at some index, and the leader counts that as an
+     * acknowledgement because it has the same entry.
+     */
     private void countNamedEntry() {
         if (message == null
                 || !Variables.leads(before, node)
@@ -410,7 +425,7 @@ public final class RareSteps {
         Value from = Variables.field(message, "from");
         int named = query.field("matchIndex");
         for (TLCState then : statesOf(from)) {
-            // What the follower acknowledges was on its disk, and still is.
+            // The acknowledged entries must have been on the follower's disk then, and must still be there.
             TLCState flushedThen = DiskVariables.flushed(spec, then, from, named);
             TLCState flushedNow = DiskVariables.flushed(spec, before, from, named);
             RecordValue acknowledged = sentBy("AcknowledgeByTerm", flushedThen, from, node, number(named));
@@ -425,7 +440,7 @@ public final class RareSteps {
 
     // ------------------------------------------------------------------------------------------------------- messages
 
-    /** Tries to send a message of a term that the server led before. */
+    /** Tries a step in which the server sends a message from a term that it led earlier. */
     private void sendLate() {
         PackedMessage reported = values.sent;
         if (reported == null || reported.get(PackedMessage.TERM) == PackedMessage.UNKNOWN) {
@@ -446,8 +461,8 @@ public final class RareSteps {
     }
 
     /**
-     * Tries to send the response to a request that the server handled in an earlier term, and answers only now. It must
-     * be one that the server could have sent at the end of that term, without any other change.
+     * Tries a step in which the server sends a delayed response, with a term that it has since left. The server must
+     * have been able to send that response at the end of that term, without changing its state.
      */
     private void respondLate() {
         PackedMessage reported = values.sent;
@@ -469,7 +484,7 @@ public final class RareSteps {
             }
             StepQuery earlierQuery = new StepQuery(spec, unchanged, response, then, message, query.sent());
             for (AnyStep step : new AnySteps(earlierQuery, false).find()) {
-                // What the response acknowledges is on the disk, as far as the log still has it.
+                // The entries that the response acknowledges must be on disk, as far as the log still has them.
                 int stored = LogValue.commonPrefix(Variables.stored(step.after(), node), Variables.log(before, node));
                 accept(withSent(query.flushed(before, stored), step), "a response of an earlier term is sent late");
             }
@@ -483,7 +498,7 @@ public final class RareSteps {
         return Stream.concat(Stream.of(before), earlier.of(server).stream()).toList();
     }
 
-    /** A state in which the messages of another step were sent; null without a state. */
+    /** The state, with the messages of {@code step} as its sent messages; null if {@code state} is null. */
     private @Nullable TLCState withSent(@Nullable TLCState state, AnyStep step) {
         Value[] sent = step.sent().stream().map(spec.cluster()::message).toArray(Value[]::new);
         return state == null ? null : Variables.bind(state, Variables.NO_EVENT, new SetEnumValue(sent, false));
@@ -495,7 +510,10 @@ public final class RareSteps {
                 && spec.votersInUse(before, node).stream().anyMatch(voters -> !voters.include(values.event.node()));
     }
 
-    /** The message that an action without input sends; null if it is not enabled, or there is no state before it. */
+    /**
+     * The message sent by an action that handles no message; null if the action is not enabled, or {@code from} is
+     * null.
+     */
     private @Nullable RecordValue sentBy(String action, @Nullable TLCState from, Value... arguments) {
         TLCState after = from == null ? null : spec.anyRaftStep(action, from, null, arguments);
         return after == null
@@ -503,7 +521,10 @@ public final class RareSteps {
                 : (RecordValue) Variables.messages(after).elems.elementAt(0);
     }
 
-    /** Tries to explain the event by any step after one that no event reports. */
+    /**
+     * Tries to explain the event by an ordinary step from {@code first}, the state after an unreported rare step. Does
+     * nothing if {@code first} is null.
+     */
     private void tryAfter(@Nullable TLCState first, String choice) {
         if (first == null || !found.isEmpty()) {
             return;

@@ -15,9 +15,9 @@ import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.Value;
 
 /**
- * An event whose steps are to be found, with the state before it.
+ * The input to a search for steps: an event, one spec state before it, and the message that it is assumed to handle.
  *
- * @param message the message assumed to have been handled; null if the event handles none
+ * @param message the handled message; null if the event handles none
  */
 public record StepQuery(
         SpecEvaluator spec,
@@ -42,7 +42,7 @@ public record StepQuery(
         return agreement.known(values, before, field);
     }
 
-    /** Whether the event determines that a state field has this value after it. */
+    /** Whether the event shows that a state field has this value after the event. */
     boolean isKnownAs(String field, Value value) {
         Value known = known(field);
         return known != null && known.equals(value);
@@ -63,7 +63,7 @@ public record StepQuery(
         return LogValue.length(Variables.log(before, values.node));
     }
 
-    /** The message of an event that is known to handle one. */
+    /** The handled message. Call this only for an event that is known to handle one. */
     RecordValue handled() {
         if (message == null) {
             throw new IllegalStateException(values.event.action().label() + " handles a message");
@@ -71,24 +71,26 @@ public record StepQuery(
         return message;
     }
 
-    /** A term or index in the message handled. */
+    /** An integer field of the handled message, such as its term. */
     int field(String name) {
         return ((IntValue) Variables.field(handled(), name)).val;
     }
 
-    /** The state after an action of AnyRaft.tla; null if it is not enabled, or there is no state before it. */
+    /** The state after an action of AnyRaft.tla; null if the action is not enabled, or {@code from} is null. */
     @Nullable
     TLCState step(String action, @Nullable TLCState from, Value... arguments) {
         return from == null ? null : spec.anyRaftStep(action, from, message, arguments);
     }
 
-    /** The state after flushing the server's log up to an index; null if a flush cannot reach it, or without a state. */
+    /**
+     * The state after flushing the server's log up to an index; null if that is impossible, or {@code state} is null.
+     */
     @Nullable
     TLCState flushed(@Nullable TLCState state, int index) {
         return state == null ? null : DiskVariables.flushed(spec, state, values.node, index);
     }
 
-    /** The state with as much on disk as the event reports. */
+    /** The state, flushed up to the event's reported {@code stored}. */
     TLCState withReportedFlush(TLCState state) {
         return DiskVariables.withReportedFlush(spec, values, state);
     }
@@ -100,7 +102,7 @@ public record StepQuery(
                 && agreement.votersHold(spec, values, before, after);
     }
 
-    /** The step to this state, if it agrees with everything the event reports; otherwise null. */
+    /** The step that ends in this state, if it agrees with everything that the event reports; otherwise null. */
     @Nullable
     AnyStep agreeing(TLCState end) {
         List<PackedMessage> messages = sent.of(end, message);

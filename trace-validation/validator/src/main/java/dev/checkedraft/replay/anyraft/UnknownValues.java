@@ -16,18 +16,23 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Removes the values of initial entries that the header does not list. If the header gives only the length of some log,
- * the values of its entries are unknown and cannot be compared. So they are removed from everything that the header and
- * the events report. So are the values that a witness gets and stores: the spec has those that the leader appended.
+ * Removes entry values that cannot be compared from a trace's header and events. There are two cases:
+ *
+ * <ul>
+ *   <li>The header gives only the length and last term of some initial log. The spec state then has no values for those
+ *       entries, so they are removed wherever else they appear.
+ *   <li>A witness receives and stores entries without their real values, whereas the spec has the values that the
+ *       leader appended.
+ * </ul>
  */
 public final class UnknownValues {
-    /**
-     * The last terms of the logs known only by length. The key is the length; of equally long logs, the highest term
-     * counts.
-     */
+    /** For each length of an initial log that is given without its entries, the highest last term of such a log. */
     private final TreeMap<Long, Long> lastTerms = new TreeMap<>();
 
-    /** By term, the length of its leader's initial log. Later entries of that term are new, and their values known. */
+    /**
+     * For each initial leader's term, the length of that leader's initial log. Later entries of the term are appended
+     * during the trace, so their values are known.
+     */
     private final Map<Long, Long> leaderLogLengths = new HashMap<>();
 
     private final Set<String> witnesses;
@@ -46,7 +51,7 @@ public final class UnknownValues {
                     : Optional.of(server).equals(state.get("votedFor"));
             if (leads && state.get("currentTerm") instanceof Long term) {
                 long length = log instanceof LogChange change ? change.entries().size() : 0;
-                // A server that has lost the election may look like its winner.
+                // A server that lost the election may also look like the leader, so keep the longest log.
                 leaderLogLengths.merge(term, log instanceof LogSize size ? size.length() : length, Math::max);
             }
         });
@@ -104,7 +109,7 @@ public final class UnknownValues {
                 header.witnesses());
     }
 
-    /** The change of a server's log without unknown values; for a witness, the size of the log after it. */
+    /** A server's log change without the unknown values. For a witness, only the log size after the change. */
     private Object removeFrom(String server, LogChange log) {
         return witnesses.contains(server)
                 ? sizeAfter(log)
