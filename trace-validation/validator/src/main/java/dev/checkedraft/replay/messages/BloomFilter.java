@@ -2,7 +2,7 @@ package dev.checkedraft.replay.messages;
 
 import dev.checkedraft.replay.tlc.PackedMessage;
 
-/** A set of hashes of fixed size, with false positives but no false negatives. */
+/** A fixed-size set of 64-bit hashes, with false positives but no false negatives. */
 final class BloomFilter {
     /** 16 MiB, which gives a false positive rate of 1 in 500 at 10,000,000 members. */
     private static final int MOST_WORDS = 1 << 21;

@@ -12,33 +12,33 @@ import tlc2.value.impl.Value;
 
 /** Estimates memory use in bytes. The estimates are upper bounds, measured on a JVM with compressed pointers. */
 public final class MemoryEstimates {
-    /** An entry in a log of the spec, with its counterpart in the safety check and its interned text. */
+    /** One entry in a spec log, including its copy in the safety check and its interned text. */
     public static final int ENTRY = 300;
 
     /** A log's reference to an entry that it shares with another log. */
     public static final int ENTRY_REFERENCE = 16;
 
-    /** A state of the spec without its logs, including the changes of the step and its node in a set. */
+    /** One spec state without its logs, including the values that its step changed and its node in a set of states. */
     public static final int STATE = 1500;
 
-    /** A log that shares its entries and most of its nodes with another log. */
+    /** A log that shares its entries, and most of its tree nodes, with another log. */
     public static final int SHARED_LOG = 5000;
 
     /** A message in a set. */
     public static final int SET_MEMBER = 60;
 
-    /** A message and the location where it was sent, in all tables of the store. */
+    /** One message and the location where it was sent, across all tables of the {@link MessageStore}. */
     private static final int MESSAGE = 150;
 
-    /** An event with its maps, and its conversion to TLC's values. */
+    /** One parsed event, including its maps and its conversion to TLC values. */
     private static final int EVENT = 2500;
 
-    /** An entry contained in an event. */
+    /** One log entry listed in an event, without its value. */
     private static final int REPORTED_ENTRY = 250;
 
     private MemoryEstimates() {}
 
-    /** A string: one byte per character, or two if any character is beyond Latin-1. */
+    /** The size of a string's characters: one byte each, or two each if any character is beyond Latin-1. */
     public static long of(String text) {
         for (int k = 0; k < text.length(); k++) {
             if (text.charAt(k) > 0xff) {
@@ -77,7 +77,7 @@ public final class MemoryEstimates {
         return bytes;
     }
 
-    /** The log entries that an event created. */
+    /** The size of the {@code count} log entries that an event has created, including their values. */
     public static long ofCreatedEntries(TraceEvent event, int count) {
         String value = event.value();
         return (long) ENTRY * count + (value == null ? 0 : of(value)) + entries(event.state());

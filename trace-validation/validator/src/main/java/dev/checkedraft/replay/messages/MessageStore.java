@@ -10,11 +10,12 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Stores all messages sent so far. The last {@code capacity} are stored in full, or fewer if they take too much memory;
- * older ones only in a Bloom filter. A message sent repeatedly counts as sent the last time.
+ * Stores all messages sent so far. The most recent {@code capacity} are stored in full, or fewer if they take too much
+ * memory. Older messages are evicted to a Bloom filter. A message that was sent again gets a second chance before
+ * eviction.
  *
- * <p>Handlers in {@code Raft.tla} only test whether a message is in {@code messages}, and only add to it. So it is
- * sound to keep that set here, and to give TLC only the messages that an event may have handled.
+ * <p>Handlers in {@code Raft.tla} only test whether a message is in {@code messages}, and only add to that set. So it
+ * is sound to keep the set here, and to give TLC only the messages that an event may have handled.
  */
 public final class MessageStore {
     private final int capacity;
@@ -23,12 +24,12 @@ public final class MessageStore {
     private @Nullable PackedMessage[] table = new @Nullable PackedMessage[64];
 
     /**
-     * The hashes of the messages in the table. Reading them is faster than reading the messages, most of which are not
-     * in the processor's cache.
+     * The hash of the message in each slot of {@link #table}. Comparing hashes first avoids a cache miss for most
+     * messages.
      */
     private int[] hashes = new int[64];
 
-    /** The messages in the order in which they were first sent, oldest first. */
+    /** The stored messages in eviction order, oldest first. */
     private final ArrayDeque<PackedMessage> order = new ArrayDeque<>();
 
     /** The messages by kind and recipient, oldest first; built on first use. */
@@ -42,13 +43,13 @@ public final class MessageStore {
     /** The most recent additions that {@link #undo} may still undo, oldest first. */
     private final ArrayDeque<PackedMessage> undoable = new ArrayDeque<>();
 
-    /** Whether the commit index of any message is only assumed. */
+    /** Whether any message has a {@code leaderCommit} that the replay has guessed, because the trace omits it. */
     private boolean assumesCommits;
 
     /** Whether additions can be undone. */
     private boolean mayUndo;
 
-    /** The memory taken by the messages, and its limit. */
+    /** The estimated size of the stored messages, in bytes. */
     private long bytes;
 
     private long maxBytes = Long.MAX_VALUE;
@@ -64,7 +65,7 @@ public final class MessageStore {
         return order.size();
     }
 
-    /** The stored message that equals this one, up to an assumed commit index; null if there is none. */
+    /** The stored message that equals this one, apart from a guessed commit index; null if there is none. */
     public @Nullable PackedMessage find(PackedMessage packet) {
         PackedMessage stored = table[slot(packet)];
         if (stored != null || !assumesCommits) {
@@ -86,20 +87,18 @@ public final class MessageStore {
         return k;
     }
 
-    /** Whether a message that {@link #find} does not find may have been sent long ago. */
+    /** Whether a message that {@link #find} does not find may have been sent and then evicted. */
     public boolean mayHaveForgotten(PackedMessage packet) {
         BloomFilter old = forgotten;
         return old != null && (!packet.isComplete() || old.mayContain(packet.contentHash()));
     }
 
-    /** The messages that match a partly known one, most recent first; at most {@code limit}. */
+    /** The stored messages that match a pattern with unknown fields, most recent first; at most {@code limit}. */
     public List<PackedMessage> matching(PackedMessage pattern, int limit) {
         return matching(pattern, limit, 0);
     }
 
-    /**
-     * The messages that match a partly known one, most recent first, without the first {@code skipped} messages added.
-     */
+    /** Like {@link #matching(PackedMessage, int)}, but ignores the first {@code skipped} messages ever added. */
     public List<PackedMessage> matching(PackedMessage pattern, int limit, int skipped) {
         List<PackedMessage> matching = new ArrayList<>();
         Iterator<PackedMessage> newestFirst = bucket(pattern).descendingIterator();
@@ -181,13 +180,13 @@ public final class MessageStore {
         }
     }
 
-    /** Makes all additions so far permanent, and those to come. */
+    /** Makes all past and future additions permanent. */
     public void forgetUndo() {
         undoable.clear();
         mayUndo = false;
     }
 
-    /** Undoes all but the first {@code left} additions. Messages dropped since do not return. */
+    /** Undoes all but the first {@code left} additions. Messages that were evicted in the meantime are not restored. */
     public void undo(int left) {
         while (added > left) {
             PackedMessage packet = undoable.removeLast();
@@ -262,7 +261,7 @@ public final class MessageStore {
         }
     }
 
-    /** Removes a message, and moves the messages that it had displaced. */
+    /** Removes a message from the hash table, and shifts back the later messages in its probe sequence. */
     private void remove(PackedMessage packet) {
         int mask = table.length - 1;
         int hole = slot(packet);
@@ -275,7 +274,7 @@ public final class MessageStore {
                 return;
             }
             int home = hashes[k] & mask;
-            // The hole is between the slot where it belongs and the one where it is.
+            // Move the message only if the hole lies between its home slot and its current slot.
             if (((k - home) & mask) >= ((k - hole) & mask)) {
                 put(next, hashes[k], hole);
                 hole = k;

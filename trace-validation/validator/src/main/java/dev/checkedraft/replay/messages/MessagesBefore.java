@@ -16,9 +16,11 @@ import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /**
- * Finds messages that were on their way when the trace began. A server may have sent whatever agrees with its initial
- * term, vote and log. Only a leader's log has the entries that it had when it sent a message: another server may have
- * replaced them since.
+ * Finds messages that may have been in flight when the trace began. A server may have sent any message that is
+ * consistent with its initial term, vote and log.
+ *
+ * <p>Only a server that still leads the message's term is known to have the entries that it had when it sent the
+ * message. Any other server may have replaced them since.
  */
 public final class MessagesBefore {
 
@@ -41,12 +43,17 @@ public final class MessagesBefore {
         this.areLogsUnchanged = areLogsUnchanged;
     }
 
-    /** Whether such a message agrees with the initial logs, so that it reports nothing that happens only later. */
+    /**
+     * Whether a message could have been sent with the initial logs exactly as they are, so that it mentions no entry
+     * that only appears later.
+     */
     public boolean fitsInitialLogs(PackedMessage known) {
         return new MessagesBefore(cluster, initial, true).matching(known) != null;
     }
 
-    /** The message that the sender may have sent, with the fields that are known; null if it cannot have sent any. */
+    /**
+     * Completes a partly known message into one that may have been sent before the trace began; null if there is none.
+     */
     public @Nullable PackedMessage matching(PackedMessage known) {
         if (known.get(PackedMessage.FROM) == PackedMessage.UNKNOWN
                 || known.get(PackedMessage.TO) == PackedMessage.UNKNOWN) {
@@ -60,7 +67,7 @@ public final class MessagesBefore {
         if (term < 1 || term > lastTerm) {
             return null;
         }
-        // How a server voted in an earlier term is unknown, and a leader may have forgotten it.
+        // A server's vote in an earlier term is unknown, and a leader may have forgotten its self-vote.
         Value vote = Variables.valueAt(initial.get(), "votedFor", from);
         boolean votedForItself = term < lastTerm || vote.equals(from) || Variables.leads(initial.get(), from);
         boolean isPossible = switch (known.kind.message) {
@@ -82,13 +89,21 @@ public final class MessagesBefore {
         return isPossible ? cluster.pattern(known.kind, fields) : null;
     }
 
-    /** A field's number, which is stored if it is unknown. */
+    /**
+     * The value of a numeric field. If the field is missing, {@code ifUnknown} is stored in {@code fields} and
+     * returned.
+     */
     private static long number(Map<String, Object> fields, String field, long ifUnknown) {
         fields.putIfAbsent(field, ifUnknown);
         return fields.get(field) instanceof Long number ? number : ifUnknown;
     }
 
-    /** Whether a server's log had an entry of this index and term when it sent the message. */
+    /**
+     * Whether a server's log may have had a given entry when the message was sent. Fills in missing fields.
+     *
+     * @param index the name of the message field with the entry's index
+     * @param term the name of the message field with the entry's term
+     */
     private boolean hadEntry(Map<String, Object> fields, Value server, String index, String term) {
         Value log = Variables.log(initial.get(), server);
         int length = LogValue.length(log);
@@ -102,7 +117,7 @@ public final class MessagesBefore {
         return at == 0 ? sent == 0 : mayHaveHad(fields, server, (int) at, sent);
     }
 
-    /** Whether a server's log may have had an entry of this term at an index that it still has. */
+    /** Whether a server's log may have had an entry of this term at an index, which must be within its initial log. */
     private boolean mayHaveHad(Map<String, Object> fields, Value server, int index, long term) {
         Value log = Variables.log(initial.get(), server);
         Entry entry = Entries.get(log, index);
@@ -114,7 +129,7 @@ public final class MessagesBefore {
                         && term <= Entries.lastTerm(log));
     }
 
-    /** Whether a server's log still has all entries that it had when it sent the message. */
+    /** Whether a server's initial log certainly has all entries that it had when the message was sent. */
     private boolean isUnchanged(Map<String, Object> fields, Value server) {
         return areLogsUnchanged
                 || (Variables.leads(initial.get(), server)
@@ -136,7 +151,7 @@ public final class MessagesBefore {
         List<Entry> entries = new ArrayList<>();
         for (int k = 0; k < count; k++) {
             int index = (int) previous + k + 1;
-            // An entry that the sender no longer has is likeliest of the term that it led.
+            // If the sender no longer has the entry, its most likely term is the message's term.
             Entry own = index <= LogValue.length(log)
                     ? Entries.get(log, index)
                     : new Entry(number(fields, "term", 1), Entries.OMITTED);
@@ -154,7 +169,7 @@ public final class MessagesBefore {
 
     private boolean hadCommitted(Map<String, Object> fields, Value leader, long most) {
         long commit = Variables.commitIndex(initial.get(), leader);
-        // A server that restarted since may not know what it knew.
+        // A server that has restarted since may have forgotten its commit index.
         return number(fields, "leaderCommit", Math.min(commit, most)) <= commit || !isUnchanged(fields, leader);
     }
 }

@@ -30,25 +30,22 @@ import tlc2.value.impl.Value;
  * class determines which leader could have sent it.
  */
 public final class UnloggedSends {
-    /** The kinds of send that a trace's header may omit. */
+    /** The entries of a header's {@code omits} that mean that send events are missing. */
     public static final Set<String> EVENTS = Set.of("SendAppendEntries", "Heartbeat");
 
     /** The maximum number of past leaderships remembered in a spec state. */
     private static final int MAX_LEADERSHIPS = 64;
 
-    /** The maximum number of messages listed for one state of a leader. */
+    /** The maximum number of messages to enumerate for one state of a leader. */
     private static final long MAX_MESSAGES = 20_000;
 
-    /** The maximum total number of their entries. */
+    /** The maximum total number of entries in the messages enumerated for one state of a leader. */
     private static final long MAX_ENTRIES = 2_000_000;
 
-    /**
-     * The maximum memory of the messages listed for all leaders and past leaderships, and of those cached for the next
-     * state.
-     */
+    /** The memory limit for the messages enumerated in one query, and separately for the cache of such lists. */
     private static final long MAX_BYTES = 16L << 20;
 
-    /** The memory returned for a list that was omitted because it would be too long. */
+    /** What {@link #addSendable} returns if there are too many messages to enumerate. */
     private static final long TOO_MANY = -1;
 
     /** The overhead of a cached list, in bytes. */
@@ -61,18 +58,20 @@ public final class UnloggedSends {
     private final boolean onlyHighestCommit;
     private final Value nothingObserved;
 
-    /** Recent lists. They are cached because the states of a frontier share most leaders. */
+    /** A cache of enumerated messages. It pays off because the replay's candidate states mostly share their leaders. */
     private final Map<Listing, List<PackedMessage>> listed = new HashMap<>();
 
     private long listedBytes;
 
-    /** The key of a list: a leader's state, and what is known of the message. */
+    /** A cache key: a leader's state, and the known fields of the message. */
     private record Listing(ServerState leader, PackedMessage pattern) {}
 
     /**
+     * Creates the search for one trace.
+     *
      * @param omits the events that the trace omits, from its header
-     * @param onlyHighestCommit whether, of messages that differ only in their commit index, the one with the highest
-     *     suffices
+     * @param onlyHighestCommit whether to return only the highest commit index among messages that differ in nothing
+     *     else
      */
     public UnloggedSends(SpecEvaluator spec, Set<String> omits, boolean onlyHighestCommit) {
         this.onlyHighestCommit = onlyHighestCommit;
@@ -89,9 +88,9 @@ public final class UnloggedSends {
     }
 
     /**
-     * The messages that match a partly known one.
+     * The messages that match a pattern.
      *
-     * @param isComplete false if some are missing, because there were too many or an old leadership was dropped
+     * @param isComplete false if some may be missing, because there were too many or an old leadership was dropped
      */
     public record Matches(List<PackedMessage> messages, boolean isComplete) {
         static final Matches NONE = new Matches(List.of(), true);
@@ -100,7 +99,10 @@ public final class UnloggedSends {
     /** A server's leadership in a term. The server is given by its index. */
     public record Leadership(int leader, int term) {}
 
-    /** The past leaderships after a step of {@code node}, each with its last state. */
+    /**
+     * The ended leaderships after a step of {@code node}, each with its last state: {@code past}, plus any that this
+     * step ends.
+     */
     public Map<Leadership, TLCState> leadershipsAfter(
             Map<Leadership, TLCState> past, Value node, TLCState before, TLCState after) {
         if (!omitsHeartbeats
@@ -117,9 +119,9 @@ public final class UnloggedSends {
     }
 
     /**
-     * The messages matching {@code pattern} that some leader could have sent up to this state.
+     * The messages matching {@code pattern} that some leader could have sent in or before the state {@code vars}.
      *
-     * @param leaderships the leaderships that ended before it
+     * @param leaderships the leaderships that have ended by then, each with its last state
      */
     public Matches matching(TLCState vars, Map<Leadership, TLCState> leaderships, PackedMessage pattern) {
         if (!omitsHeartbeats || pattern.kind != PackedMessage.Kind.APPEND_ENTRIES) {
@@ -152,7 +154,9 @@ public final class UnloggedSends {
         return new Matches(new ArrayList<>(found), isComplete);
     }
 
-    /** Adds the messages that a leader could have sent in a state; returns their memory, or {@link #TOO_MANY}. */
+    /**
+     * Adds the messages that a leader could have sent in a state. Returns their size in bytes, or {@link #TOO_MANY}.
+     */
     private long addSendable(Set<PackedMessage> found, TLCState state, Value leader, PackedMessage pattern) {
         int index = cluster.indexOf(leader);
         if (!isUnknownOr(pattern.get(PackedMessage.FROM), index)
@@ -182,7 +186,10 @@ public final class UnloggedSends {
         return bytes(sendable);
     }
 
-    /** The message that the leader could have sent, if only its commit index is unknown; otherwise null. */
+    /**
+     * The one matching message that the leader could have sent, with the highest commit index if the pattern has none.
+     * Null if there is no such message, or the pattern does not determine its entries.
+     */
     private @Nullable PackedMessage sendWithHighestCommit(TLCState state, Value leader, PackedMessage pattern) {
         Value entries = pattern.entries;
         LogSize size = pattern.size();
