@@ -21,14 +21,14 @@ public final class CompiledAction {
     private final Map<String, Value> constants;
     /** The number of parameters. */
     private final int parameters;
-    /** The number of slots that an evaluation needs. */
+    /** The size of {@link EvaluationFrame#slots} for this action. */
     private final int slots;
 
     CompiledAction(ExpressionTree tree, int parameters, int slots, Map<String, Value> constants) {
         this.tree = tree;
         this.parameters = parameters;
         this.slots = slots;
-        // Before the linker adds the values that it folds.
+        // Copy the map now, because the linker adds folded values to it.
         this.constants = Map.copyOf(constants);
         body = new Linker(constants, slots).link(tree);
     }
@@ -49,7 +49,8 @@ public final class CompiledAction {
     /**
      * Compiles a definition; empty if it contains an unsupported expression, so that TLC has to evaluate it.
      *
-     * @param guards whether disjunctions in its guards do not choose between steps
+     * @param guards whether to compile disjunctions and quantifiers in its guards as plain booleans. If false, they are
+     *     unsupported, since TLC would treat them as a choice between steps
      */
     public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean guards) {
         try {
@@ -79,9 +80,9 @@ public final class CompiledAction {
     }
 
     /**
-     * The state after the action; null if it is not enabled. Variables that the action does not mention are null.
+     * The state after the action; null if the action is not enabled. Variables that it does not assign are null.
      *
-     * @param visits records the marked expressions evaluated
+     * @param visits counts the spec branches that the evaluation takes, for coverage
      */
     public @Nullable TLCState successor(TLCState before, ReplayTool.Visits visits, Value... arguments) {
         if (arguments.length != parameters) {
@@ -93,7 +94,7 @@ public final class CompiledAction {
         return body.holds(frame) ? after : null;
     }
 
-    /** The initial state, if this is what defines it; empty if there is none. */
+    /** Evaluates an action from {@link #ofInitial} to the initial state; empty if its predicate is false. */
     public Optional<TLCState> initial() {
         TLCState state = TLCState.Empty.createEmpty();
         boolean exists = body.holds(new EvaluationFrame(state, state, new ReplayTool.Visits(0), slots));

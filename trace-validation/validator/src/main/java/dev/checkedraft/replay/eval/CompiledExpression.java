@@ -45,7 +45,7 @@ interface CompiledExpression {
         }
     }
 
-    /** An expression that selects another one, and has its value. */
+    /** An expression that picks a subexpression at run time and has that subexpression's value, such as a CASE. */
     interface Choice extends CompiledExpression {
         CompiledExpression choose(EvaluationFrame frame);
 
@@ -65,7 +65,7 @@ interface CompiledExpression {
         }
     }
 
-    /** A marked branch of an expression, whose evaluations are counted. */
+    /** A branch of the spec whose evaluations are counted for coverage; {@code mark} identifies the counter. */
     record MarkedBranch(int mark, CompiledExpression code) implements CompiledExpression {
         @Override
         public Value value(EvaluationFrame frame) {

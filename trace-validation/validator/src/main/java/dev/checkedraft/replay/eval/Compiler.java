@@ -38,11 +38,11 @@ import tlc2.value.impl.Value;
  * definitions are evaluated once, on first use.
  */
 final class Compiler {
-    /** Operators that TLC treats as a choice between steps, or searches for one. */
+    /** The operators that make TLC branch when they appear as a conjunct of an action: disjunctions and quantifiers. */
     private static final Set<Integer> CHOICES =
             Set.of(ToolGlobals.OPCODE_lor, ToolGlobals.OPCODE_dl, ToolGlobals.OPCODE_be, ToolGlobals.OPCODE_bf);
 
-    /** Operators of expressions whose value is cheap to get, so that they need no slot of their own. */
+    /** The {@link ExpressionTree} operators that are so cheap to evaluate that an argument with one needs no slot. */
     private static final Set<String> CHEAP = Set.of("number", "string", "constant", "folded", "slot", "defined");
 
     private final ReplayTool tool;
@@ -67,15 +67,17 @@ final class Compiler {
     private boolean isExpression;
 
     /**
-     * Whether guards may contain disjunctions, quantifiers and definitions. They then have a single truth value, and
-     * are not a choice between steps.
+     * Whether to accept disjunctions, quantifiers and LET names as conjuncts of the action. They are then compiled as
+     * plain booleans, and not as a choice between steps.
      */
     private final boolean guards;
 
     /** Whether this is the initial state, where {@code x = e} assigns x. */
     private final boolean isInitial;
 
-    /** The number of marked expressions compiled. */
+    /**
+     * The number of coverage branches compiled so far. Callers compare it before and after compiling a subexpression.
+     */
     private int markedCount;
 
     private int slots;
@@ -97,7 +99,10 @@ final class Compiler {
 
     // ---------------------------------------------------------------------------------------------------------- names
 
-    /** Assigns a slot to a definition, and adds both to the arguments of a "let". */
+    /**
+     * Gives a definition a new slot, and appends the slot and the definition to {@code let}, the arguments of a "let"
+     * tree. Returns a reference to the definition.
+     */
     private ExpressionTree define(ExpressionTree definition, List<ExpressionTree> let) {
         ExpressionTree slot = ExpressionTree.of(slots++);
         let.add(slot);
@@ -257,8 +262,9 @@ final class Compiler {
     }
 
     /**
-     * A constant. A definition of the spec is compiled, so that it holds for any cluster; otherwise TLC's value is
-     * used.
+     * Compiles a name that TLC has already evaluated to a constant. A definition from a Raft spec is compiled from its
+     * body, so that the result is valid for any cluster. Any other name, or a body with coverage branches, becomes a
+     * named constant with TLC's value.
      */
     private ExpressionTree constant(SymbolNode operator, Value value) {
         if (operator instanceof OpDefNode definition && isOfRaftSpec(definition)) {
@@ -277,15 +283,15 @@ final class Compiler {
         return ExpressionTree.of("constant", ExpressionTree.of(name));
     }
 
-    /** Whether the definition is from a spec of Raft, so that it is the same for all clusters. */
+    /** Whether the definition is in one of the Raft specs, whose text is the same for every cluster. */
     private static boolean isOfRaftSpec(OpDefNode definition) {
         return Set.of("Raft", "AnyRaft", "RaftMembership")
                 .contains(definition.getLocation().source());
     }
 
     /**
-     * Compiles a constant definition. It is replaced by its value, unless it contains branches, whose evaluations must
-     * be counted.
+     * Compiles a constant definition, and marks it for the linker to replace by its value. A definition with coverage
+     * branches is not marked, since each evaluation must be counted.
      */
     private ExpressionTree folded(OpDefNode definition) {
         int before = markedCount;
@@ -373,7 +379,7 @@ final class Compiler {
         return new ExpressionTree("record", fields);
     }
 
-    /** A quantifier, CHOOSE, or set or function constructor with one bound. */
+    /** Compiles a quantifier, a CHOOSE, or a set or function constructor. Only one bound identifier is supported. */
     private ExpressionTree loop(String kind, OpApplNode node) {
         FormalParamNode[][] bound = node.getBdedQuantSymbolLists();
         if (bound.length != 1 || bound[0].length != 1 || node.isBdedQuantATuple()[0]) {
@@ -386,7 +392,7 @@ final class Compiler {
         ExpressionTree body = state(node.getArgs()[0]);
         scope.remove(bound[0][0]);
         if (kind.equals("function") && markedCount > before) {
-            // TLC evaluates it lazily.
+            // TLC evaluates a function's body lazily, so the coverage counts would differ from TLC's.
             throw unsupported(node);
         }
         return ExpressionTree.of(kind, slot, set, body);
@@ -394,7 +400,9 @@ final class Compiler {
 
     // -------------------------------------------------------------------------------------------------------- actions
 
-    /** {@code a = b}, which may assign a value if a is a primed variable. */
+    /**
+     * Compiles {@code a = b}. This is an assignment if a is a primed variable, or a variable in the initial predicate.
+     */
     private ExpressionTree equation(ExprOrOpArgNode... sides) {
         boolean isPrimed = sides[0] instanceof OpApplNode left
                 && BuiltInOPs.getOpCode(left.getOperator().getName()) == ToolGlobals.OPCODE_prime;
@@ -412,7 +420,7 @@ final class Compiler {
         return name.getKind() == ASTConstants.VariableDeclKind;
     }
 
-    /** The names of the variables in a variable, a tuple, or a definition that stands for one of these. */
+    /** The variable names in the argument of UNCHANGED: a variable, a tuple, or a definition that expands to either. */
     private Stream<ExpressionTree> variables(SemanticNode node) {
         if (node instanceof OpApplNode application) {
             SymbolNode operator = application.getOperator();

@@ -6,8 +6,8 @@ import tlc2.tool.impl.ReplayTool;
 import tlc2.value.impl.Value;
 
 /**
- * The data of one evaluation of an action: the state before, the state after as far as it is assigned, and the values
- * of names.
+ * The mutable data of one evaluation of an action: the state before, the state being built, and the values of local
+ * names.
  */
 final class EvaluationFrame {
     final TLCState before;

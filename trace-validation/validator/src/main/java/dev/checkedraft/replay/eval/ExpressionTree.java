@@ -23,12 +23,12 @@ record ExpressionTree(String operator, List<ExpressionTree> arguments) {
         return arguments.get(index);
     }
 
-    /** An argument that is a name. */
+    /** The argument at this position, which must be a name. */
     String name(int index) {
         return argument(index).operator;
     }
 
-    /** An argument that is a number. */
+    /** The argument at this position, which must be a number. */
     int number(int index) {
         return Integer.parseInt(name(index));
     }
@@ -49,7 +49,10 @@ record ExpressionTree(String operator, List<ExpressionTree> arguments) {
         return outer.get(0);
     }
 
-    /** Parses a list of trees up to its end, and returns the position of that end. */
+    /**
+     * Parses comma-separated trees into {@code trees}. Returns the position of the closing parenthesis, or the text's
+     * end.
+     */
     private static int read(String text, int from, List<ExpressionTree> trees) {
         int at = from;
         while (true) {

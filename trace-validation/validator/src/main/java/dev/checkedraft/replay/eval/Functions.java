@@ -12,8 +12,9 @@ import tlc2.value.impl.ValueExcept;
 import util.UniqueString;
 
 /**
- * Function application and EXCEPT, faster than TLC's for functions indexed by server, as all variables are. They
- * compare names by identity, since TLC creates each only once, and do not copy a function that would not change.
+ * Faster versions of TLC's function application and EXCEPT, for functions indexed by server, as the spec's server
+ * variables are. They compare server names by identity, since TLC interns them, and do not copy a function that would
+ * not change.
  */
 public final class Functions {
     private Functions() {}
@@ -44,7 +45,9 @@ public final class Functions {
         throw new IllegalStateException("no field " + name + " in " + record);
     }
 
-    /** {@code [function EXCEPT ![argument] = after]}, where the value was {@code before}. */
+    /**
+     * {@code [function EXCEPT ![argument] = after]}, without a copy if {@code after} is the old value, {@code before}.
+     */
     static Value except(Value function, Value argument, Value before, Value after) {
         return isSame(before, after) ? function : with(function, argument, after);
     }
@@ -63,7 +66,9 @@ public final class Functions {
         return new FcnRcdValue(old.domain, values, true);
     }
 
-    /** The position of a name in the domain of a function; -1 if only TLC can find the argument. */
+    /**
+     * The position of a server name in a function's domain; -1 if this fast path does not find it, and TLC must look.
+     */
     private static int position(Value function, Value argument) {
         if (argument instanceof StringValue name
                 && function instanceof FcnRcdValue byName

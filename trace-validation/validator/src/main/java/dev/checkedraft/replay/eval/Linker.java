@@ -27,8 +27,9 @@ final class Linker {
     private int loops;
 
     /**
-     * @param constants the values of constants and library operators, by name; the values of constant definitions are
-     *     added
+     * Creates a linker for one action.
+     *
+     * @param constants the values of constants and library operators, by name. The linker adds the values that it folds
      * @param slots the number of slots in the action
      */
     Linker(Map<String, Value> constants, int slots) {

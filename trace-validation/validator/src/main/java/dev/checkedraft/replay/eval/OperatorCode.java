@@ -53,7 +53,7 @@ final class OperatorCode {
         };
     }
 
-    /** In an action, {@code code} may be an action too. */
+    /** {@code condition => code}. In an action, {@code code} may assign primed variables. */
     static CompiledExpression implies(CompiledExpression condition, CompiledExpression code) {
         return any(not(condition), code);
     }
@@ -155,7 +155,7 @@ final class OperatorCode {
     // -------------------------------------------------------------------------------------------- functions, records
 
     static CompiledExpression apply(CompiledExpression function, CompiledExpression argument) {
-        // The commonest case, such as role[i], without calls through the interface.
+        // A fast path for the most common case, such as role[i]: it avoids the interface calls.
         if (function instanceof CompiledExpression.Variable variable
                 && argument instanceof CompiledExpression.Slot slot) {
             return frame -> apply(variable.value(frame), slot.value(frame));
@@ -209,7 +209,7 @@ final class OperatorCode {
     }
 
     static CompiledExpression field(CompiledExpression code, UniqueString name) {
-        // The commonest case, such as m.term, without a call through the interface.
+        // A fast path for the most common case, such as m.term: it avoids the interface call.
         if (code instanceof CompiledExpression.Slot slot) {
             return frame -> Functions.field(slot.value(frame), name);
         }
@@ -255,7 +255,7 @@ final class OperatorCode {
 
     // ------------------------------------------------------------------------------------------------------- by opcode
 
-    /** An operator whose arguments are ordinary expressions. */
+    /** The code for a built-in operator that binds no identifier, selected by TLC's opcode. */
     static CompiledExpression builtIn(int opcode, CompiledExpression... args) {
         return switch (opcode) {
             case ToolGlobals.OPCODE_lor, ToolGlobals.OPCODE_dl -> any(args);
