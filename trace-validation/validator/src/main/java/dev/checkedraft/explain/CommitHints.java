@@ -13,7 +13,9 @@ import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
-/** Hints on a server's commit index. */
+/**
+ * Recognizes mistakes in a server's commit index: it decreases, or it advances without a quorum or a leader's message.
+ */
 final class CommitHints extends Hints {
     CommitHints(Case of) {
         super(of);
@@ -96,7 +98,7 @@ final class CommitHints extends Hints {
 
     private void countHolders(int commit, Value log) {
         Map<String, Object> response = uncountedResponse();
-        // A leader that steps down in this step forgets the matches.
+        // A leader that steps down in this step resets its matchIndex, so use the values from before the step.
         Value matches = after("role").equals(Variables.LEADER) ? after("matchIndex") : at("matchIndex");
         List<String> held = new ArrayList<>();
         List<String> holders = new ArrayList<>();
@@ -132,7 +134,7 @@ final class CommitHints extends Hints {
         }
     }
 
-    /** How much of the log is on disk after the event, as far as the trace says. */
+    /** The number of entries on disk after the event; {@code Long.MAX_VALUE} if the trace does not show it. */
     private long stored() {
         if (event.state().get(TraceEvent.STORED) instanceof Long reported) {
             return reported;

@@ -32,17 +32,20 @@ public record Difference(String field, String spec, String trace) {
                 field, PrintableText.part(spec, from, from + SHORT), PrintableText.part(trace, from, from + SHORT));
     }
 
-    /** This difference in a field that the trace does not report after each event. */
+    /** This difference, with a note that the trace's value is the old one, because the event omits the field. */
     Difference unreported() {
         return new Difference(field, spec, trace + UNREPORTED);
     }
 
-    /** This difference for a user whose server reports its whole state, of which only changes were traced. */
+    /**
+     * This difference, with the note "not reported, so unchanged" shortened to "unchanged". It is for a test whose
+     * server does report its whole state, although the trace lists only the changes.
+     */
     Difference reported() {
         return new Difference(field, spec, trace.replace(UNREPORTED, " (unchanged)"));
     }
 
-    /** The state field or message field, without the server or index in its name. */
+    /** The field's name without a server or an index: {@code log} for {@code log[5]}. */
     String baseField() {
         return field.startsWith("matchIndex.") || field.startsWith("log") ? field.replaceAll("[.\\[].*", "") : field;
     }

@@ -56,7 +56,7 @@ final class Differences {
         if (event.action().isSend() && event.action().raft() == null) {
             sent();
         }
-        // Nor does it compare summaries: the size of a log, the voters, and the index up to which the log is on disk.
+        // RaftTrace.tla also does not compare a log that is given by its size, the voters, or stored.
         Value log = of(after, "log");
         if (event.state().get("log") instanceof LogSize size && !Entries.have(log, size)) {
             add("log", sizeOf(log), size, true);
@@ -66,13 +66,17 @@ final class Differences {
         return List.copyOf(found);
     }
 
-    /** @param isReported false if the value in the trace is the one before the event, which omits the field */
+    /**
+     * Adds a difference.
+     *
+     * @param isReported false if the event omits the field, so that {@code trace} is the value from before the event
+     */
     private void add(String field, Object spec, Object trace, boolean isReported) {
         Difference difference = new Difference(field, spec.toString(), trace.toString());
         found.add(isReported ? difference : difference.unreported());
     }
 
-    /** Whether an event that does not report a field thereby reports that it is unchanged. */
+    /** Whether the event omits a field that the header observes, which means that the field is unchanged. */
     private boolean isReportedUnchanged(String field) {
         return divergence.observes().contains(field)
                 && !event.state().containsKey(field)
@@ -117,7 +121,7 @@ final class Differences {
         return new LogSize(LogValue.length(entries), Entries.lastTerm(entries));
     }
 
-    /** The index up to which an event acknowledges the log; 0 if it does not. */
+    /** The index that the event's response acknowledges; 0 if the event sends no successful response with an index. */
     static long acknowledged(TraceEvent event) {
         Map<String, Object> sent = event.sent();
         return sent != null && sent.get("success") == Boolean.TRUE && sent.get("matchIndex") instanceof Long index

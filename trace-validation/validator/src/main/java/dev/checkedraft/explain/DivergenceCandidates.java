@@ -59,18 +59,18 @@ final class DivergenceCandidates {
     private final Value observes;
     final EventValues values;
 
-    /** By field: whether AnyRaft.tla explains the event if that field is ignored. */
+    /** A cache: for each field name, whether AnyRaft.tla explains the event if that field is ignored. */
     private final Map<String, Boolean> explainedWithout = new HashMap<>();
 
     /**
-     * An attempt to explain the event: a state of the spec before it, and the steps of its action from there.
+     * An attempt to explain the event: one spec state before the event, and the steps of the event's action from there.
      *
      * @param before the state before, with {@code event} bound to the event and {@code messages} to the message assumed
      *     to have been handled
-     * @param handled that message; null if the event handles none, or none was available
-     * @param after the states after the action, none of which agrees with the event; empty if it is not enabled
-     * @param any the action of AnyRaft.tla if Raft.tla has none with the event's name, or counts other quorums; otherwise
-     *     null
+     * @param handled that message; null if the event handles none, or no matching message was sent
+     * @param after the states after the action, none of which agrees with the event; empty if the action is not enabled
+     * @param any the AnyRaft.tla action that was tried instead, if Raft.tla lacks the event's action or its step would
+     *     mislead; otherwise null
      */
     record TriedStep(
             TLCState before,
@@ -97,7 +97,9 @@ final class DivergenceCandidates {
         values = new EventValues(event, cluster);
     }
 
-    /** The steps of the event's action, from the states that explain the events before; at least one, and few. */
+    /**
+     * The attempts to explain the event from the states before it: at least one, and at most {@value #MAX_ATTEMPTS}.
+     */
     List<TriedStep> attempts() {
         List<TriedStep> attempts = new ArrayList<>();
         for (SpecState state : divergence.states()) {
@@ -114,8 +116,9 @@ final class DivergenceCandidates {
     }
 
     /**
-     * Selects the differences from Raft.tla that cause the divergence: if one of them is ignored, AnyRaft.tla explains
-     * the event. Returns all differences if there is no such one.
+     * Selects the differences from Raft.tla that cause the divergence, and drops those that are only design choices. A
+     * difference is decisive if AnyRaft.tla explains the event once that field is ignored. If none is, all are
+     * returned.
      */
     List<Difference> decisive(List<Difference> differences) {
         if (!divergence.any() || differences.size() < 2) {
@@ -171,8 +174,8 @@ final class DivergenceCandidates {
     }
 
     /**
-     * If the message that the event handled was never sent, the one of the same kind, sender and recipient with the most fields
-     * in common, and of those the most recent; otherwise null.
+     * If the event handles a message that was never sent, the most similar message that was; otherwise null. That
+     * message has the same kind, sender and recipient, and the most fields in common. Ties go to the most recent.
      */
     @Nullable
     SentMessage nearest() {
@@ -262,15 +265,18 @@ final class DivergenceCandidates {
         return new TriedStep(before, sentMessage(packet), first(after, MAX_STEPS), any);
     }
 
-    /** Steps of AnyRaft.tla that differ from the event in one field for which Raft.tla's step is no guide. */
+    /**
+     * AnyRaft.tla steps that match the event except for one field on which Raft.tla's step would mislead: the commit
+     * index if the quorums differ from Raft.tla's, or the voters after a restart.
+     */
     private List<TLCState> closerSteps(SpecState state, @Nullable PackedMessage packet) {
         List<TLCState> steps = hasOtherQuorums() ? stepsWithout("commitIndex", state, packet) : List.of();
-        // The voters depend on the entries that a crash has lost.
+        // The voters after a restart depend on which entries the crash has lost, and Raft.tla loses none.
         boolean restarts = divergence.any() && !spec.isFixed() && event.action().is(Action.RESTART);
         return steps.isEmpty() && restarts ? stepsWithout(TraceEvent.VOTERS, state, packet) : steps;
     }
 
-    /** Whether the trace counts votes and commits otherwise than Raft.tla, whose steps would then mislead. */
+    /** Whether the trace uses other quorums or membership rules than Raft.tla, whose steps would then mislead. */
     private boolean hasOtherQuorums() {
         return divergence.any()
                 && !(spec.isFixed()
@@ -290,7 +296,10 @@ final class DivergenceCandidates {
         return steps;
     }
 
-    /** Whether the event is a restart after a crash in an election. AnyRaft.tla allows its term, unlike Raft.tla. */
+    /**
+     * Whether the event is a Restart that raises the term by 1, as after a crash during an election. Only AnyRaft.tla
+     * allows that.
+     */
     private boolean restartsInNextTerm(SpecState state) {
         return divergence.any()
                 && event.action().is(Action.RESTART)
@@ -349,8 +358,8 @@ final class DivergenceCandidates {
     }
 
     /**
-     * Whether the event is valid after this step. An event that omits a change would always be valid after a step that
-     * handles the same message, so such steps are not considered.
+     * Whether the event is valid after this missing step. A step that handles the same message as the event does not
+     * count, since it would trivially explain any event that fails to report a change.
      */
     private boolean wouldExplain(List<@Nullable PackedMessage> packets, MissingStep step) {
         for (PackedMessage packet : packets) {

@@ -17,12 +17,16 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Collects the divergences of a run that continues after each of them, from the state that the event reports.
+ * Collects the divergences of a validation that continues after each one, and marks those that may only be a
+ * consequence of an earlier divergence. There are three such cases:
  *
- * <p>A later divergence may follow from an earlier one in three cases: it handles a message from a server that
- * diverged, whose contents may be affected; it is about a state field that the server did not report when it diverged,
- * and has not reported since; or a leader receives a message from another leader of its term. Any other divergence is
- * new, since a step depends only on its server's state and the message.
+ * <ul>
+ *   <li>The event handles a message that the spec never sent, from a server that has diverged.
+ *   <li>The divergence concerns a state field that the server has not reported since it last diverged.
+ *   <li>An election event has diverged, and a leader now receives a message from another leader of its term.
+ * </ul>
+ *
+ * <p>Any other divergence is new, since a step depends only on its server's state and on the handled message.
  */
 public final class DivergenceLog {
     private static final Set<TraceAction> ELECTION = Set.of(
@@ -35,10 +39,10 @@ public final class DivergenceLog {
     private final Set<String> known;
     private final List<Finding> findings = new ArrayList<>();
 
-    /** For each server that diverged, what has been uncertain since it last did. */
+    /** For each server that has diverged, what has been uncertain since its last divergence. */
     private final Map<String, Uncertainty> uncertain = new HashMap<>();
 
-    /** The first divergence that is neither known nor may follow from an earlier one; null if there is none. */
+    /** The first divergence that is not known, and cannot be a consequence of an earlier one; null if there is none. */
     private @Nullable Divergence first;
 
     /** The location of the last election event that diverged; null if none did. */
@@ -63,13 +67,13 @@ public final class DivergenceLog {
         return findings;
     }
 
-    /** The first divergence that is neither known nor may follow from an earlier one; null if there is none. */
+    /** The first divergence that is not known, and cannot be a consequence of an earlier one; null if there is none. */
     @Nullable
     Divergence first() {
         return first;
     }
 
-    /** Removes fields that a server has now reported from its uncertain ones. */
+    /** Notes that a server has reported these state fields, so that they are no longer uncertain. */
     public void markReported(String server, Collection<String> fields) {
         Uncertainty uncertainty = uncertain.get(server);
         if (uncertainty != null) {
@@ -80,7 +84,7 @@ public final class DivergenceLog {
     /**
      * Adds a divergence.
      *
-     * @return whether it is neither known nor may follow from an earlier one
+     * @return true unless the divergence is known, or may be a consequence of an earlier one
      */
     public boolean add(Divergence divergence) {
         TraceEvent event = divergence.event();

@@ -64,16 +64,21 @@ public final class Explanation {
 
     private final List<Reason> reasons = new ArrayList<>();
 
-    /** The most likely reason, and its attempt. */
+    /** The most likely reason. */
     private final Reason best;
 
+    /** The attempt that produced {@link #best}. */
     private final TriedStep likeliest;
     private final String rule;
     private final boolean neverSent;
     private final boolean isComplete;
     private final List<Hint> hints;
 
-    /** @param isComplete whether the trace is known to have an event for each input */
+    /**
+     * Analyzes a divergence.
+     *
+     * @param isComplete whether the trace is known to have an event for every input
+     */
     private Explanation(Divergence divergence, boolean isComplete) {
         this.divergence = divergence;
         this.isComplete = isComplete;
@@ -81,7 +86,7 @@ public final class Explanation {
         diagnosis = new DivergenceCandidates(divergence);
         String breach = divergence.breach();
         if (breach != null) {
-            // Raft.tla has no step to compare the event with.
+            // A read or a rejoin broke its rule. Raft.tla has no step to compare such an event with.
             missing = List.of();
             nearest = null;
             best = new Reason(null, null, List.of(), Map.of(), Set.of());
@@ -127,9 +132,9 @@ public final class Explanation {
         best = reasons.get(0);
         neverSent = event.action().label().startsWith("Handle")
                 && attempts.stream().allMatch(attempt -> attempt.handled() == null);
-        // The rule of an Ignore is about newer terms.
+        // The spec's comment on an Ignore is about newer terms, so it is not quoted for other differences.
         boolean staysInTerm = event.action() == TraceAction.IGNORE && !best.differsIn("currentTerm");
-        // A wrong vote in another action is not what that action's rule is about.
+        // Likewise, if an action outside elections only changes votedFor, its comment does not explain that.
         boolean isOnlyVote = !event.action().label().contains("RequestVote")
                 && !event.action().is(Action.START_ELECTION)
                 && !event.action().is(Action.RESTART)
@@ -169,7 +174,9 @@ public final class Explanation {
         return headline == null ? reason(best) : headline.fact();
     }
 
-    /** If the action has no step, the hint that says why, in place of a condition of the spec; otherwise null. */
+    /**
+     * The hint to show as the headline instead of a false spec condition, if the action has no step; otherwise null.
+     */
     private @Nullable Hint headlineHint() {
         boolean hasNoStep = best.differences().isEmpty() && !neverSent && divergence.breach() == null;
         return hasNoStep && !hints.isEmpty() ? hints.get(0) : null;
@@ -198,7 +205,7 @@ public final class Explanation {
         return neverSent;
     }
 
-    /** The comment of the action in the spec; empty if there is none. */
+    /** The spec's comment on the event's action; empty if there is none, or it is irrelevant to this divergence. */
     public String rule() {
         return rule;
     }
@@ -222,7 +229,7 @@ public final class Explanation {
             return reason.differences().stream().map(Difference::toString).collect(Collectors.joining("; "));
         }
         if (neverSent) {
-            // In a complete trace, the network has delivered it.
+            // In a complete trace, the message was really sent, since the test's network has delivered it.
             return (isComplete
                             ? "this message was sent, but the spec does not allow sending it"
                             : "no such message was sent")
@@ -248,7 +255,7 @@ public final class Explanation {
     public List<String> causes() {
         List<String> causes = new ArrayList<>();
         for (Hint hint : hints) {
-            // A test that traces a run itself leaves its user no choice of how to write it.
+            // Advice is about how to write the trace, which the user cannot change if the test writes it.
             causes.add(hint.fact() + (isComplete ? "" : hint.advice()));
         }
         if (neverSent && hints.isEmpty()) {
@@ -270,7 +277,9 @@ public final class Explanation {
         return causes;
     }
 
-    /** What is wrong with a message that was sent in a step which the spec has accepted without it. */
+    /**
+     * Likely causes for a complete trace, in which a server really sent a message that the spec's step did not send.
+     */
     private List<String> whySentWrongly() {
         Map<String, Object> msg = event.msg();
         if (msg == null || !(msg.get("from") instanceof String from) || !(msg.get("term") instanceof Long term)) {
@@ -332,10 +341,10 @@ public final class Explanation {
     }
 
     /**
-     * The lines on the most likely reason, after the headline.
+     * The lines that follow the headline, about the most likely reason.
      *
-     * @param place tells where the handled message was sent, such as {@code line 12}
-     * @param message describes that message
+     * @param place formats where the handled message was sent, such as {@code line 12}
+     * @param message formats that message
      */
     public List<String> details(Function<SentMessage, String> place, Function<SentMessage, String> message) {
         List<String> lines = new ArrayList<>();
@@ -344,7 +353,7 @@ public final class Explanation {
         }
         String why = why();
         for (String cause : causes()) {
-            // The headline may have the fact, which leaves the advice.
+            // If the headline already states this cause, print only the advice that follows it.
             String rest = cause.startsWith(why) ? cause.substring(why.length()).replaceFirst("^\\. ", "") : cause;
             if (!rest.isEmpty()) {
                 lines.add("likely: " + rest);
@@ -370,7 +379,7 @@ public final class Explanation {
         return lines;
     }
 
-    /** The states before the event, one a line. */
+    /** The servers' states before the event, one per line. */
     public List<String> states() {
         return states(false);
     }
@@ -381,7 +390,7 @@ public final class Explanation {
         return lines;
     }
 
-    /** The less likely reasons, one a line. After the most that are shown, a line counts the rest. */
+    /** The less likely reasons, one per line: at most {@value #ALTERNATIVES}, and then a line that counts the rest. */
     public List<String> alternatives(Function<SentMessage, String> place) {
         return alternatives(place, ALTERNATIVES);
     }
@@ -407,8 +416,8 @@ public final class Explanation {
     }
 
     /**
-     * The state before the event, by server: first that of the event's node, then those of the others, of which only a
-     * few are included unless verbose.
+     * The state before the event, by server. The event's server comes first. Unless verbose, at most five servers are
+     * included.
      */
     private Map<String, String> state(boolean verbose) {
         Map<String, String> states = new LinkedHashMap<>();
@@ -463,7 +472,7 @@ public final class Explanation {
         return JsonWriter.text(fields());
     }
 
-    /** The keys of {@link #json}, in a new map. */
+    /** The contents of {@link #json}, in a new map. */
     public Map<String, Object> fields() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("verdict", "diverged");

@@ -9,14 +9,14 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * One or more divergences with the same name. Either all of them are new, or all may follow from an earlier one.
+ * A group of divergences with the same name. Either all of them are new, or all may be consequences of earlier ones.
  *
  * @param name the event and the fields that differ, such as {@code HandleAppendEntriesResponse: matchIndex}
  * @param count the number of divergences
- * @param first the location of the first
- * @param headline the explanation of the first, on one line
+ * @param first the location of the first divergence in the group
+ * @param headline the explanation of the first divergence, on one line
  * @param isKnown whether the caller has listed the name as known
- * @param after the location of an earlier divergence from which the first may follow; null if it is new
+ * @param after the location of an earlier divergence that may have caused the first one; null if the group is new
  */
 public record Finding(
         String name,

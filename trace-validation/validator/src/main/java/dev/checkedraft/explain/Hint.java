@@ -4,8 +4,8 @@ package dev.checkedraft.explain;
  * A likely cause of a divergence.
  *
  * @param fact what the server did, and the rule that this breaks
- * @param advice how to write the trace if the server does that on purpose, to follow the fact; empty if there is no way.
- *     It must get the trace past the event
- * @param explainsAll whether there is no need to look for missing events
+ * @param advice text to append to the fact: how to write the trace if the server does this on purpose; empty if there
+ *     is no way. Following the advice must make the event pass
+ * @param explainsAll whether the hint fully explains the divergence, so that no search for missing events is needed
  */
 record Hint(String fact, String advice, boolean explainsAll) {}

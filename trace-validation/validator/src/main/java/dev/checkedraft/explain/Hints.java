@@ -27,15 +27,20 @@ import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /**
- * Finds likely causes of a divergence, for engineers who do not know the spec. A hint follows from the state before the
- * event and from what the event reports, not from the text of a condition or from the header. This class has those facts,
- * and each subclass the hints on one topic.
+ * Finds likely causes of a divergence, worded for engineers who do not know the spec. Each subclass recognizes the
+ * common mistakes on one topic, and this base class gives them access to the event and the state before it.
+ *
+ * <p>Hints are derived from that state and from what the event reports, and never from the text of a spec condition.
  */
 abstract class Hints {
-    /** An event, and the attempt that comes closest to explaining it. */
+    /**
+     * A divergent event, with the attempt that comes closest to explaining it and the reason why that attempt fails.
+     */
     record Case(Divergence divergence, EventValues values, TriedStep attempt, Reason reason) {}
 
-    /** The most entries that a hint looks at one by one. A log that is given by its length may have a billion. */
+    /**
+     * The most entries that a hint may examine one by one. A log that is given only by its length may have a billion.
+     */
     static final int MAX_COMPARED = 100_000;
 
     final Divergence divergence;
@@ -60,7 +65,7 @@ abstract class Hints {
         node = event.node();
     }
 
-    /** All hints, the most basic first. */
+    /** The hints of all topics, starting with the most basic topic: roles and terms. */
     static List<Hint> of(Case of) {
         List<Hint> all = new ArrayList<>();
         for (Hints topic : List.of(
@@ -73,12 +78,12 @@ abstract class Hints {
 
     abstract void find();
 
-    /** Adds a fact that a missing event may also explain. */
+    /** Adds a hint that a missing event could also explain, so that the search for missing events still runs. */
     void fact(String fact) {
         found.add(new Hint(fact, "", false));
     }
 
-    /** Adds the cause. */
+    /** Adds a hint that fully explains the divergence. */
     void cause(String fact) {
         cause(fact, "");
     }
@@ -87,12 +92,15 @@ abstract class Hints {
         found.add(new Hint(fact, advice, true));
     }
 
-    /** Adds a fact, with advice that applies if no event is missing. */
+    /** Like {@link #fact(String)}, with advice that applies if no event is missing. */
     void fact(String fact, String advice) {
         found.add(new Hint(fact, advice, false));
     }
 
-    /** The advice, if AnyRaft.tla is allowed and no other field than this one has to change; otherwise empty. */
+    /**
+     * Returns the advice if following it would be enough: the check is not strict, and only this field differs.
+     * Otherwise returns "".
+     */
     String ifOnly(String field, String advice) {
         boolean isOnly = reason.differences().stream()
                 .allMatch(difference -> difference.baseField().equals(field));
@@ -101,7 +109,7 @@ abstract class Hints {
 
     // ---------------------------------------------------------------------------------------------------- the attempt
 
-    /** Whether the action has no step at all in this state. */
+    /** Whether the event's action is not enabled in this state, so that the spec has no step. */
     boolean isDisabled() {
         return attempt.after().isEmpty();
     }
@@ -114,7 +122,7 @@ abstract class Hints {
                 .orElse(null);
     }
 
-    /** The message that the event has handled, with all its fields; empty if there is none. */
+    /** All fields of the message that the event handled; empty if it handled none, or no such message was sent. */
     Map<String, Object> handled() {
         SentMessage handled = reason.handled();
         return handled == null ? Map.of() : handled.fields();
@@ -125,7 +133,10 @@ abstract class Hints {
         return reason.handled() == null && values.handled != null;
     }
 
-    /** The handled message if it is a response that the spec counts, but the spec has no step that shows it counted. */
+    /**
+     * The handled message, if it is a positive response of the current term and the action has no step; otherwise
+     * empty. The spec state does not reflect such a response, so the hints must count it themselves.
+     */
     Map<String, Object> uncountedResponse() {
         Map<String, Object> fields = isDisabled() ? handled() : Map.of();
         boolean agrees = Boolean.TRUE.equals(fields.get("success")) || Boolean.TRUE.equals(fields.get("voteGranted"));
@@ -143,7 +154,7 @@ abstract class Hints {
         return Variables.valueAt(attempt.before(), variable, values.node);
     }
 
-    /** The variable's value after the spec's step or, if there is none, before it. */
+    /** The variable's value after the spec's step, or before the event if the spec has no step. */
     Value after(String variable) {
         return isDisabled() ? at(variable) : Variables.valueAt(attempt.after().get(0), variable, values.node);
     }
@@ -164,7 +175,7 @@ abstract class Hints {
         return at("role").equals(Variables.LEADER);
     }
 
-    /** The role after the event as the trace has it; null if that is unknown. */
+    /** The server's role after the event, according to the trace; null if it is unknown. */
     @Nullable
     String reportedRole() {
         if (event.state().get("role") instanceof String role) {
@@ -179,7 +190,7 @@ abstract class Hints {
                 && !event.unknown().contains(field);
     }
 
-    /** How many entries of a log the event's log has, at most. */
+    /** An upper bound on the length of the common prefix of {@code log} and the log that the event reports. */
     int reportedOf(Value log) {
         Object reported = event.state().get("log");
         if (reported instanceof LogChange change && change.from() <= logLength() + 1L) {
@@ -195,7 +206,7 @@ abstract class Hints {
         return isReportedUnchanged("log") ? sameTerms(at("log"), log) : LogValue.length(log);
     }
 
-    /** The length of the common start of two logs, whatever values they have. */
+    /** The length of the common prefix of two logs, comparing only the entries' terms. */
     private static int sameTerms(Value one, Value other) {
         int same = LogValue.commonPrefix(one, other);
         int most = Math.min(LogValue.length(one), LogValue.length(other));
@@ -217,7 +228,10 @@ abstract class Hints {
 
     // -------------------------------------------------------------------------------------------------------- quorums
 
-    /** The configurations that the server may be using, before the event or with the voters that it appends. */
+    /**
+     * The configurations that the server may be using: the one that the event appends, if that takes effect at once, or
+     * else those from before the event.
+     */
     Set<Voters> votersInUse() {
         Voters appended = event.voters();
         return appended != null && spec.membership().onAppend() ? Set.of(appended) : votersBefore();
@@ -227,7 +241,7 @@ abstract class Hints {
         return spec.votersInUse(attempt.before(), values.node);
     }
 
-    /** Why no quorum suffices, if the server may use no configuration; otherwise null. */
+    /** Explains why the server has no configuration that it may safely use; null if it has one. */
     @Nullable
     String lacksVoters() {
         return spec.isFixed() || !votersInUse().isEmpty()
@@ -245,9 +259,10 @@ abstract class Hints {
     }
 
     /**
-     * Says that these servers miss a quorum of the voters before an uncommitted change; null if they do not.
+     * Explains that the previous configuration, which an uncommitted change has not yet replaced everywhere, has a
+     * quorum without any of these servers; null if it has none.
      *
-     * @param verb what such a quorum can do
+     * @param verb what that quorum could do, such as "elect a leader"
      */
     @Nullable
     String missedFormerVoters(ToIntFunction<Quorums> quorum, Collection<String> servers, String verb) {

@@ -26,7 +26,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class IsolatedSpec {
     private static final int MAX_CACHED = 4;
 
-    /** The copies of this class, by the text of their spec. */
+    /** A cache of instances, each in its own class loader. The key is the text of the spec's modules, by name. */
     private static final Map<Map<String, String>, Object> LOADED = new LinkedHashMap<>(16, 0.75f, true);
 
     private final TraceSpec spec;
@@ -36,7 +36,11 @@ final class IsolatedSpec {
         spec = TraceSpec.of(modules);
     }
 
-    /** @param lines the trace; null to read the file {@code name} */
+    /**
+     * Validates a trace strictly against the spec in a folder, and throws an {@link AssertionError} unless it passes.
+     *
+     * @param lines the trace's bytes; null to read the file {@code name}
+     */
     static Evidence assertConforms(Path folder, String name, byte @Nullable [] lines) throws IOException {
         try {
             Object copy = load(SpecLoader.modulesIn(folder));
@@ -73,7 +77,10 @@ final class IsolatedSpec {
         return copy;
     }
 
-    /** Runs in the copy, so it takes and returns only the JDK's types. */
+    /**
+     * Validates a trace, and returns the evidence as JSON. It is called across class loaders, so it uses only JDK
+     * types.
+     */
     String check(String name, Optional<byte[]> lines) throws IOException {
         Judge judge = new Judge(ValidatorOptions.DEFAULT.withSpec(spec), Acceptance.NOTHING, false);
         Judgement judgement = lines.isPresent()

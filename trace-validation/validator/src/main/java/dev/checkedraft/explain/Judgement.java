@@ -9,15 +9,16 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What the {@link Judge} says about a recorded run, before it is put into words.
+ * The {@link Judge}'s verdict on a run, from which the text and JSON reports are made.
  *
- * @param verdict is {@link Verdict.Accepted} only if the run passes, or is a log of messages
- * @param divergences by name: the first one, or all if the validation went on
- * @param stopped where and why a validation that went on has ended early; null if it has not, or the verdict says so
- * @param rules null if the replay alone has decided
- * @param uncheckedStart what the replay alone cannot confirm of the initial states; null if there is nothing
+ * @param verdict the replay's verdict. It is {@link Verdict.Accepted} only if the run passes, or is a message log
+ * @param divergences the divergences, grouped by name: only the first, unless the validation continued after it
+ * @param stopped where and why a validation that continued after a divergence ended early; null if it reached the end,
+ *     or the verdict says why not
+ * @param rules the result of the rule check; null if the replay alone has decided
+ * @param uncheckedStart describes a commit in the initial states that could not be confirmed; null if there is none
  * @param isMerged whether the run is in several files
- * @param editNote what the first line of an accepted trace must say about an edit of the spec; empty if nothing
+ * @param editNote a note about an edited spec, for the first line of a passing report; empty if there is none
  */
 public record Judgement(
         Verdict verdict,
@@ -39,7 +40,7 @@ public record Judgement(
         return rules == null ? List.of() : rules.violations();
     }
 
-    /** Why the run does not pass, one reason a line; empty if it does. */
+    /** The reasons why the run does not pass, one per element; empty if it passes. */
     public List<String> reasons() {
         List<String> reasons = new ArrayList<>();
         divergences.stream()

@@ -13,7 +13,9 @@ import java.util.Map;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
-/** Hints on a server's log and its disk. */
+/**
+ * Recognizes mistakes in a server's log and disk: entries that it loses, removes, or acknowledges without having them.
+ */
 final class LogHints extends Hints {
     LogHints(Case of) {
         super(of);
@@ -35,7 +37,7 @@ final class LogHints extends Hints {
         acknowledgesWhatItLacks();
     }
 
-    /** The part of the log that a crash must not lose. Only AnyRaft.tla models disks. */
+    /** Adds a hint if a restart has lost entries that had to be on disk. Only AnyRaft.tla models disks. */
     private void lostEntries() {
         if (divergence.any() && difference("log") != null && reportedOf(at("log")) < logLength()) {
             fact(node + " acknowledged its log up to index " + LogValue.length(at("stored"))
@@ -70,7 +72,7 @@ final class LogHints extends Hints {
                 + "): this loses acknowledged writes");
     }
 
-    /** A follower that gets or stores the leader's entries without their values. */
+    /** Adds a hint if a follower receives or stores the leader's entries without their values, as a witness does. */
     private void lacksValues() {
         Map<String, Object> msg = event.msg();
         if (event.action().is(Action.SEND_APPEND_ENTRIES)
@@ -99,7 +101,7 @@ final class LogHints extends Hints {
         }
     }
 
-    /** A follower that keeps the rest of its log after it has replaced conflicting entries. */
+    /** Adds a hint if a follower replaces conflicting entries, but keeps the entries after them. */
     private void keepsConflict() {
         Value log = after("log");
         int end = LogValue.length(log);
@@ -126,7 +128,7 @@ final class LogHints extends Hints {
         }
     }
 
-    /** A new leader that leaves its log as it is, which only Raft.tla forbids. */
+    /** Adds a hint if a new leader appends no no-op, which only Raft.tla requires. */
     private void noOp() {
         Integer length = values.logLength();
         boolean isUnchanged = (length == null || length == logLength()) && reportedOf(at("log")) == logLength();
@@ -142,7 +144,7 @@ final class LogHints extends Hints {
         }
     }
 
-    /** A server that acknowledges entries which are not in its log, or not on its disk, so that a crash can lose them. */
+    /** Adds a hint if a server acknowledges entries that are not in its log, or not on its disk. */
     private void acknowledgesWhatItLacks() {
         long acknowledged = Differences.acknowledged(event);
         Integer length = values.logLength();

@@ -14,7 +14,7 @@ import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
-/** Hints on the fields of the messages that a server sends or handles. */
+/** Recognizes mistakes in the fields of the messages that a server sends or handles. */
 final class MessageHints extends Hints {
     MessageHints(Case of) {
         super(of);
@@ -56,7 +56,7 @@ final class MessageHints extends Hints {
         }
     }
 
-    /** A message that is handled without having been sent, and that its sender's log contradicts. */
+    /** Adds a hint if the handled AppendEntries was never sent, and contradicts the state of its supposed sender. */
     private void leaderCannotHaveSent(Map<String, Object> msg) {
         if (msg.get("from") instanceof String from) {
             Value name = spec.cluster().name(from);
@@ -70,7 +70,7 @@ final class MessageHints extends Hints {
         }
     }
 
-    /** What the log or the commit index of a leader says against a message; null if nothing does. */
+    /** Why a leader cannot send this message, given its log and commit index; null if they allow the message. */
     static @Nullable String whyUnsendable(String leader, Value name, TLCState state, Map<String, Object> msg) {
         Value log = Variables.log(state, name);
         int commit = Variables.commitIndex(state, name);
@@ -127,7 +127,10 @@ final class MessageHints extends Hints {
                                         + " the newer term"));
     }
 
-    /** The meaning of {@code matchIndex} in a response, which figure 2 of the paper does not have. */
+    /**
+     * Explains what {@code matchIndex} in a response means if only that is wrong, since Figure 2 of the paper lacks the
+     * field.
+     */
     private void responseMatchIndex() {
         if (event.action().is(Action.HANDLE_APPEND_ENTRIES)
                 && difference("sent.matchIndex") != null
@@ -137,7 +140,7 @@ final class MessageHints extends Hints {
         }
     }
 
-    /** A response to an earlier leadership of the same server. */
+    /** Adds a hint if a leader counts a response from an earlier term. */
     private void lateResponse() {
         if (event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE)
                 && handled().get("term") instanceof Long term

@@ -7,8 +7,11 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Finds the AppendEntries after which a node has wrongly truncated its log, for ports that do not report their log. The
- * mistake then shows only in a later message that the node sends.
+ * Finds the AppendEntries at which a node wrongly truncated its log, for ports that do not report their log. Such a
+ * mistake shows only later, in a message that the node sends.
+ *
+ * <p>Example: a node has 5 entries, handles a delayed AppendEntries that ends at index 3, and drops entries 4 and 5.
+ * The divergence comes much later, when it sends a RequestVote with {@code lastLogIndex} 3.
  */
 public final class OmittedLogChange {
     private OmittedLogChange() {}

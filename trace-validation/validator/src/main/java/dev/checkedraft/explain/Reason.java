@@ -21,7 +21,7 @@ public record Reason(
         List<Difference> differences,
         Map<String, String> definitions,
         Set<Integer> left) {
-    /** The text of the condition that does not hold; empty if there is none. */
+    /** The text of the false condition; empty if there is none. */
     String condition() {
         return falseGuard == null ? "" : falseGuard.text();
     }

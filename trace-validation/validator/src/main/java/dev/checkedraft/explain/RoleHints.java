@@ -13,7 +13,7 @@ import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.Value;
 
-/** Hints on terms, votes and roles. */
+/** Recognizes mistakes in a server's term, vote and role. */
 final class RoleHints extends Hints {
     RoleHints(Case of) {
         super(of);
@@ -86,7 +86,7 @@ final class RoleHints extends Hints {
         fact(fact);
     }
 
-    /** In a cluster of one server, its own vote and its own log are a majority. */
+    /** Adds a hint if the only server of a cluster waits for others, although its own vote and log are a majority. */
     private void singleServer() {
         boolean isBehind = !"Leader".equals(reportedRole())
                 || (event.state().get("commitIndex") instanceof Long index
@@ -118,7 +118,7 @@ final class RoleHints extends Hints {
         }
     }
 
-    /** A candidate that leads without a quorum, or does not lead with one. */
+    /** Adds a hint if a candidate becomes leader without a quorum of votes, or fails to become leader with one. */
     private void countsVotes() {
         boolean starts = event.action().is(Action.START_ELECTION);
         if (isUnsent() || (!starts && !at("role").equals(Variables.CANDIDATE))) {
@@ -151,7 +151,10 @@ final class RoleHints extends Hints {
         }
     }
 
-    /** Whether so many votes are a majority of the servers that have had an event. */
+    /**
+     * Whether this many votes are a majority of the servers seen in events so far, which suggests that the header lists
+     * non-voters.
+     */
     private boolean mayListOthers(int votes) {
         int active = spec.cluster().servers().size() - divergence.silent().size();
         return spec.isFixed() && spec.hasMajorities() && votes > 1 && 2 * votes > active && divergence.any();
@@ -184,7 +187,7 @@ final class RoleHints extends Hints {
         }
     }
 
-    /** A candidate that accepts the leader of its term, and keeps the name of its role. */
+    /** Adds a hint if a candidate accepts a leader's message, but still reports the candidate role. */
     private void staysCandidate() {
         Map<String, Object> sent = event.sent();
         if (reason.differsIn("role")
@@ -199,7 +202,7 @@ final class RoleHints extends Hints {
         }
     }
 
-    /** A new leader that already counts entries of other servers. */
+    /** Adds a hint if a new leader starts with a nonzero {@code matchIndex}. */
     private void newLeaderMatchIndex() {
         if (!leads() && "Leader".equals(reportedRole()) && reason.differsIn("matchIndex")) {
             fact("a new leader starts with matchIndex 0 for all servers (figure 2): entries that they acknowledged"
@@ -226,7 +229,7 @@ final class RoleHints extends Hints {
         }
     }
 
-    /** A crash that loses a term or vote on which others may already depend, or leaves a vote that was never given. */
+    /** Adds a hint if a restart loses the term or the vote, or restores a vote that was never cast. */
     private void lostTermOrVote() {
         long term = event.state().get("currentTerm") instanceof Long reported ? reported : term();
         Difference vote = difference("votedFor");

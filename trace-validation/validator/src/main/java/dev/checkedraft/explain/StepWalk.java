@@ -46,8 +46,8 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /**
- * Evaluates an action from one state in the order in which TLC does, up to the first false condition, and records the
- * values of the action's definitions.
+ * Steps through one spec action in TLC's evaluation order, to explain a divergence. It finds the first false condition,
+ * the values of the LET definitions that were used, and the branches that were not taken.
  */
 final class StepWalk {
     private static final int ACTION_LEVEL = 2;
@@ -65,7 +65,7 @@ final class StepWalk {
     /** The text of each definition, by its name. */
     private final Map<String, String> definitionTexts = new HashMap<>();
 
-    /** The text of everything evaluated so far, one expression a line. */
+    /** The text of every expression evaluated so far, one per line. It shows which definitions were used. */
     private final StringBuilder evaluated = new StringBuilder();
 
     private @Nullable OpDefNode action;
@@ -112,7 +112,7 @@ final class StepWalk {
         return walk(definition.getBody(), context);
     }
 
-    /** Why the attempt failed: by these differences of one of its steps or, if it has none, by a false condition. */
+    /** The reason why the attempt failed: these differences if the action has a step, or else its false condition. */
     Reason reason(List<Difference> differences) {
         FalseGuard guard = attempt.after().isEmpty() ? falseGuard : null;
         return new Reason(attempt.handled(), guard, differences, definitions, notTaken);
@@ -222,7 +222,7 @@ final class StepWalk {
         evaluated.append(modules.text(node.getLocation())).append('\n');
     }
 
-    /** Records the lines of a branch that is not taken, except those shared with the one that is. */
+    /** Records the Raft.tla lines of an untaken branch, except for lines that it shares with the taken branch. */
     private void markNotTaken(SemanticNode arm, SemanticNode taken) {
         Location at = arm.getLocation();
         for (int line = at.beginLine(); at.source().equals("Raft") && line <= at.endLine(); line++) {

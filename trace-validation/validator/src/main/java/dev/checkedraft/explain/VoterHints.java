@@ -7,7 +7,7 @@ import dev.checkedraft.trace.TraceEvent;
 import java.util.Objects;
 import tlc2.value.impl.LogValue;
 
-/** Hints on changes of the voters. */
+/** Recognizes mistakes in membership changes, and in the configuration that a server reports. */
 final class VoterHints extends Hints {
     VoterHints(Case of) {
         super(of);

@@ -31,13 +31,13 @@ public final class WholeTrace {
     /**
      * The result of validating a whole trace.
      *
-     * @param verdict the first divergence that is neither known nor may follow from an earlier one; if there is none,
-     *     the verdict on the rest of the trace. Its evidence covers all events
+     * @param verdict the first divergence that is not known and cannot be a consequence of an earlier one; if there is
+     *     none, the verdict on the rest of the trace. Its evidence covers all events
      * @param findings all divergences, grouped by name
      * @param stopped where and why validation ended before the end of the trace; null if it did not, or if the verdict
      *     says so
-     * @param first the first divergence of all; null if there is none
-     * @param unreadable why the rest of the trace cannot be read, after a divergence; null if it can
+     * @param first the very first divergence, known or not; null if there is none
+     * @param unreadable the error that stopped reading after a divergence; null if there was none
      */
     public record Result(
             Verdict verdict,
@@ -113,7 +113,10 @@ public final class WholeTrace {
         return result(withAllEvidence(validator.verdict()));
     }
 
-    /** The verdict on a rest that cannot be read. A killed server leaves such a trace, whose divergences still count. */
+    /**
+     * The verdict when the rest of the trace is unreadable, as after a server is killed mid-line. Earlier divergences
+     * still count.
+     */
     private Verdict cutShort(IOException problem, TraceLocation where) {
         unreadable = problem;
         return new Verdict.Undecided(where, "the rest cannot be read: " + problem.getMessage(), evidence);
@@ -129,7 +132,7 @@ public final class WholeTrace {
         return trace.result(trace.withAllEvidence(validator.verdict()));
     }
 
-    /** Returns whether the validation can go on. */
+    /** Replays one event, recording and resuming after any divergence. Returns whether the validation can continue. */
     private boolean feed(TraceValidator validator, TraceEvent event, TraceLocation where) {
         boolean isExplained = validator.feed(event, where);
         while (!isExplained
@@ -148,7 +151,11 @@ public final class WholeTrace {
         first = first == null ? diverged.divergence() : first;
     }
 
-    /** @param end the verdict on what comes after the last divergence */
+    /**
+     * Builds the result.
+     *
+     * @param end the verdict on the events after the last divergence
+     */
     private Result result(Verdict end) {
         Divergence decisive = log.first();
         String stopped =
