@@ -1,11 +1,15 @@
 package dev.checkedraft.host.message;
 
-/** Carries envelopes to peers, without waiting. They may be lost, duplicated and reordered. */
+/** Sends envelopes to peers, without blocking. An envelope may be lost, duplicated or reordered. */
 @FunctionalInterface
 public interface Network {
     void send(Envelope envelope);
 
-    /** Whether so much is queued for a peer that replies should wait. If so, the node gets a turn when that has left. */
+    /**
+     * Whether the send queue for a peer is so long that the replica should hold back large replies and read results.
+     * After returning true, the network must give the replica another turn once that queue has drained, so that the
+     * replica can send what it has held back.
+     */
     default boolean isCongested(String peer) {
         return false;
     }
