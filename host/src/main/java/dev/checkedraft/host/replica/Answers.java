@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Passes each answer of the server on to whoever has made the request. */
+/** Routes each {@link Answer} of the server to the callback that was registered for its request. */
 final class Answers {
     private final Map<Long, Consumer<Answer>> waiting = new HashMap<>();
 

@@ -12,12 +12,18 @@ import dev.checkedraft.host.table.Result;
 import dev.checkedraft.server.Output;
 import java.util.function.LongSupplier;
 
-/** Applies committed entries and answers reads, for a limited time in each turn, so that heartbeats go on. */
+/**
+ * Applies committed entries to the state machine, and answers reads. It works only for a limited time in each turn, so
+ * that a long backlog does not delay heartbeats.
+ */
 final class Applier {
-    /** Commands and reads each get this much time in a turn, so neither starves the other. */
+    /** The time that commands get in one turn. Reads get as much again, so that neither starves the other. */
     private static final long SLICE_NANOS = NodeSettings.TICK.toNanos() / 4;
 
-    /** For how many ticks commands wait for callbacks to take earlier replies. Blocked ones must not stop the cluster. */
+    /**
+     * The longest pause in applying commands while the reply queue is full. After that, commands continue anyway, so
+     * that a blocked callback cannot stop the cluster.
+     */
     private static final int MAX_PAUSE_TICKS = 20;
 
     private final ReplicatedState state;
@@ -51,7 +57,7 @@ final class Applier {
         backlog = new Backlog(budget);
     }
 
-    /** Restores the snapshot of an Output, and queues its commands. */
+    /** Restores an Output's snapshot, if it has one, and queues its committed commands. */
     void add(Output output) {
         String snapshot = output.restore();
         if (snapshot != null) {
@@ -67,7 +73,7 @@ final class Applier {
         pausedTicks++;
     }
 
-    /** Returns whether the time has run out before the work. */
+    /** Applies commands and answers reads for one turn. Returns whether work may be left for the next turn. */
     boolean run() {
         long begun = clock.getAsLong();
         long now = begun;
@@ -81,7 +87,10 @@ final class Applier {
         return now - begun > SLICE_NANOS || hasNextCommand();
     }
 
-    /** Passes over entries without a command and takes a repair that is due. Returns whether a command may follow. */
+    /**
+     * Returns whether the next command can be applied now. It first skips entries without a command, and installs a
+     * repair that is due.
+     */
     private boolean hasNextCommand() {
         state.skipTo(Math.min(snapshots.applyLimit(), backlog.clearUpTo()));
         digests.applied();
@@ -97,7 +106,7 @@ final class Applier {
                 && (hasRoom || pausedTicks > MAX_PAUSE_TICKS);
     }
 
-    /** Returns the time afterwards. */
+    /** Applies one command and answers its client. Takes and returns the clock's time, in nanoseconds. */
     private long apply(Backlog.Committed committed, long begun) {
         Proposal proposal = Proposal.parse(committed.entry());
         Result result = state.apply(committed.index(), proposal);
@@ -109,7 +118,7 @@ final class Applier {
             clients.applied(id, result);
             leader.applied(id, result, now - begun);
         } else if (proposal.operation() instanceof SetClusterId) {
-            checkpoints.request(); // A restarted node knows the ID only from its rows.
+            checkpoints.request(); // Persist the cluster ID soon, since a restarted node reads it only from its rows.
         }
         return now;
     }

@@ -9,10 +9,13 @@ import java.util.Map;
 
 /**
  * Measures how far the followers' state machines lag, for one leadership transfer. A probe is a {@link DigestRequest},
- * which a node of any release answers as soon as it has applied that index.
+ * which a node of any release answers as soon as it has applied the requested index.
  */
 final class ApplyProbes {
-    /** A follower that answers within this many ticks would pause writes for less than an election timeout. */
+    /**
+     * The longest round trip that counts as caught up. Such a successor pauses writes for less than an election
+     * timeout.
+     */
     private static final int MAX_LAG_TICKS = 8;
 
     private record Probe(long index, long tick) {}
@@ -22,7 +25,9 @@ final class ApplyProbes {
     private final Map<Long, Probe> sent = new HashMap<>();
     private final Map<String, Long> applied = new HashMap<>();
 
-    /** Negative, unlike the round numbers of {@link DifferentRows}. */
+    /**
+     * The number of the last probe. Probe numbers are negative, so that they differ from {@link DifferentRows}' rounds.
+     */
     private long lastRound;
 
     ApplyProbes(NodeSettings settings, Transport transport) {
@@ -36,7 +41,10 @@ final class ApplyProbes {
         followers.forEach(follower -> transport.send(new DigestRequest(id, follower, lastRound, index)));
     }
 
-    /** Records an answer. Returns whether it was prompt, or shows that its sender has applied the last command. */
+    /**
+     * Records the answer to a probe, and returns whether its sender is ready to lead: it answered promptly, or has
+     * applied the log up to {@code lastCommand}.
+     */
     boolean showsReady(StateDigest answer, long lastCommand, long tick) {
         Probe probe = sent.get(answer.round());
         if (probe == null) {

@@ -6,14 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The committed entries that are not applied yet. */
+/** The queue of committed commands that are not yet applied. */
 final class Backlog {
     record Committed(long index, String entry) {}
 
     private final MemoryBudget budget;
     private final Deque<Committed> entries = new ArrayDeque<>();
 
-    /** The index that the rows reach by all entries here. */
+    /** The applied index that the state machine will have once the queue is empty. */
     private long lastIndex = 0;
 
     Backlog(MemoryBudget budget) {
@@ -36,7 +36,7 @@ final class Backlog {
         return entries.isEmpty();
     }
 
-    /** The index up to which no command waits. */
+    /** The last index before the next queued command. The state machine can skip to it without executing anything. */
     long clearUpTo() {
         return entries.isEmpty() ? lastIndex : entries.getFirst().index - 1;
     }

@@ -9,22 +9,30 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds out whether a node with an empty disk belongs to a new cluster. Until then, its server rejoins: the disk may have
- * been replaced, so that votes and acknowledgements which the others rely on are lost.
+ * Finds out whether a node with an empty disk may bootstrap a new cluster. Until that is certain, the node's server
+ * stays in rejoin mode: the disk may be a replacement, and the old disk may have held votes and acknowledgements.
  *
- * <p>The cluster is new if all nodes have been empty at one time. Answers from different times do not show that, since disks
- * may be replaced one after the other. So the node asks twice. Within one start, a node that has had a state never loses
- * it. So if all say that they are empty in the second round, and are in the same starts as in the first, then all were
- * empty when the second round began.
+ * <p>The cluster is new if all nodes were empty at the same moment. One round of answers does not prove that:
+ *
+ * <ol>
+ *   <li>n2 answers "empty", and then receives the cluster's data from n3.
+ *   <li>n3's disk is replaced, and n3 answers "empty" too.
+ *   <li>Both answers were true, but n2 still has the data.
+ * </ol>
+ *
+ * <p>So the node asks twice. A running process never loses its state. If the same incarnation of each peer
+ * ({@link NodeSettings#start}) answers "empty" in both rounds, then all were empty when the second round began.
  */
 final class BootstrapCheck {
     private final NodeSettings settings;
     private final Transport transport;
 
-    /** The starts that have answered the previous round, and the present one. */
+    /** The incarnation ID of each peer that answered the previous round. */
     private Map<String, Long> before = Map.of();
 
+    /** The incarnation ID of each peer that has answered the current round. */
     private Map<String, Long> answered = new HashMap<>();
+    /** The ID of the current round, which answers must echo. */
     private long question;
 
     BootstrapCheck(NodeSettings settings, Transport transport) {
@@ -41,14 +49,16 @@ final class BootstrapCheck {
         return question;
     }
 
-    /** The peers that have not said in this round that they are empty. */
+    /** The peers that have not yet answered "empty" in the current round. */
     List<String> awaited() {
         return settings.peers().stream()
                 .filter(peer -> !answered.containsKey(peer))
                 .toList();
     }
 
-    /** Records that another node's disk is empty, too. Returns whether the cluster is new. */
+    /**
+     * Records that a peer's disk is empty too, and starts the next round if needed. Returns whether the cluster is new.
+     */
     boolean showsNewCluster(NoState answer) {
         if (answer.question() != question || !settings.absentFirstVoters().isEmpty()) {
             return false;

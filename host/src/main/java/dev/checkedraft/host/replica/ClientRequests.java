@@ -15,19 +15,25 @@ import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The writes and reads that clients have given to this node. It forwards each to the leader, which may be this node, until
- * it is answered.
+ * Tracks the writes and reads that clients have submitted to this node. It forwards each request to the leader, which
+ * may be this node, and retries until the request is answered or times out.
  *
- * <p>A write takes effect at most once, however often it is forwarded. Each attempt names a term, and the leader of that
- * term appends it at most once ({@link LeaderRequests}). The next attempt begins only when this node has applied an entry
- * of a later term, and has not met the write on its way there. Terms never fall in the log, so the earlier attempt can then
- * never be committed. {@code spec/Forwarding.tla} is the model.
+ * <p>A write takes effect at most once, however often it is forwarded:
+ *
+ * <ol>
+ *   <li>Each <i>attempt</i> names a term, whose leader appends the write at most once ({@link LeaderRequests}).
+ *   <li>The next attempt begins only after this node has applied an entry of a later term without coming across the
+ *       write.
+ *   <li>Terms never decrease along the log, so the earlier attempt can then never be committed.
+ * </ol>
+ *
+ * <p>{@code spec/Forwarding.tla} models this.
  */
 final class ClientRequests {
-    /** After so many ticks, a request or its reply counts as lost. Each further wait is twice as long. */
+    /** The wait before a request is first resent within an attempt. Each further wait is twice as long. */
     private static final int RESEND_TICKS = 10;
 
-    /** How many characters are forwarded to a peer in one tick, so that the server's packets still get through. */
+    /** The most request text to forward to the leader in one tick, so that Raft's own packets still get through. */
     private static final int MAX_CHARACTERS_PER_TICK = 1 << 20;
 
     private static final class Request {
@@ -38,13 +44,16 @@ final class ClientRequests {
         final long deadline;
         long firstTick = 0;
 
-        /** The term of its attempt; 0 if none is under way. */
+        /** The term of the current attempt; 0 if no attempt is under way. */
         long term = 0;
 
         long resendAt = 0;
         long resendTicks = 0;
 
-        /** Whether a snapshot has replaced entries among which it may have been. */
+        /**
+         * Whether this node has restored a snapshot during the attempt. The snapshot may contain the write, so no new
+         * attempt is safe.
+         */
         boolean mayBeInSnapshot = false;
 
         Request(RequestId id, boolean isWrite, String text, Consumer<Result> reply, long deadline) {
@@ -60,10 +69,10 @@ final class ClientRequests {
     private final MemoryBudget budget;
     private final Consumer<Forward> forwards;
 
-    /** By number, in their order. */
+    /** The unanswered requests by number, oldest first. */
     private final Map<Long, Request> open = new LinkedHashMap<>();
 
-    /** Those that may have to be forwarded in this turn. */
+    /** The requests that may have to be forwarded in this turn. */
     private List<Request> due = new ArrayList<>();
 
     private long lastNumber = 0;
@@ -108,7 +117,10 @@ final class ClientRequests {
         due = new ArrayList<>(open.values());
     }
 
-    /** Ends the requests that are overdue. Ticks alone do not tell: they grow longer while a node finds no leader. */
+    /**
+     * Fails the requests that have timed out, by tick count or by the clock. Ticks alone are not enough, since they get
+     * longer while a node has no leader.
+     */
     void expire(long now) {
         while (!open.isEmpty()) {
             Request oldest = open.values().iterator().next();
@@ -135,7 +147,12 @@ final class ClientRequests {
         return !due.isEmpty();
     }
 
-    /** @param appliedTerm at most the term of the last entry that this node has applied */
+    /**
+     * Starts a new attempt for each request whose attempt is over, and resends those whose reply is overdue.
+     *
+     * @param leader the current leader; null if it is unknown, and nothing can be sent
+     * @param appliedTerm a lower bound on the term of the last entry that this node has applied
+     */
     void forward(@Nullable String leader, long term, long appliedTerm, long now) {
         List<Request> requests = due;
         due = new ArrayList<>();
@@ -166,20 +183,23 @@ final class ClientRequests {
                 settings.id(), leader, term, request.id, oldestOpen, timeout, request.isWrite, request.text));
     }
 
-    /** A refusal says nothing about another attempt than its own. */
+    /**
+     * Handles the leader's reply. A reply to an earlier attempt is ignored, since its refusal says nothing about the
+     * current attempt.
+     */
     void handle(Reply reply) {
         Request request = named(reply.id());
         if (request == null || request.term != reply.term()) {
             return;
         }
-        // This node also gets a write's result by applying it, which waits until there is room for the reply.
+        // A long result of a write can be dropped if memory is short: this node gets it again by applying the write.
         boolean canWait = request.isWrite && reply.result().text().length() > MemoryBudget.SHORT_REPLY;
         if (!canWait || budget.hasRoom(Use.REPLIES)) {
             finish(request, reply.result());
         }
     }
 
-    /** Answers the write that this node has applied, if it is one of its own. */
+    /** Answers a write that this node has just applied, if one of its own clients submitted it. */
     void applied(RequestId id, Result result) {
         Request request = named(id);
         if (request != null) {
@@ -187,7 +207,10 @@ final class ClientRequests {
         }
     }
 
-    /** From now on, only the leader that has taken a write can say what has become of it. */
+    /**
+     * Notes that a snapshot may contain any write under way. Only the leader that took such a write can now report its
+     * result.
+     */
     void snapshotRestored() {
         open.values().forEach(request -> request.mayBeInSnapshot |= request.term != 0);
     }

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The one place that decides whether a message is from this node's cluster, and that stamps those it sends. The rules are
- * those of {@code spec/ClusterId.tla}. A node never stops because of another cluster, since it cannot know which is right.
+ * Decides whether a received message comes from this node's cluster, and which {@link ClusterStamp} goes on the
+ * messages that the node sends. The rules are those of {@code spec/ClusterId.tla}. A node never stops because it meets
+ * another cluster, since it cannot know which of the two is the right one.
  */
 final class ClusterFilter {
     private static final int MAX_REPORTED = 100;
@@ -28,10 +29,13 @@ final class ClusterFilter {
     private final Consumer<String> notices;
     private final Set<Stranger> reported = new HashSet<>();
 
-    /** The stamp by this node's rows. */
+    /** The stamp of the cluster that this node's rows belong to. */
     private ClusterStamp own;
 
-    /** The cluster that a node without entries has chosen, until a snapshot makes that durable; else null. */
+    /**
+     * The cluster that a node with an empty log has chosen to join, until a snapshot makes that durable; otherwise
+     * null.
+     */
     private @Nullable ClusterStamp chosen = null;
 
     private boolean isRejoining = false;
@@ -60,20 +64,23 @@ final class ClusterFilter {
         return isRejoining;
     }
 
-    /** From now on, the node belongs to the cluster that its rows name. */
+    /** Drops any choice of another cluster. From now on, the node belongs to the cluster that its rows name. */
     void followRows() {
         own = ClusterStamp.of(settings.owner().members(), state);
         chosen = null;
         isRejoining = false;
     }
 
-    /** Admits only this very stamp, or none, so that the node's admission and its snapshot come from one cluster. */
+    /**
+     * Starts a rejoin. Apart from probes, only messages with exactly this stamp are admitted (none if it is null), so
+     * that the node's admission and its snapshot come from the same cluster.
+     */
     void rejoin(@Nullable ClusterStamp target) {
         chosen = target;
         isRejoining = true;
     }
 
-    /** Lets a member without entries vote in the cluster of this origin. */
+    /** Lets a member with an empty log vote in the cluster that has this origin. */
     void adopt(ClusterStamp origin) {
         chosen = origin.equals(own) ? null : origin;
     }
@@ -82,23 +89,28 @@ final class ClusterFilter {
         return chosen == null || (isRejoining && message instanceof NoState) ? own() : chosen;
     }
 
-    /** Whether the sender is of the cluster that this node belongs to or joins. */
+    /** Whether a sender's stamp is that of the cluster that this node belongs to or is joining. */
     boolean isOwn(ClusterStamp sender) {
         return isRejoining ? Objects.equals(sender, chosen) : sender.isCompatible(chosen == null ? own() : chosen);
     }
 
-    /** Probes cross the borders of clusters. They have no effect on a node that has entries. */
+    /**
+     * Whether a message is a probe for finding a cluster, or an answer to one. These pass between different clusters,
+     * and have no effect on a node whose log has entries.
+     */
     static boolean isProbe(PeerMessage message) {
         return message instanceof StateRequest || message instanceof HasState || message instanceof NoState;
     }
 
-    /** Whether sending a message could make this node the leader of a cluster whose data it lacks. */
+    /**
+     * Whether a message must not be sent, because it could make this node the leader of a cluster whose data it lacks.
+     */
     boolean isForbiddenCampaign(PeerMessage message) {
         return chosen != null
                 && (message.type().equals("PreVote") || message.type().equals("RequestVote"));
     }
 
-    /** Returns whether the node may act on a message. Counts and logs one from another cluster. */
+    /** Returns whether the node may act on a message. A message from another cluster is counted and logged. */
     boolean admit(Envelope envelope) {
         ClusterStamp sender = envelope.stamp();
         PeerMessage message = envelope.message();

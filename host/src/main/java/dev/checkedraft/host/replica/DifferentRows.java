@@ -21,20 +21,20 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks that all nodes have the same rows. They differ if a state machine is not deterministic, or if a disk or another
- * version of it has changed them. So a leader regularly asks all nodes for the digest of their rows after one entry. The rows
- * that a majority of the voters has are right, whoever leads.
+ * Detects nodes whose rows have diverged, because the state machine is not deterministic, or a disk or another version
+ * has changed them. The leader regularly starts a <i>round</i>, in which it asks every node for the digest of its rows
+ * at one log index. The rows that a majority of the voters has count as correct, even if the leader's differ.
  *
- * <p>By default, a node that a majority outvotes stops, and a leader refuses requests while it is in doubt. With repairs, the
- * majority's rows replace the others, and all requests are answered.
+ * <p>By default, an outvoted node stops, and a leader refuses requests while no majority confirms its rows. With
+ * {@link NodeSettings#repairs}, the majority's rows replace the diverged ones, and all requests are answered.
  */
 final class DifferentRows {
     private static final int PERIOD_TICKS = 20;
 
-    /** For how many rounds a leader waits for a follower that applies slowly. */
+    /** The number of recent rounds to keep, so that a follower that applies slowly can still answer. */
     private static final int MAX_ROUNDS = 64;
 
-    /** After so many rounds, the operator is told again of rows that still differ. */
+    /** The number of rounds after which the operator is reminded of rows that still differ. */
     private static final int REPORT_ROUNDS = 30;
 
     private static final String CAUSES =
@@ -47,17 +47,17 @@ final class DifferentRows {
     private final Transport transport;
     private final Consumer<String> notices;
 
-    /** This leader's rounds of its term, the newest first. */
+    /** The rounds that this node has started as leader of the current term, newest first. */
     private final Deque<DigestRound> rounds = new ArrayDeque<>();
 
     private long term = 0;
     private long lastNumber;
     private int ticksLeft = 0;
 
-    /** The followers that the operator was told of, and that have not agreed since. */
+    /** The followers that were reported to the operator as diverged, and have not matched the leader since. */
     private final Set<String> reported = new HashSet<>();
 
-    /** The request that this follower answers once it has applied that far; null if there is none. */
+    /** The request that this follower will answer once it has applied the requested index; null if there is none. */
     private @Nullable DigestRequest asked = null;
 
     DifferentRows(
@@ -139,7 +139,10 @@ final class DifferentRows {
         }
     }
 
-    /** The newest round that says something about this leader's rows; null if that confirms them, or there is none. */
+    /**
+     * The newest conclusive round, if a voter in it differs and no majority confirms the leader; otherwise null. A
+     * round is inconclusive while it has neither a confirming majority nor a differing voter.
+     */
     private static @Nullable DigestRound doubt(Stream<DigestRound> newestFirst) {
         return newestFirst
                 .filter(round -> round.confirmsLeader() || round.hasDifferentVoter())
@@ -158,12 +161,18 @@ final class DifferentRows {
         return null;
     }
 
-    /** Whether other nodes may get this leader's rows. A copy of them would count as a vote for them. */
+    /**
+     * Whether this leader may send its rows to other nodes. Doubtful rows must not spread, since each copy would count
+     * as a vote for them.
+     */
     boolean maySendRows() {
         return settings.repairs() ? betterLeader() == null : doubt(rounds.stream()) == null;
     }
 
-    /** Why this leader refuses all requests; null if it does not. The newest round may still lack the digest that decides. */
+    /**
+     * The error with which this leader refuses all requests; null if it serves them. Doubt in the newest round alone is
+     * not enough, since the deciding digest may still be on its way.
+     */
     @Nullable
     Result refusal() {
         return settings.repairs()
@@ -175,7 +184,10 @@ final class DifferentRows {
 
     // At a follower ---------------------------------------------------------------------------------------------------
 
-    /** One that lags keeps an earlier request of the same leader, or it would never answer any. */
+    /**
+     * Queues a leader's digest request. A lagging follower keeps the same leader's earlier request instead, or it would
+     * never catch up with any request.
+     */
     void handle(DigestRequest request) {
         DigestRequest earlier = asked;
         if (earlier == null || !earlier.from().equals(request.from()) || request.index() <= earlier.index()) {
@@ -183,7 +195,7 @@ final class DifferentRows {
         }
     }
 
-    /** Call it after entries were applied. */
+    /** Answers the queued digest request if its index has been applied. Call it after applying entries. */
     void answer() {
         DigestRequest request = asked;
         if (request != null && request.index() <= state.applied()) {

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The digests that a leader has collected of all nodes' rows after one entry. Only such digests can be compared. */
+/** One comparison of all nodes' rows: the digests that a leader has collected for the same log index. */
 final class DigestRound {
     final long number;
     final long index;
@@ -14,7 +14,7 @@ final class DigestRound {
     private final Set<String> voters;
     private final Map<String, Long> digests = new TreeMap<>();
 
-    /** @param own the digest of the leader's rows */
+    /** Starts a round with only the leader's digest, {@code own}. */
     DigestRound(long number, long index, String leader, long own, Set<String> voters) {
         this.number = number;
         this.index = index;
@@ -39,7 +39,7 @@ final class DigestRound {
         return voters.stream().anyMatch(voter -> differs(digests.getOrDefault(voter, own)));
     }
 
-    /** A voter that has the same rows as a majority, while the leader has others; null if there is none. */
+    /** A voter whose rows match a majority's while the leader's do not; null if there is none. */
     @Nullable
     String betterLeader() {
         for (String voter : voters) {
@@ -51,7 +51,7 @@ final class DigestRound {
         return null;
     }
 
-    /** Returns the nodes that a majority has outvoted together with the leader, with their digests. Each comes once. */
+    /** If a majority confirms the leader's rows, removes and returns the nodes that differ, with their digests. */
     Map<String, Long> takeOutvoted() {
         Map<String, Long> outvoted = new TreeMap<>(confirmsLeader() ? digests : Map.of());
         outvoted.values().removeIf(digest -> !differs(digest));

@@ -13,9 +13,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A node's transactions, from when it submits them until it has seen that they are durable. */
+/**
+ * Runs a node's transactions in order on the disk thread, and runs each one's callback on the node's thread once it is
+ * durable. It also detects a slow or hung disk.
+ */
 final class DiskQueue {
-    /** The limits on when a transaction counts as hung. The upper one is below the server's own. */
+    /** The range of the threshold for {@link #isHung}. The maximum is below the server's own limit for a slow disk. */
     private static final int MIN_HUNG_TICKS = 12;
 
     private static final int MAX_HUNG_TICKS = 55;
@@ -25,21 +28,26 @@ final class DiskQueue {
     private final @Nullable Executor thread;
     private final Metrics metrics;
 
-    /** What to do when each of the open transactions is durable. */
+    /** The callbacks of the submitted transactions, oldest first, until {@link #poll} runs them. */
     private final Deque<Runnable> open = new ArrayDeque<>();
 
-    /** How many of them the disk thread has finished. */
+    /** The number of transactions that the disk thread has finished since the last {@link #poll}. */
     private final AtomicInteger finished = new AtomicInteger();
 
-    /** After a failure, nothing more is written. */
+    /** The first failure of a transaction; null if there is none. Nothing is written after it. */
     private volatile @Nullable Throwable failure = null;
 
-    /** For how long the disk has been working on this transaction, and about how long the slowest recent one took. */
+    /** How long the disk has been working on the current transaction. */
     private long waitedTicks = 0;
 
+    /** Roughly how long the slowest recent transaction took. */
     private long usualTicks = 0;
 
-    /** @param thread null to write each transaction when it is submitted */
+    /**
+     * Creates an empty queue.
+     *
+     * @param thread the disk thread; null to write each transaction synchronously when it is submitted
+     */
     DiskQueue(Store store, @Nullable NodeTrace trace, @Nullable Executor thread, Metrics metrics) {
         this.store = store;
         this.trace = trace;
@@ -68,12 +76,12 @@ final class DiskQueue {
                 store.save(changes);
                 finished.incrementAndGet();
             }
-        } catch (StoreException | RuntimeException | Error e) { // The node's thread throws it.
+        } catch (StoreException | RuntimeException | Error e) { // Rethrown on the node's thread.
             failure = e;
         }
     }
 
-    /** Acts on the transactions that have become durable. */
+    /** Runs the callbacks of the transactions that have become durable, or throws if a transaction has failed. */
     void poll() throws StoreException {
         throwFailure();
         for (int count = finished.getAndSet(0); count > 0; count--) {
@@ -84,7 +92,7 @@ final class DiskQueue {
         }
     }
 
-    /** Throws what a transaction has failed with, if one has. */
+    /** Rethrows the exception of a failed transaction, if there is one. */
     void throwFailure() throws StoreException {
         Throwable thrown = failure;
         if (thrown instanceof StoreException e) {
@@ -106,12 +114,15 @@ final class DiskQueue {
         waitedTicks += isIdle() ? 0 : 1;
     }
 
-    /** Whether the current transaction has lasted through a whole tick. */
+    /** Whether the current transaction has been running since before the last tick. */
     boolean isSlow() {
         return waitedTicks > 0;
     }
 
-    /** Whether it takes much longer than usual. If all disks are slow, another leader would be no better. */
+    /**
+     * Whether the current transaction is taking much longer than recent ones. The limit is relative because, if all
+     * disks are slow, another leader would do no better.
+     */
     boolean isHung() {
         return waitedTicks >= Math.min(MAX_HUNG_TICKS, Math.max(MIN_HUNG_TICKS, 2 * usualTicks));
     }

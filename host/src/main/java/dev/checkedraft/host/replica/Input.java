@@ -14,16 +14,19 @@ public sealed interface Input {
 
     record Received(Envelope envelope) implements Input {}
 
-    /** An operator's request to add and remove voters. The reply has the new voters, with commas between them. */
+    /** An operator's request to add and remove voters. The reply lists the new voters, separated by commas. */
     record ChangeVoters(List<String> add, List<String> remove, Consumer<Result> reply) implements Input {}
 
-    /** An operator's request to transfer leadership to a node or, if it is null, to any suitable one. */
+    /** An operator's request to transfer leadership to the node {@code to}, or to any suitable node if that is null. */
     record TransferLeadership(@Nullable String to, Consumer<Result> reply) implements Input {}
 
     record Write(Proposal proposal, Consumer<Result> reply) implements Input {}
 
     record Read(String question, Consumer<Result> reply) implements Input {}
 
-    /** A request that was made at this time of the node's clock. Without this, its timeout begins with its turn. */
+    /**
+     * A request with the time at which it was submitted, on the node's clock. A request without this wrapper starts its
+     * timeout only in the turn that handles it.
+     */
     record Timed(Input request, long since) implements Input {}
 }

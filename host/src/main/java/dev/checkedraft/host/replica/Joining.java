@@ -23,10 +23,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * its configured peers, and then bootstraps a new cluster or joins an existing one. A leader proposes the cluster ID.
  */
 final class Joining {
-    /** After so many ticks without an answer from the chosen cluster, the choice may change. */
+    /** How long the chosen cluster may stay silent before the node may choose another. */
     private static final int SILENCE_TICKS = 40;
 
-    /** After so many ticks, the operator is told what an empty node waits for. */
+    /** How long an empty node waits before it tells the operator what it is waiting for. */
     private static final int LONG_TICKS = 60;
 
     private final NodeSettings settings;
@@ -38,13 +38,14 @@ final class Joining {
     private final BootstrapCheck bootstrap;
     private long tick = 0;
 
-    /** When a node, and when a leader, has last confirmed the choice. */
+    /** The tick at which a probe's answer or a snapshot chunk last confirmed the choice of cluster. */
     private long confirmedAt = 0;
 
+    /** The tick at which the chosen cluster's leader last answered a probe. */
     private long leaderConfirmedAt = -SILENCE_TICKS - 1;
     private long idProposedIn = 0;
 
-    /** The status with which the last rejoin began. */
+    /** The server's status at the start of the last rejoin; null if there was none. */
     private @Nullable Status rejoining = null;
 
     Joining(
@@ -63,7 +64,9 @@ final class Joining {
         bootstrap = new BootstrapCheck(settings, transport);
     }
 
-    /** Starts the server of a node that has no state. */
+    /**
+     * Starts the server of a node with an empty disk: it bootstraps if it need not ask any peer, and otherwise rejoins.
+     */
     void startEmpty() throws StoreException {
         if (settings.absentFirstVoters().isEmpty()
                 && (settings.isNewCluster() || settings.peers().isEmpty())) {
@@ -80,7 +83,10 @@ final class Joining {
         rejoining = driver.server().status();
     }
 
-    /** The status for operators, who replace the next disk when a rejoin has ended. So that waits for a durable snapshot. */
+    /**
+     * The status to show to operators. It stays "rejoining" until the snapshot is durable, because an operator may
+     * replace the next node's disk as soon as a rejoin has ended.
+     */
     Status status() {
         Status waiting = rejoining;
         return waiting != null && filter.isRejoining()
@@ -113,7 +119,10 @@ final class Joining {
         return ", or once " + others + (others.size() == 1 ? " has" : " have") + " answered with an empty disk, too";
     }
 
-    /** A member that has turned to another cluster goes back when that has gone, since its own may need its vote. */
+    /**
+     * Returns a bootstrapped member to its own cluster after the cluster that it chose has gone silent. Its own cluster
+     * may need its vote.
+     */
     private void returnToOwnState() {
         Save own = driver.log().stateWithoutEntries();
         if (own != null) {
@@ -121,7 +130,10 @@ final class Joining {
         }
     }
 
-    /** As after a restart, the new server has no packet, vote or snapshot of the cluster that the old one talked to. */
+    /**
+     * Replaces the server with one opened from the node's own state. As after a restart, the new server keeps no
+     * packet, vote or snapshot from the cluster that the old server talked to.
+     */
     private void reopen(Save own) {
         snapshots.discardAll();
         filter.followRows();
@@ -143,7 +155,10 @@ final class Joining {
         }
     }
 
-    /** Once a leader has been told that this node has lost its disk, it rejoins, even if the cluster is new. */
+    /**
+     * Whether the node may still bootstrap. Once it has told a leader that it lost its disk, it must rejoin, even if
+     * the cluster is new.
+     */
     private boolean mayBootstrap() {
         return filter.isRejoining() && !driver.hasSent() && driver.log().stateWithoutEntries() == null;
     }
@@ -172,7 +187,10 @@ final class Joining {
         }
     }
 
-    /** Only a node that is known never to have run may vote in another cluster without being admitted by its leader. */
+    /**
+     * Switches to a peer's cluster. Only if the operator has declared that no node has ever run may this node vote
+     * there at once. Otherwise it must rejoin, and be admitted by that cluster's leader.
+     */
     private void turnTo(ClusterStamp cluster, boolean isLeader) {
         Save own = driver.log().stateWithoutEntries();
         if (own != null && settings.isNewCluster()) {
@@ -185,7 +203,10 @@ final class Joining {
         }
     }
 
-    /** On a slow link, answers to probes queue behind the snapshot. */
+    /**
+     * Counts a snapshot chunk as a sign of life from the chosen cluster. On a slow link, answers to probes queue behind
+     * the snapshot.
+     */
     void snapshotProgressed() {
         confirmedAt = tick;
     }
@@ -198,7 +219,7 @@ final class Joining {
         filter.followRows();
     }
 
-    /** Lets a leader propose an ID if it knows none. The first one that is applied wins. */
+    /** Proposes a cluster ID if this node is leader and knows none. The first ID to be applied wins. */
     void proposeId(Answers answers) {
         Status status = filter.own().id() == 0 ? driver.server().status() : null;
         if (status != null && status.role() == Status.Role.LEADER && status.term() != idProposedIn) {

@@ -17,15 +17,19 @@ import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Transfers leadership to a node that can serve. The server knows only what a follower has replicated, but a leader answers
- * no request until it has applied its log. So the server's transfer, which pauses writes, begins only once the successor's
- * state machine has caught up. A node that is elected with a long backlog passes leadership on in the same way.
+ * Transfers leadership to a node that can serve requests at once. The server knows only what a follower has replicated,
+ * but a new leader answers nothing until it has also applied its log. So the server's transfer, which pauses writes,
+ * begins only when the successor's state machine has caught up. A node that is elected with a long backlog passes
+ * leadership on in the same way.
  */
 final class LeadershipTransfers {
     static final Result SHUTTING_DOWN =
             Result.failed(Reason.BUSY, "the leader is shutting down: try again on its successor");
 
-    /** Measured by the clock, like the wait of {@code close}: ticks get longer under load. */
+    /**
+     * How long to wait for a successor to catch up. It is clock time, like the wait in {@code RaftHost.close}, because
+     * ticks get longer under load.
+     */
     private static final long TIMEOUT_NANOS = NodeSettings.SUCCESSOR_TIMEOUT * NodeSettings.TICK.toNanos();
 
     private enum Cause {
@@ -46,7 +50,7 @@ final class LeadershipTransfers {
     private final ApplyProbes probes;
     private final boolean probesSuccessors;
 
-    /** The calls of {@code close} that share one transfer, until the server has answered it. */
+    /** The callbacks of the {@code close} calls that are waiting for the same transfer. */
     private final List<Consumer<Result>> closers = new ArrayList<>();
 
     private @Nullable Pending pending = null;
@@ -92,7 +96,9 @@ final class LeadershipTransfers {
         }
     }
 
-    /** Whether {@code close} waits for a transfer, which an operator's request would cancel. */
+    /**
+     * Whether {@code close} is waiting for a transfer. Operator requests are then refused, since they would cancel it.
+     */
     boolean isShuttingDown() {
         return !closers.isEmpty();
     }
@@ -110,7 +116,8 @@ final class LeadershipTransfers {
         } else {
             Cause cause = to == null ? Cause.SHUTDOWN : Cause.OPERATOR;
             pending = new Pending(cause, candidates, status.term(), tick, now, reply);
-            // Later entries take no time to apply, and followers may need a heartbeat to learn of their commit.
+            // Probe only up to the last command. Later entries take no time to apply, and followers may not learn of
+            // their commit until the next heartbeat.
             probes.send(candidates, Math.min(goal(status), driver.log().endOfCommands()), tick);
         }
     }
@@ -135,7 +142,7 @@ final class LeadershipTransfers {
         } else if (now - waiting.sinceNanos < TIMEOUT_NANOS) {
             probes.send(waiting.candidates, goal(status), tick);
         } else if (waiting.cause == Cause.SHUTDOWN) {
-            transfer(best, status, waiting.reply); // An election would find no better leader.
+            transfer(best, status, waiting.reply); // Transfer anyway: an election would find no better leader.
         } else {
             end(Result.failed(
                     Reason.BUSY,
@@ -154,7 +161,10 @@ final class LeadershipTransfers {
         }
     }
 
-    /** Ends a transfer that has become pointless. Returns the one that remains. */
+    /**
+     * Returns the pending transfer, or null. It first ends a transfer that is obsolete, because this node has lost
+     * leadership or has worked off its backlog.
+     */
     private @Nullable Pending stillPending(Status status) {
         Pending waiting = pending;
         if (waiting != null && (status.role() != Status.Role.LEADER || status.term() != waiting.term)) {
@@ -165,7 +175,10 @@ final class LeadershipTransfers {
         return pending;
     }
 
-    /** Whether this node leads, and only the unapplied entries of earlier terms keep it from serving. */
+    /**
+     * Whether this node is leader and has committed an entry of its term, but is still applying entries of earlier
+     * terms.
+     */
     private boolean hasInheritedBacklog(Status status) {
         return status.role() == Status.Role.LEADER
                 && driver.log().termUpTo(state.applied()) < status.term()
@@ -192,7 +205,10 @@ final class LeadershipTransfers {
         answers.await(driver.server().transferLeadership(to), answer -> reply.accept(transferred(answer, to, status)));
     }
 
-    /** The candidate that is furthest ahead; this node if there is none. */
+    /**
+     * The best successor: preferably a responsive follower that keeps up, then the one that has applied and replicated
+     * the most. This node if there are no candidates.
+     */
     private String best(List<String> candidates, Status status) {
         return candidates.stream()
                 .max(Comparator.comparing((String peer) -> reachability.responds(peer) && keepsUp(peer, status))

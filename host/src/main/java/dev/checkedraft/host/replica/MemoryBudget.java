@@ -7,34 +7,37 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The one account of the memory that a node's queues and caches take. Any thread may use it.
+ * Accounts for the memory of all of a node's queues and caches. Thread-safe.
  *
- * <p>No use may take more than a third of the budget, and each has a small reserve. So none can starve another that it
- * waits for. The table, snapshots and the log have fixed shares beside this budget, see {@link MemoryLimits}.
+ * <p>Each {@link Use} may take at most a third of the budget, and has a small guaranteed reserve, so no use can starve
+ * another that it is waiting for. The table, snapshots and the log have separate, fixed shares; see
+ * {@link MemoryLimits}.
  */
 public final class MemoryBudget {
     /** What the memory is for, and what happens when there is no room. */
     public enum Use {
-        /** This node's open requests. Further ones fail as {@code BUSY}. */
+        /** This node's unanswered client requests. Without room, new requests fail as {@code BUSY}. */
         REQUESTS,
-        /** Replies that wait for a callback thread. Commands and queries pause. */
+        /** Replies that wait for a callback thread. Without room, commands and queries pause. */
         REPLIES,
-        /** Reads in a leader's queue. Further ones fail as {@code BUSY}. */
+        /** Reads in a leader's queue. Without room, new reads fail as {@code BUSY}. */
         READS,
-        /** Writes in a leader's queue. Further ones fail as {@code BUSY}. */
+        /** Writes in a leader's queue. Without room, new writes fail as {@code BUSY}. */
         WRITES,
-        /** Writes in a leader's log that are not committed yet. Further ones wait in its queue. */
+        /** Uncommitted writes in a leader's log. Without room, new writes wait in the leader's queue. */
         UNCOMMITTED,
-        /** Results that a leader keeps in case a reply is lost. Further ones are not kept. */
+        /** Results that a leader caches in case a reply is lost. Without room, new results are not cached. */
         RESULTS,
-        /** Committed entries that are not applied yet. The node takes no further entries. */
+        /** Committed entries that are not yet applied. Without room, the node accepts no new entries. */
         BACKLOG
     }
 
-    /** A reply of up to so many characters takes no more than its request did. */
+    /**
+     * The longest reply, in characters, that is exempt from backpressure. It takes no more memory than its request did.
+     */
     public static final int SHORT_REPLY = 256;
 
-    /** What an item of a queue takes in addition to its text, in bytes. */
+    /** The bytes that a queued item takes in addition to its text. */
     private static final int OVERHEAD = 150;
 
     private final long share;
@@ -64,7 +67,7 @@ public final class MemoryBudget {
         return bytes < share / 16 || (bytes < share && total() < 3 * share);
     }
 
-    /** Whether a use has more than it can reach by adding items only while it {@link #hasRoom}. */
+    /** Whether a use is so far over its share that items must have been added without {@link #hasRoom}. */
     public boolean isOverdrawn(Use use) {
         return account(use).get() >= share + OVERHEAD + Character.BYTES * Table.MAX_LENGTH;
     }

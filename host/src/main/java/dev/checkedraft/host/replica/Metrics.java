@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a node counts. Any thread may use it. */
+/** A node's counters. Thread-safe. */
 public final class Metrics {
     public final LongAdder turns = new LongAdder();
     public final LongAdder transactions = new LongAdder();
@@ -30,9 +30,9 @@ public final class Metrics {
     }
 
     /**
-     * Counts a refused connection, message or request.
+     * Counts a rejected connection, message or request.
      *
-     * @param reason one word
+     * @param reason a one-word label
      */
     public void refused(String reason) {
         refused.computeIfAbsent(reason, name -> new LongAdder()).increment();

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * What a replica is told at its start.
+ * The fixed settings of a replica, and the timing constants of all replicas.
  *
+ * @param owner this node's name and its cluster's initial voters
  * @param nodes the names of all nodes, including this one
- * @param start a random number, not below 0, that no other start of any node has
- * @param timeoutTicks after how many ticks a client's request is answered, even if it is not decided
+ * @param start this process's incarnation ID: a random, non-negative number that no other start of any node has
+ * @param timeoutTicks how long a client's request may wait before it fails, even if its outcome is unknown
  * @param hasLeases whether a leader answers reads under a lease
- * @param isNewCluster whether no node has ever run, so that this one takes part at once although its disk is empty
+ * @param isNewCluster whether no node has ever run, so that this node participates at once although its disk is empty
  * @param repairs whether rows that differ from a majority's are replaced. Otherwise their node stops
  */
 public record NodeSettings(
@@ -34,19 +35,19 @@ public record NodeSettings(
     static final int MIN_ELECTION_TIMEOUT = 10;
     static final int MAX_ELECTION_TIMEOUT = 20;
 
-    /** How long a leadership transfer waits for the successor's state machine. */
+    /** How many ticks a leadership transfer waits for the successor's state machine. */
     static final int SUCCESSOR_TIMEOUT = 60;
 
-    /** The longest leadership transfer, including that wait. */
+    /** The longest time that a leadership transfer can take, including the wait for the successor's state machine. */
     public static final Duration MAX_TRANSFER = TICK.multipliedBy(SUCCESSOR_TIMEOUT + MAX_ELECTION_TIMEOUT);
 
-    /** How long an operator waits for a decision. A new voter first has to receive all rows. */
+    /** How many ticks an operator's request may take. It is long because a new voter must first receive all rows. */
     private static final int OPERATOR_TIMEOUT = 200;
 
-    /** A packet must fit into a frame, and its entries into a line of a trace. */
+    /** The size limit for a packet, which must fit into a frame. Its entries must also fit into one trace line. */
     private static final int MAX_PACKET_BYTES = 256 << 10;
 
-    /** Half of what a connection to a peer buffers. */
+    /** The limit on unacknowledged entries per follower: half of a peer connection's write buffer. */
     private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
 
     public NodeSettings {
@@ -66,7 +67,10 @@ public record NodeSettings(
         return owner.members().stream().filter(voter -> !nodes.contains(voter)).toList();
     }
 
-    /** How many bytes of writes may wait for their commit. One transaction persists them well within an election timeout. */
+    /**
+     * The limit on a leader's uncommitted writes. One transaction can persist this much well within an election
+     * timeout.
+     */
     long maxUncommittedBytes() {
         return Math.min(MAX_BYTES_IN_FLIGHT, Math.max(1 << 20, limits.keptBytes()));
     }
@@ -75,7 +79,10 @@ public record NodeSettings(
         return nodes.stream().filter(node -> !node.equals(id())).toList();
     }
 
-    /** Without leases, the server still has the clock: it may have to keep a promise from before its restart. */
+    /**
+     * A builder for this node's server. The server gets the clock even without leases, since it may have to honor a
+     * lease that it granted before a restart.
+     */
     ServerBuilder server(LongSupplier clock) {
         Duration lease = hasLeases ? NodeIdentity.LEASE : Duration.ZERO;
         return owner.server()

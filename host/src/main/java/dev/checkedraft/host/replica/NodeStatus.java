@@ -8,12 +8,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * A node's state after a turn.
  *
- * @param applied the index up to which the rows have applied the log
+ * @param applied the last log index that has been applied to the rows
  * @param lastCommand an index after which the log has no command
- * @param rows how many rows the service has
- * @param bytes about how much memory all rows take
+ * @param rows the number of rows that belong to the service
+ * @param bytes the approximate memory use of all rows
  * @param digest a hash of all rows, equal on all nodes that have applied the same entries
- * @param lastEntries the end of the log
+ * @param lastEntries the last few entries of the log
  */
 public record NodeStatus(
         Status server,

@@ -9,20 +9,23 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What a leader remembers of the requests from one start of a node, so that it executes each of them once. */
+/** What a leader remembers about the requests from one incarnation of a node, so that it executes each request once. */
 final class Origin {
     final String node;
     private final MemoryBudget budget;
 
-    /** Lower numbers are forgotten, and ignored. */
+    /** The sender's lowest unanswered request number. Requests with lower numbers are forgotten and ignored. */
     private long oldestOpen = 0;
 
-    /** One bit for each number that has arrived. Unlike a result, it is never dropped while its sender may wait. */
+    /**
+     * A sparse bit set of the request numbers that have arrived, in 64-bit words. Unlike a cached result, a bit is
+     * never dropped while the sender may still be waiting.
+     */
     private final NavigableMap<Long, Long> seen = new TreeMap<>();
 
     private final NavigableMap<Long, Result> results = new TreeMap<>();
 
-    /** When the last of the requests times out, in nanoseconds. */
+    /** The latest deadline of any request from this sender, in nanoseconds. Cached results are dropped after it. */
     private long lastDeadline;
 
     Origin(String node, MemoryBudget budget, long now) {
@@ -31,7 +34,7 @@ final class Origin {
         lastDeadline = now;
     }
 
-    /** Records a request. Returns whether this is its first copy, and its sender may still wait for it. */
+    /** Records a request. Returns whether this is its first copy, and its sender may still be waiting for it. */
     boolean isNew(Forward request, long now) {
         if (request.oldestOpen() > oldestOpen) {
             oldestOpen = request.oldestOpen();
@@ -55,7 +58,10 @@ final class Origin {
         return (word(number) & bit(number)) != 0;
     }
 
-    /** Lets the next copy count as new. Only for a read, or a write that was neither appended nor answered. */
+    /**
+     * Lets the next copy of a request count as new. Safe only for a read, or a write that was neither appended nor
+     * answered.
+     */
     void forget(long number) {
         seen.replace(number / Long.SIZE, word(number) & ~bit(number));
     }
@@ -68,7 +74,7 @@ final class Origin {
         return 1L << (number % Long.SIZE);
     }
 
-    /** Keeps a result for further copies of its request. Returns false if there is no room. */
+    /** Caches a result, to answer resent copies of its request. Returns false if there is no memory for it. */
     boolean keep(long number, Result result) {
         boolean hasRoom = budget.hasRoom(Use.RESULTS);
         if (hasRoom && results.putIfAbsent(number, result) == null) {

@@ -9,12 +9,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Tells the operator when a peer or a quorum cannot be reached, and when that has ended. */
+/**
+ * Tracks which peers respond, and tells the operator when a peer or a quorum becomes unreachable or reachable again.
+ */
 final class Reachability {
-    /** Shorter outages, such as an election or a quick restart, are not reported. */
+    /** How long an outage must last to be reported. An election or a quick restart is shorter. */
     private static final int LONG_TICKS = 40;
 
-    /** What a node sends although it receives nothing, for example because the leader has its old address. */
+    /**
+     * The message types that a peer sends even if it receives nothing, for example because the leader has its old
+     * address. They do not show a leader that the peer is reachable.
+     */
     private static final Set<String> UNPROMPTED = Set.of("PreVote", "RequestVote", "StateRequest");
 
     private final List<String> peers;
@@ -41,7 +46,7 @@ final class Reachability {
         }
     }
 
-    /** Whether a peer was heard within the minimum election timeout. */
+    /** Whether a message from this peer has arrived within the minimum election timeout. */
     boolean responds(String peer) {
         return tick - heardAt.getOrDefault(peer, 0L) <= NodeSettings.MIN_ELECTION_TIMEOUT;
     }
@@ -50,9 +55,10 @@ final class Reachability {
         tick++;
         leadingTicks = status.role() == Status.Role.LEADER ? leadingTicks + 1 : 0;
         if (leadingTicks == LONG_TICKS + 1) {
-            unreachable.clear(); // While this node followed, a peer may have recovered and failed again.
+            // Report afresh: while this node was a follower, a peer may have recovered and failed again.
+            unreachable.clear();
         }
-        if (leadingTicks > LONG_TICKS) { // Followers do not talk to each other.
+        if (leadingTicks > LONG_TICKS) { // Only a leader can tell, since followers do not talk to each other.
             silentPeers().stream()
                     .filter(unreachable::add)
                     .forEach(peer -> notices.accept(peer + " is unreachable: check that it runs, and its address"));

@@ -10,21 +10,24 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What a node remembers of its Saves: the vote, the last entries, and where terms begin. */
+/**
+ * A summary of what the node has persisted, built from the server's Saves: the vote, the last few entries, and the
+ * index at which each term begins.
+ */
 final class RecentLog {
-    /** How many entries the status shows. */
+    /** The number of entries to keep for the node's status. */
     private static final int SHOWN = 8;
 
     private final Deque<LogEntry> last = new ArrayDeque<>();
 
-    /** For the first index of each term, that term. */
+    /** Maps the first index of each term in the log to that term. */
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
 
     private @Nullable String votedFor = null;
     private long lastCommand = 0;
     private long firstIndex = 1;
 
-    /** The last Save, as long as the log is empty. */
+    /** The last Save if it left the log empty; otherwise null. */
     private @Nullable Save withoutEntries = null;
 
     void saved(Save save) {
@@ -46,13 +49,13 @@ final class RecentLog {
         }
     }
 
-    /** Forgets the entries that a snapshot has replaced: they need not have been committed. */
+    /** Forgets the entries that an installed snapshot has replaced, since they may never have been committed. */
     void installed() {
         last.clear();
         terms.clear();
     }
 
-    /** The term of the entry at this index, or a lower one if the node has not saved that entry. */
+    /** The term of the entry at this index. If the node has not persisted that entry, a lower bound on the term. */
     long termUpTo(long index) {
         Map.Entry<Long, Long> term = terms.floorEntry(index);
         return term == null ? 0 : term.getValue();
@@ -72,13 +75,13 @@ final class RecentLog {
         return lastCommand;
     }
 
-    /** The whole state of a member whose log is empty; null for any other node. */
+    /** The complete persisted state of a bootstrapped member whose log is empty; null for any other node. */
     @Nullable
     Save stateWithoutEntries() {
         return withoutEntries == null ? null : Save.of(withoutEntries.header(), List.of());
     }
 
-    /** An index that covers all commands, including those that a snapshot has replaced. */
+    /** An index at or after every command, including the commands that a snapshot has replaced. */
     long endOfCommands() {
         return Math.max(lastCommand, firstIndex - 1);
     }

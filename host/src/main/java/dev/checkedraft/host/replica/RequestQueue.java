@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Requests that wait at a leader, in their order of arrival. Under overload, it sheds those that would be answered too
- * late, so that no work is spent on them.
+ * A FIFO queue of requests at a leader. Under overload, it sheds the requests that would be answered too late, so that
+ * no work is wasted on them.
  */
 final class RequestQueue {
     static final class Waiting {
@@ -17,7 +17,10 @@ final class RequestQueue {
         final Origin origin;
         final long arrival;
 
-        /** For a read, the index that the rows must have reached; unreachable until leadership is confirmed. */
+        /**
+         * For a read, the index that must be applied before it is answered; {@code Long.MAX_VALUE} until leadership is
+         * confirmed.
+         */
         long readIndex = Long.MAX_VALUE;
 
         Waiting(Forward request, Origin origin, long arrival) {
@@ -34,7 +37,10 @@ final class RequestQueue {
             return TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis());
         }
 
-        /** The last quarter of the timeout is for executing the request, and for the reply's way back. */
+        /**
+         * Whether the sender has given up, or less than a quarter of the timeout is left for executing the request and
+         * replying.
+         */
         private boolean isTooLate(long now) {
             return now - arrival > timeout() - timeout() / 4 || origin.isAbandoned(number());
         }
@@ -49,7 +55,10 @@ final class RequestQueue {
         this.use = use;
     }
 
-    /** Adds a request, unless there is no memory for it, or the queue's delay is already half of its timeout. */
+    /**
+     * Adds a request. Returns false instead if there is no memory, or the queue's delay already exceeds half the
+     * request's timeout.
+     */
     boolean offer(Waiting waiting) {
         Waiting first = queue.peekFirst();
         if (!budget.hasRoom(use) || (first != null && waiting.arrival - first.arrival > waiting.timeout() / 2)) {
@@ -60,7 +69,7 @@ final class RequestQueue {
         return true;
     }
 
-    /** Removes the first requests as long as they are too late, and passes each on. */
+    /** Removes the requests at the head of the queue that are too late, and passes each to {@code refuse}. */
     void shed(long now, Consumer<Waiting> refuse) {
         while (!queue.isEmpty() && queue.getFirst().isTooLate(now)) {
             refuse.accept(take());

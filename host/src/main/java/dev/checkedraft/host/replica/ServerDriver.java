@@ -23,13 +23,14 @@ import java.util.UUID;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Starts a node's {@link RaftServer}, and persists and sends what it asks for.
+ * Creates a node's {@link RaftServer}, and performs its I/O: it persists the server's Saves and sends its packets.
  *
- * <p>Without a trace, packets leave when the server hands them out, while the disk thread writes. With one, the turn waits
- * for the disk, and packets wait until their lines are written, since a trace reports nothing that a crash can undo.
+ * <p>Without a trace, packets are sent as soon as the server releases them, while the disk thread writes. With a trace,
+ * the turn waits for the disk, and packets wait until their trace lines are written, since a trace must report nothing
+ * that a crash can undo.
  */
 final class ServerDriver {
-    /** A change to staged rows, which waits for the end of the turn. */
+    /** A change to a received snapshot's staging table, which is submitted to the disk at the end of the turn. */
     record RowTransaction(RowChange change, Runnable whenDurable) {}
 
     private final NodeSettings settings;
@@ -74,12 +75,15 @@ final class ServerDriver {
         return log;
     }
 
-    /** Whether any server of this start has sent a packet. */
+    /** Whether any server has sent a packet since this replica started. */
     boolean hasSent() {
         return hasSent;
     }
 
-    /** Starts a member of a new cluster. It sends nothing before its own first Save, which follows this one, is durable. */
+    /**
+     * Bootstraps the server of a new cluster's member. The initial Save is not awaited: the server sends nothing until
+     * its own first Save, which is queued after it, is durable.
+     */
     void create() throws StoreException {
         dropUntracedSteps();
         Save first = settings.owner().server().create();
@@ -87,16 +91,23 @@ final class ServerDriver {
         open(first, 0);
     }
 
-    /** A state with an empty log may still be in the ordered {@link DiskQueue}, as {@link ServerBuilder#open} allows. */
+    /**
+     * Opens a server from a saved state. If its log is empty, that state may still be in the {@link DiskQueue}, which
+     * {@link ServerBuilder#open} allows because writes are ordered.
+     */
     void open(Save saved, long applied) {
         log.saved(saved);
         server = builder().open(saved, applied);
         server().setLearners(settings.nodes());
-        // The saved rows may be ahead of the server's snapshot, or be one that it still knows by name.
+        // Tell the server that the rows are persisted: they may be ahead of its snapshot, or be a snapshot that it
+        // still tracks by name.
         server().compact(applied);
     }
 
-    /** Starts a server without a state. Each has a new nonce, so it forgets any admission of an earlier one. */
+    /**
+     * Starts a server in rejoin mode. Each such server gets a new nonce, so an admission for an earlier one does not
+     * apply.
+     */
     void rejoin() {
         server = builder().rejoin(new UUID(rejoins++, settings.start()));
         server().setLearners(settings.nodes());
@@ -110,14 +121,17 @@ final class ServerDriver {
         return builder.observer(seams.observer(tracer == null ? StepObserver.NONE : tracer));
     }
 
-    /** The last steps of a server that is replaced have had no effect. */
+    /** Discards the unwritten trace lines of a server that is being replaced. Those steps have had no effect. */
     private void dropUntracedSteps() {
         if (trace != null) {
             trace.dropTurn();
         }
     }
 
-    /** The server's timers pause while an election waits for this node's disk, or that hangs: no peer is to blame. */
+    /**
+     * Advances the server's timers, unless this node's own disk is the reason for a delay: it is hung, or it is slow
+     * during an election. A timeout would then wrongly blame a peer.
+     */
     void tick() {
         if (!disk.isHung() && !(disk.isSlow() && isElecting(server().status()))) {
             server().tick();
@@ -131,9 +145,11 @@ final class ServerDriver {
     }
 
     /**
-     * Takes the server's Outputs, submits their Saves and sends their packets. Returns them for the rest of the work.
+     * Takes the server's Outputs, submits their Saves and sends their packets. Returns the Outputs, for the caller to
+     * apply their commands and answers.
      *
-     * @param due the checkpoint of this turn; null if there is none
+     * @param due this turn's checkpoint; null if there is none
+     * @param staging this turn's changes to staged snapshot rows
      */
     List<Output> flush(@Nullable Checkpoint due, List<RowTransaction> staging) throws StoreException {
         List<Packet> packets = new ArrayList<>();
@@ -149,7 +165,7 @@ final class ServerDriver {
             persist(output.save(), checkpoint);
             checkpoint = null;
         } while (server().hasOutput());
-        // After the Saves, since each transaction vouches for all trace lines so far.
+        // Submit these after the Saves, since each transaction commits all trace lines so far.
         for (RowTransaction transaction : staging) {
             disk.submit(null, transaction.change, transaction.whenDurable);
         }
@@ -174,7 +190,10 @@ final class ServerDriver {
         }
     }
 
-    /** The trace says that a disk was lost only once a leader is told so. Until then, the cluster may be new. */
+    /**
+     * Writes this turn's trace lines. A rejoining server's LoseDisk is held back until the server sends a packet or
+     * stages rows, since the cluster may yet turn out to be new.
+     */
     private void writeTrace(NodeTrace file, boolean hasEffects) throws StoreException {
         boolean isRejoining = rejoins > 0 && server().status().role() == Status.Role.REJOINING;
         if (isRejoining && !hasEffects) {
@@ -185,7 +204,10 @@ final class ServerDriver {
         file.write();
     }
 
-    /** A leader whose disk hangs stops its heartbeats, so that another node takes over. */
+    /**
+     * Sends the packets, and clears the list. A leader whose disk is hung withholds its heartbeats, so that another
+     * node takes over.
+     */
     private void send(List<Packet> packets) {
         boolean isHungLeader = disk.isHung() && server().status().role() == Status.Role.LEADER;
         for (Packet packet : packets) {
@@ -200,7 +222,10 @@ final class ServerDriver {
         packets.clear();
     }
 
-    /** With leases, confirming a read also renews the followers' promises not to vote. */
+    /**
+     * Whether a leader's packet keeps followers from electing another leader. With leases, any packet may, since
+     * confirming a read also renews the lease.
+     */
     private boolean keepsLeaderInOffice(Packet packet) {
         return settings.hasLeases() || packet.type().equals("AppendEntries");
     }
