@@ -7,19 +7,23 @@ import dev.checkedraft.host.table.ReplicatedState;
 import dev.checkedraft.server.RaftServer;
 
 /**
- * Decides when a node persists its rows. A checkpoint stands for the server's snapshot, so it keeps the log short. It also
- * keeps a restart, perhaps with new code, from applying the same commands again.
+ * Decides when a node takes a checkpoint, which persists its changed rows. The persisted rows serve as the server's
+ * snapshot, so checkpoints keep the log short. They also keep a restart, perhaps with new code, from applying the same
+ * commands again.
  */
 public final class Checkpoints {
-    /** Persisting so many rows, or bytes of them, takes well under an election timeout. */
+    /**
+     * The number of changed rows that forces a checkpoint. Persisting these, or {@link #MAX_BYTES}, takes well under an
+     * election timeout.
+     */
     private static final int MAX_ROWS = 8192;
 
     private static final long MAX_BYTES = 4 << 20;
 
-    /** For how long an applied command may stay without a checkpoint. */
+    /** How long after a command is applied a checkpoint becomes due. */
     private static final long MAX_AGE_NANOS = 1_000_000_000;
 
-    /** What the server counts for an entry in addition to its length. */
+    /** The bytes that the server counts for each entry in addition to its length. */
     private static final int ENTRY_OVERHEAD = 16;
 
     private final ReplicatedState state;
@@ -37,7 +41,7 @@ public final class Checkpoints {
         savedIndex = state.applied();
     }
 
-    /** Counts a command that was applied at this time, in nanoseconds. */
+    /** Counts a command of this size that was applied at the time {@code now}, in nanoseconds. */
     public void applied(int bytes, long now) {
         firstUnsavedAt = unsavedEntryBytes == 0 ? now : firstUnsavedAt;
         unsavedEntryBytes += bytes;
@@ -58,7 +62,9 @@ public final class Checkpoints {
         return isRequested || isFull() || (unsavedEntryBytes > 0 && now - firstUnsavedAt >= MAX_AGE_NANOS);
     }
 
-    /** Whether so much has changed that further commands must wait for a checkpoint to begin. */
+    /**
+     * Whether so much has changed since the last checkpoint that further commands must wait until the next is taken.
+     */
     public boolean isFull() {
         return state.applied() - savedIndex >= limits.checkpointEntries()
                 || unsavedEntryBytes >= Math.max(Table.MAX_LENGTH, limits.tailBytes())
@@ -66,21 +72,23 @@ public final class Checkpoints {
                 || state.rows().changedBytes() >= MAX_BYTES;
     }
 
-    /** Returns the changed rows. */
+    /** Takes a checkpoint of the rows that have changed since the last one. The caller must persist it. */
     public Checkpoint take() {
         markSaved();
         NodeRows rows = state.rows();
         return new Checkpoint(state.applied(), rows.takeChanges(), rows.size(), rows.digest());
     }
 
-    /** Notes that the present rows are persisted. */
+    /** Notes that the current rows are persisted, or about to be. */
     public void markSaved() {
         savedIndex = state.applied();
         unsavedEntryBytes = 0;
         isRequested = false;
     }
 
-    /** Compacts the server's log. The present rows must be persisted with its next Save, or before it. */
+    /**
+     * Compacts the server's log. The current rows must be persisted together with the server's next Save, or before it.
+     */
     public void compact(RaftServer server) {
         server.compact(outgoing.compactionLimit(server.status()));
     }

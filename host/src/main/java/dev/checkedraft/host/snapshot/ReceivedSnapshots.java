@@ -17,11 +17,12 @@ import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Replaces a node's rows by those of another node. A snapshot is switched in twice, atomically each time: on disk with the
- * Save that relies on it, and then in memory when an Output restores it.
+ * Replaces a node's rows with a received snapshot or repair. A snapshot takes effect in two atomic steps: first it is
+ * <i>installed</i> on disk, in the same transaction as the server's Save, and then it is <i>restored</i> in memory,
+ * when an Output says so.
  */
 public final class ReceivedSnapshots {
-    /** The rows of a majority after the entry of this index. */
+    /** The rows that a majority had after the entry at {@code index}, received from the node {@code from}. */
     private record Repair(String from, long index, Map<String, String> rows) {}
 
     private final ReplicatedState state;
@@ -29,9 +30,10 @@ public final class ReceivedSnapshots {
     private final RowWriter disk;
     private final Consumer<String> notices;
 
-    /** The snapshots that the server knows by name: those that it has not installed, and those that it has not restored. */
+    /** The complete snapshots that were given to the server and are not yet installed, by name. */
     private final Map<String, IncomingSnapshot.Received> staged = new HashMap<>();
 
+    /** The snapshots that are installed on disk, or about to be, but not yet restored in memory, by name. */
     private final Map<String, NodeRows> installed = new HashMap<>();
     private @Nullable Repair repair = null;
 
@@ -42,14 +44,17 @@ public final class ReceivedSnapshots {
         incoming = new IncomingSnapshot(transport, disk);
     }
 
-    /** Adds a part, and gives the server the snapshot that it completes. Throws like {@link RaftServer#receive}. */
+    /**
+     * Adds a chunk. If it completes a snapshot, passes that to the server, which may throw as
+     * {@link RaftServer#receive} does.
+     */
     public void add(SnapshotPart part, RaftServer server) {
         IncomingSnapshot.Received whole = incoming.add(part);
         Packet packet = part.packet();
         if (whole != null && packet == null) {
             repair = new Repair(part.from(), part.index(), whole.rows().all());
         } else if (whole != null && packet != null) {
-            // The server may keep a name from before a restart, so this one has the number of the copy.
+            // The name includes the transfer's ID, since the server may remember a name from before a restart.
             String name = "received " + part.copy() + " " + whole.last().table();
             server.receiveSnapshot(packet, name);
             staged.put(name, whole);
@@ -64,7 +69,7 @@ public final class ReceivedSnapshots {
         incoming.tick(state.applied());
     }
 
-    /** The switch that must be persisted with this Save; null if it needs none. */
+    /** The installation of a snapshot that must be persisted together with this Save; null if the Save needs none. */
     public @Nullable Install installedBy(Save save) {
         String name = save.snapshot();
         IncomingSnapshot.Received whole = name == null ? null : staged.remove(name);
@@ -79,12 +84,15 @@ public final class ReceivedSnapshots {
                 whole.rows().digest());
     }
 
-    /** Whether the disk is getting rows that are not in memory yet. A checkpoint of the old rows would corrupt them. */
+    /**
+     * Whether a snapshot is being installed on disk but is not yet in memory. A checkpoint of the old rows would
+     * corrupt it.
+     */
     public boolean isInstalling() {
         return !installed.isEmpty();
     }
 
-    /** Switches to the rows that an Output restores. */
+    /** Replaces the rows in memory with the installed snapshot that an Output names. */
     public void restore(String name, long index) {
         NodeRows rows = installed.remove(name);
         if (rows == null) {
@@ -94,7 +102,7 @@ public final class ReceivedSnapshots {
         repair = null;
     }
 
-    /** Frees a snapshot that the server no longer uses, if it is one of these. */
+    /** Frees a snapshot that the server no longer uses. Names that belong to no received snapshot are ignored. */
     public void release(String name) {
         installed.remove(name);
         IncomingSnapshot.Received unused = staged.remove(name);
@@ -103,22 +111,28 @@ public final class ReceivedSnapshots {
         }
     }
 
-    /** Discards all that has arrived, because the node has started a new server for another cluster. */
+    /**
+     * Discards all received data that is not yet installed, because the node has started a new server for another
+     * cluster.
+     */
     public void discardAll() {
         incoming.drop();
         repair = null;
         List.copyOf(staged.keySet()).forEach(this::release);
     }
 
-    /** The index beyond which no entry is to be applied for now, because a repair has the rows of that index. */
+    /**
+     * The last index that may be applied for now; {@code Long.MAX_VALUE} if there is no limit. A repair is valid only
+     * at its own index, so the node must wait for it there.
+     */
     public long applyLimit() {
         Long index = repair == null ? incoming.repairIndex() : Long.valueOf(repair.index);
         return index == null || index < state.applied() ? Long.MAX_VALUE : index;
     }
 
     /**
-     * Replaces the rows by those of a repair, if they are of the same index. One that comes too late is dropped, and the next
-     * digest asks for another. Returns whether the rows have changed.
+     * Replaces the rows with a received repair, once the node has applied exactly the repair's index. A repair that
+     * arrives too late is dropped, and the next digest comparison triggers another. Returns whether any rows changed.
      */
     public boolean repairIfDue() {
         Repair due = repair;

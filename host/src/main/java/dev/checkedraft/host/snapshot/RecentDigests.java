@@ -3,14 +3,17 @@ package dev.checkedraft.host.snapshot;
 import dev.checkedraft.host.table.ReplicatedState;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The digests of a node's rows after each of the last entries that it has applied. */
+/**
+ * A ring buffer of the rows' digests after each recently applied entry, so that a follower can answer a digest request
+ * for an index that it has already passed.
+ */
 public final class RecentDigests {
     private static final int MAX_DIGESTS = 1 << 13;
 
     private final ReplicatedState state;
     private final long[] digests = new long[MAX_DIGESTS];
 
-    /** The indexes of the first and the last entry with a digest. */
+    /** The first index since the last {@link #reset}. */
     private long first;
 
     private long last;
@@ -20,14 +23,17 @@ public final class RecentDigests {
         reset();
     }
 
-    /** Begins again, because the rows were replaced. */
+    /** Forgets all earlier digests, because the rows were replaced. */
     public void reset() {
         first = state.applied();
         last = first;
         digests[position(last)] = state.rows().digest();
     }
 
-    /** Records the digest after an entry was applied. Those since the last call had no command. */
+    /**
+     * Records the digest at the current applied index. Any entries skipped since the last call had no command, and get
+     * the previous digest.
+     */
     public void applied() {
         for (; last < state.applied(); last++) {
             digests[position(last + 1)] = digests[position(last)];
@@ -39,7 +45,10 @@ public final class RecentDigests {
         return (int) (index % MAX_DIGESTS);
     }
 
-    /** The digest after the entry of this index; null if it is not known, or if the rows were replaced since. */
+    /**
+     * The digest after the entry at this index; null if that is too old, not yet applied, or from before a
+     * {@link #reset}.
+     */
     public @Nullable Long after(long index) {
         return index >= first && index <= last && index > last - MAX_DIGESTS ? digests[position(index)] : null;
     }

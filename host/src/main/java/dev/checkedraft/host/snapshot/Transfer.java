@@ -10,20 +10,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A copy of all rows on its way to one peer. Each part is sent once the previous one is acknowledged. Its size adapts to
- * the link, since heartbeats queue behind it.
+ * Sends one snapshot or repair to one peer, in chunks. Each chunk is sent once the previous chunk is acknowledged. The
+ * chunk size adapts to the link's speed, since heartbeats queue behind a chunk.
  */
 final class Transfer {
-    /** After so many ticks without an acknowledgement, the peer is asked whether it has the part. */
+    /** How long to wait for an acknowledgement before asking the peer whether the chunk has arrived. */
     private static final int PROBE_TICKS = 10;
 
-    /** The transfer has failed if no part arrives for so many ticks. The longest part needs 55 kbit/s for that. */
+    /**
+     * The transfer fails if a chunk is not acknowledged within this many ticks. The largest chunk then needs 55 kbit/s.
+     */
     private static final int STALLED_TICKS = 600;
 
-    /** Parts grow while they take at most so many ticks, and shrink if they take more than twice as many. */
+    /**
+     * Chunks grow while they are acknowledged within this many ticks, and shrink if that takes more than twice as long.
+     */
     private static final int QUICK_TICKS = 4;
 
-    /** The size of a part, with {@link #ROW_OVERHEAD} for each row. At three bytes per character, it fits into a frame. */
+    /**
+     * The largest chunk, counting {@link #ROW_OVERHEAD} per row. Even at three bytes per character, it fits into a
+     * frame.
+     */
     private static final int MAX_CHARACTERS = 160_000;
 
     private static final int MIN_CHARACTERS = 20_000;
@@ -45,7 +52,11 @@ final class Transfer {
     private boolean isProbing = false;
     private State state = State.RUNNING;
 
-    /** @param template has the fields that all parts share */
+    /**
+     * Prepares a transfer, which {@link #begin} starts.
+     *
+     * @param template a chunk without rows, with the fields that all chunks share
+     */
     Transfer(SnapshotPart template, FrozenRows rows, int maxRows, Transport transport) {
         this.part = template;
         this.rows = rows;
@@ -80,7 +91,8 @@ final class Transfer {
             return;
         }
         if (taken.parts() < part.number()) {
-            state = State.FAILED; // The peer has restarted, and may need a newer snapshot.
+            // The peer has lost earlier chunks, as in a restart, and may now need a newer snapshot.
+            state = State.FAILED;
         } else if (taken.parts() == part.number()) {
             resend();
         } else if (part.isLast()) {
@@ -91,7 +103,10 @@ final class Transfer {
         }
     }
 
-    /** Several probes may have been queued, and their answers need only one new copy. */
+    /**
+     * Resends the current chunk, but only once after each probe: the answers to several queued probes may arrive
+     * together.
+     */
     private void resend() {
         if (isProbing) {
             isProbing = false;
@@ -116,7 +131,7 @@ final class Transfer {
         }
     }
 
-    /** The part that was sent last. */
+    /** The chunk that was sent last. */
     SnapshotPart part() {
         return part;
     }
