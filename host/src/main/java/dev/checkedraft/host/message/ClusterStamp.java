@@ -15,7 +15,7 @@ import java.util.List;
 public record ClusterStamp(long firstVoters, long backup, long id) {
     public static ClusterStamp of(List<String> firstVoters, ReplicatedState state) {
         String restored = state.rows().get(NodeRows.RESTORED);
-        // A restore of database version 5 or earlier has left this row empty.
+        // A restore from database version 5 or earlier leaves this row empty.
         long backup = restored == null || restored.isEmpty() ? 0 : NodeRows.hash("", restored);
         return new ClusterStamp(NodeRows.hash("", String.join(",", firstVoters)), backup, state.clusterId());
     }
@@ -25,7 +25,10 @@ public record ClusterStamp(long firstVoters, long backup, long id) {
         return new ClusterStamp(firstVoters, backup, 0);
     }
 
-    /** Whether both can be of one cluster. A member that lags does not know the ID yet. */
+    /**
+     * Whether two stamps can belong to the same cluster. An ID of 0 matches any ID, since a lagging member may not know
+     * it yet.
+     */
     public boolean isCompatible(ClusterStamp other) {
         return firstVoters == other.firstVoters
                 && backup == other.backup
