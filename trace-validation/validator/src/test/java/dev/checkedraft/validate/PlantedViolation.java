@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * False reports to plant in a trace. Each is unsafe: reporting fewer acknowledged or committed entries than possible
- * would not be.
+ * False reports that a test can inject into a correct trace. Each of them is unsafe. Reporting too few acknowledged or
+ * committed entries is not among them, because that is safe.
  */
 public enum PlantedViolation {
     /** A term that the server did not learn from a message. */
@@ -42,46 +42,53 @@ public enum PlantedViolation {
     /** A matchIndex higher than what was acknowledged. */
     MATCH;
 
+    /** What the events so far show, which decides whether a false report would really be unsafe. */
+    private static final class History {
+        final Map<String, Long> logLengths = new HashMap<>();
+        final Map<String, Object> votes = new HashMap<>();
+
+        /** The servers that have acknowledged an entry. */
+        final Set<String> acknowledgers = new HashSet<>();
+
+        long highestAcknowledged;
+
+        void add(TraceEvent event) {
+            if (event.state().get("log") instanceof LogChange log) {
+                logLengths.put(event.node(), log.from() - 1 + log.entries().size());
+            }
+            if (event.state().containsKey("votedFor")) {
+                votes.put(event.node(), event.state().get("votedFor"));
+            }
+            if (acknowledges(event) && event.sent().get("matchIndex") instanceof Long index && index > 0) {
+                acknowledgers.add(event.node());
+                highestAcknowledged = Math.max(highestAcknowledged, index);
+            }
+        }
+
+        long logLength(TraceEvent event) {
+            return logLengths.getOrDefault(event.node(), 0L);
+        }
+
+        /** Whether the server has already voted for the sender, in which case it may safely grant that vote again. */
+        boolean hasVotedForSender(TraceEvent event) {
+            return event.msg() != null
+                    && Optional.ofNullable(event.msg().get("from")).equals(votes.get(event.node()));
+        }
+    }
+
     /**
      * Plants the violation in a random event that permits it. Returns the index of the event, or -1 if there is none.
      */
     public int plant(List<TraceEvent> events, Random random) {
         List<Integer> places = new ArrayList<>();
         List<TraceEvent> violations = new ArrayList<>();
-        Map<String, Long> lengths = new HashMap<>();
-        Set<String> acknowledged = new HashSet<>();
-        long heard = 0;
-        Map<String, Object> votes = new HashMap<>();
+        History history = new History();
         for (int k = 0; k < events.size(); k++) {
             TraceEvent event = events.get(k);
-            if (event.state().get("log") instanceof LogChange log) {
-                lengths.put(event.node(), log.from() - 1 + log.entries().size());
-            }
-            Map<String, Object> sent = event.sent();
-            if (sent != null
-                    && sent.get("matchIndex") instanceof Long index
-                    && index > 0
-                    && Boolean.TRUE.equals(sent.get("success"))) {
-                acknowledged.add(event.node());
-                heard = Math.max(heard, index);
-            }
-            votes.putAll(
-                    event.state().containsKey("votedFor")
-                            ? Map.of(event.node(), event.state().get("votedFor"))
-                            : Map.of());
-            // A vote may be granted again to the same candidate.
-            boolean isVotersOwn = event.msg() != null
-                    && Optional.ofNullable(event.msg().get("from")).equals(votes.get(event.node()));
-            boolean isPossible = switch (this) {
-                case ENTRY_LOST -> acknowledged.contains(event.node());
-                case COMMIT_OF_LEADER -> event.state().get("commitIndex") instanceof Long commit && commit >= heard;
-                case VOTE_GIVEN, VOTE_FOR_ANOTHER -> !isVotersOwn;
-                default -> true;
-            };
-            TraceEvent changed = isPossible ? withViolation(event, lengths.getOrDefault(event.node(), 0L)) : null;
-            if (changed != null) {
+            history.add(event);
+            if (isPossibleIn(event, history)) {
                 places.add(k);
-                violations.add(changed);
+                violations.add(plantedIn(event, history));
             }
         }
         if (places.isEmpty()) {
@@ -92,69 +99,83 @@ public enum PlantedViolation {
         return places.get(chosen);
     }
 
-    /** The event with the violation; null if it does not permit one. */
-    private TraceEvent withViolation(TraceEvent event, long length) {
-        Map<String, Object> state = new LinkedHashMap<>(event.state());
-        Map<String, Object> sent = event.sent() == null ? null : new LinkedHashMap<>(event.sent());
-        boolean isPossible = switch (this) {
+    /** Whether the event has the field to falsify, and the false report would be unsafe. */
+    private boolean isPossibleIn(TraceEvent event, History history) {
+        Map<String, Object> state = event.state();
+        Map<String, Object> msg = event.msg() == null ? Map.of() : event.msg();
+        return switch (this) {
             // After a crash during an election, a restart may have a newer term.
-            case TERM ->
-                !event.action().is(Action.RESTART)
-                        && state.computeIfPresent("currentTerm", (k, term) -> (Long) term + 1) != null;
-            case VOTE ->
-                state.get("votedFor") instanceof Optional<?> vote
-                        && vote.isPresent()
-                        && state.put("votedFor", Optional.of(vote.get().equals("n1") ? "n2" : "n1")) != null;
-            case VOTE_GIVEN ->
-                sent != null && Boolean.FALSE.equals(sent.get("voteGranted")) && sent.put("voteGranted", true) != null;
+            case TERM -> !event.action().is(Action.RESTART) && state.containsKey("currentTerm");
+            case VOTE -> state.get("votedFor") instanceof Optional<?> vote && vote.isPresent();
+            case VOTE_GIVEN -> refusesVote(event) && !history.hasVotedForSender(event);
             case VOTE_FOR_ANOTHER ->
-                sent != null
-                        && Boolean.FALSE.equals(sent.get("voteGranted"))
-                        && event.msg() != null
-                        && sent.get("term").equals(event.msg().get("term"))
-                        && event.msg().get("from") instanceof String candidate
-                        && sent.put("voteGranted", true) != null
-                        && state.put("votedFor", Optional.of(candidate)) == null;
-            case ACKNOWLEDGED ->
-                sent != null && Boolean.TRUE.equals(sent.get("success")) && sent.put("matchIndex", length + 1) != null;
+                refusesCandidateOfOwnTerm(event) && !state.containsKey("votedFor") && !history.hasVotedForSender(event);
+            case ACKNOWLEDGED -> acknowledges(event) && event.sent().containsKey("matchIndex");
             case COMMIT_OF_LEADER ->
                 event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE)
-                        && state.computeIfPresent("commitIndex", (k, index) -> (Long) index + 1) != null;
+                        && state.get("commitIndex") instanceof Long commit
+                        && commit >= history.highestAcknowledged;
             case COMMIT_OF_FOLLOWER ->
                 event.action().is(Action.HANDLE_APPEND_ENTRIES)
-                        && event.msg() != null
-                        && event.msg().get("leaderCommit") instanceof Long commit
-                        && commit.equals(state.get("commitIndex"))
-                        && state.put("commitIndex", commit + 1) != null;
+                        && state.get("commitIndex") instanceof Long commit
+                        && commit.equals(msg.get("leaderCommit"));
             case ENTRY_TERM, ENTRY_VALUE ->
-                state.get("log") instanceof LogChange log
-                        && !log.entries().isEmpty()
-                        && state.put("log", other(log, this == ENTRY_TERM)) != null;
-            case ENTRY_LOST -> false;
-            case MATCH ->
-                state.get("matchIndex") instanceof Map<?, ?> match
-                        && event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE)
-                        && state.put("matchIndex", more(match)) != null;
+                state.get("log") instanceof LogChange log && !log.entries().isEmpty();
+            case ENTRY_LOST ->
+                event.action().is(Action.RESTART)
+                        && history.logLength(event) > 0
+                        && history.acknowledgers.contains(event.node());
+            case MATCH -> event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE) && state.containsKey("matchIndex");
         };
-        if (this == ENTRY_LOST && event.action().is(Action.RESTART) && length > 0) {
-            state.put("log", new LogChange(1, List.of()));
-            isPossible = true;
-        }
-        return isPossible
-                ? new TraceEvent(event.action(), event.node(), event.msg(), sent, event.value(), state)
-                : null;
     }
 
-    private static LogChange other(LogChange log, boolean term) {
+    /** A copy of the event with the false report. {@link #isPossibleIn} must hold. */
+    private TraceEvent plantedIn(TraceEvent event, History history) {
+        Map<String, Object> state = new LinkedHashMap<>(event.state());
+        Map<String, Object> sent = event.sent() == null ? null : new LinkedHashMap<>(event.sent());
+        switch (this) {
+            case TERM -> state.put("currentTerm", (Long) state.get("currentTerm") + 1);
+            case VOTE -> state.put("votedFor", Optional.of(Optional.of("n1").equals(state.get("votedFor")) ? "n2" : "n1"));
+            case VOTE_GIVEN -> sent.put("voteGranted", true);
+            case VOTE_FOR_ANOTHER -> {
+                sent.put("voteGranted", true);
+                state.put("votedFor", Optional.of(event.msg().get("from")));
+            }
+            case ACKNOWLEDGED -> sent.put("matchIndex", history.logLength(event) + 1);
+            case COMMIT_OF_LEADER, COMMIT_OF_FOLLOWER -> state.put("commitIndex", (Long) state.get("commitIndex") + 1);
+            case ENTRY_TERM, ENTRY_VALUE -> state.put("log", withOtherLastEntry((LogChange) state.get("log")));
+            case ENTRY_LOST -> state.put("log", new LogChange(1, List.of()));
+            case MATCH -> state.put("matchIndex", incremented((Map<?, ?>) state.get("matchIndex")));
+        }
+        return new TraceEvent(event.action(), event.node(), event.msg(), sent, event.value(), state);
+    }
+
+    private static boolean acknowledges(TraceEvent event) {
+        return event.sent() != null && Boolean.TRUE.equals(event.sent().get("success"));
+    }
+
+    private static boolean refusesVote(TraceEvent event) {
+        return event.sent() != null && Boolean.FALSE.equals(event.sent().get("voteGranted"));
+    }
+
+    private static boolean refusesCandidateOfOwnTerm(TraceEvent event) {
+        Map<String, Object> request = event.msg();
+        return refusesVote(event)
+                && request != null
+                && request.containsKey("from")
+                && event.sent().get("term").equals(request.get("term"));
+    }
+
+    private LogChange withOtherLastEntry(LogChange log) {
         List<Entry> entries = new ArrayList<>(log.entries());
         Entry last = entries.remove(entries.size() - 1);
-        entries.add(term ? new Entry(last.term() + 1, last.value()) : new Entry(last.term(), "other"));
+        entries.add(this == ENTRY_TERM ? new Entry(last.term() + 1, last.value()) : new Entry(last.term(), "other"));
         return new LogChange(log.from(), entries);
     }
 
-    private static Map<String, Object> more(Map<?, ?> match) {
-        Map<String, Object> more = new LinkedHashMap<>();
-        match.forEach((peer, index) -> more.put(String.valueOf(peer), (Long) index + 1));
-        return more;
+    private static Map<String, Object> incremented(Map<?, ?> matchIndexes) {
+        Map<String, Object> incremented = new LinkedHashMap<>();
+        matchIndexes.forEach((peer, index) -> incremented.put(String.valueOf(peer), (Long) index + 1));
+        return incremented;
     }
 }
