@@ -22,6 +22,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LateBugsTest {
     private static final int STATES = 60_000;
 
+    /**
+     * How the explorer and a naive exploration compare on one core.
+     *
+     * @param naiveViolation what the naive exploration has found; null if nothing
+     * @param explorerViolation what the explorer has found; null if nothing
+     * @param unsharedStates the number of server states that only one of the two has reached
+     * @param unsharedSteps the number of steps that only one of the two has taken
+     */
+    private record Comparison(String naiveViolation, String explorerViolation, long unsharedStates, long unsharedSteps) {
+        /** Names the values of {@code ExplorerComparison.compare}, which returns a list to cross class loaders. */
+        static Comparison of(List<?> values) {
+            return new Comparison(
+                    (String) values.get(0), (String) values.get(1), (Long) values.get(5), (Long) values.get(6));
+        }
+    }
+
     @Test
     void explorationFindsEveryLateBug() throws Exception {
         List<String> missed = new ArrayList<>();
@@ -40,9 +56,9 @@ class LateBugsTest {
     @Test
     void explorationFindsWhatNaiveExplorationFinds() throws Exception {
         for (String id : List.of("old-term-vote", "late-heartbeat-commits", "empty-append-unchecked")) {
-            List<?> both = compare(late(id));
-            assertNotNull(both.get(0), () -> "the naive exploration does not find " + id);
-            assertNotNull(both.get(1), () -> "the explorer does not find " + id);
+            Comparison found = compare(late(id));
+            assertNotNull(found.naiveViolation(), () -> "the naive exploration does not find " + id);
+            assertNotNull(found.explorerViolation(), () -> "the explorer does not find " + id);
         }
     }
 
@@ -61,14 +77,15 @@ class LateBugsTest {
                         "Math.max(matchIndex, 2 * index - lastIndex) + 1",
                         "Math.max(matchIndex + 1, index)")));
         for (Bug bug : List.of(late("late-vote-two-terms"), slow)) {
-            List<?> both = compare(bug);
-            assertNull(both.get(0), bug.id());
-            assertNull(both.get(1), bug.id());
-            assertEquals(List.of(0L, 0L), both.subList(5, 7), "server states and steps that only one exploration has");
+            Comparison found = compare(bug);
+            assertNull(found.naiveViolation(), bug.id());
+            assertNull(found.explorerViolation(), bug.id());
+            assertEquals(0, found.unsharedStates(), "server states that only one exploration has");
+            assertEquals(0, found.unsharedSteps(), "steps that only one exploration has");
         }
     }
 
-    /** Otherwise the spec would refuse the wrong step before any property fails. */
+    /** The spec check is turned off here, since it would reject the wrong step before any property fails. */
     @ParameterizedTest
     @CsvSource({
         "match-not-max, MatchIndexNeverGoesBack",
@@ -93,10 +110,12 @@ class LateBugsTest {
                 .orElseThrow();
     }
 
-    private static List<?> compare(Bug bug) throws IOException, ReflectiveOperationException {
-        return (List<?>) PlantedCore.loader(PlantedCore.compile(bug))
+    /** Runs both explorations on the core with this bug, with 2 servers, 2 terms, 1 entry and no restart. */
+    private static Comparison compare(Bug bug) throws IOException, ReflectiveOperationException {
+        Object values = PlantedCore.loader(PlantedCore.compile(bug))
                 .loadClass("dev.checkedraft.conform.explore.ExplorerComparison")
                 .getMethod("compare", List.class)
                 .invoke(null, List.of(2, 2, 1, 0));
+        return Comparison.of((List<?>) values);
     }
 }
