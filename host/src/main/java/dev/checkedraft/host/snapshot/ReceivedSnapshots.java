@@ -51,7 +51,7 @@ public final class ReceivedSnapshots {
     public void add(SnapshotPart part, RaftServer server) {
         IncomingSnapshot.Received whole = incoming.add(part);
         Packet packet = part.packet();
-        if (whole != null && packet == null) {
+        if (whole != null && part.isRepair()) {
             repair = new Repair(part.from(), part.index(), whole.rows().all());
         } else if (whole != null && packet != null) {
             // The name includes the transfer's ID, since the server may remember a name from before a restart.
