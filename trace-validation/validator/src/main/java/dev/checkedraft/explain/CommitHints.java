@@ -52,7 +52,7 @@ final class CommitHints extends Hints {
     private void goesBack(int commit) {
         String fact =
                 node + " knew that index " + commitIndex() + " is committed, but now reports commitIndex " + commit;
-        String advice = reportedOf(at("log")) < commitIndex()
+        String advice = reportedPrefixOf(at("log")) < commitIndex()
                 ? ""
                 : ifOnly(
                         "commitIndex",
@@ -147,7 +147,7 @@ final class CommitHints extends Hints {
         long previous = msg.get("prevLogIndex") instanceof Long index ? index : 0;
         long covered = previous + (msg.get("entries") instanceof List<?> entries ? entries.size() : 0);
         long announced = msg.get("leaderCommit") instanceof Long index ? index : 0;
-        int checked = reportedOf(after("log"));
+        int checked = reportedPrefixOf(after("log"));
         String commits = node + " commits index " + commit;
         if (!reason.differsIn("commitIndex") && !reason.differsIn("log")) {
             return;

@@ -39,7 +39,7 @@ public record Finding(
     }
 
     Acceptance.Graded graded() {
-        return new Judge.OfReplay(name, Grade.DEVIATES);
+        return new Judge.ReplayFinding(name, Grade.DEVIATES);
     }
 
     private Finding plus(Finding later) {

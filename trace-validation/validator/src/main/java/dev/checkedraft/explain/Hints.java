@@ -191,7 +191,7 @@ abstract class Hints {
     }
 
     /** An upper bound on the length of the common prefix of {@code log} and the log that the event reports. */
-    int reportedOf(Value log) {
+    int reportedPrefixOf(Value log) {
         Object reported = event.state().get("log");
         if (reported instanceof LogChange change && change.from() <= logLength() + 1L) {
             Value kept = LogValue.prefix(at("log"), (int) change.from() - 1);
@@ -222,7 +222,7 @@ abstract class Hints {
 
     /** Whether the event removes or replaces an entry that the server knows to be committed. */
     boolean losesCommitted() {
-        int kept = Math.min(LogValue.commonPrefix(at("log"), after("log")), reportedOf(at("log")));
+        int kept = Math.min(LogValue.commonPrefix(at("log"), after("log")), reportedPrefixOf(at("log")));
         return event.action().is(Action.HANDLE_APPEND_ENTRIES) && kept < commitIndex();
     }
 

@@ -25,7 +25,7 @@ final class LogHints extends Hints {
     void find() {
         if (event.action().is(Action.RESTART)) {
             lostEntries();
-        } else if (reason.differsIn("log") && reportedOf(at("log")) < logLength()) {
+        } else if (reason.differsIn("log") && reportedPrefixOf(at("log")) < logLength()) {
             removes();
         } else if (losesCommitted()) {
             removesCommitted();
@@ -39,14 +39,14 @@ final class LogHints extends Hints {
 
     /** Adds a hint if a restart has lost entries that had to be on disk. Only AnyRaft.tla models disks. */
     private void lostEntries() {
-        if (divergence.any() && difference("log") != null && reportedOf(at("log")) < logLength()) {
+        if (divergence.any() && difference("log") != null && reportedPrefixOf(at("log")) < logLength()) {
             fact(node + " acknowledged its log up to index " + LogValue.length(at("stored"))
                     + ", or counted itself for it as leader: a crash may lose only later entries");
         }
     }
 
     private void removes() {
-        int kept = reportedOf(at("log"));
+        int kept = reportedPrefixOf(at("log"));
         Integer length = values.logLength();
         String which = event.state().get("log") instanceof LogSize && length != null && length > kept
                 ? "the entry at index " + length
@@ -131,7 +131,7 @@ final class LogHints extends Hints {
     /** Adds a hint if a new leader appends no no-op, which only Raft.tla requires. */
     private void noOp() {
         Integer length = values.logLength();
-        boolean isUnchanged = (length == null || length == logLength()) && reportedOf(at("log")) == logLength();
+        boolean isUnchanged = (length == null || length == logLength()) && reportedPrefixOf(at("log")) == logLength();
         if (!divergence.any()
                 && !leads()
                 && after("role").equals(Variables.LEADER)

@@ -61,25 +61,25 @@ final class RoleHints extends Hints {
     }
 
     private void notLeader(String is) {
-        String deed = event.action().isSend()
+        String activity = event.action().isSend()
                 ? "sends entries and heartbeats"
                 : event.action() == TraceAction.ADVANCE_COMMIT_INDEX
                         ? "advances the commit index on its own"
                         : "appends new entries";
-        String fact = "only a leader " + deed + " (figure 2), but " + is;
+        String fact = "only a leader " + activity + " (figure 2), but " + is;
         TLCState before = attempt.before();
         for (String other : spec.cluster().servers()) {
             Value name = spec.cluster().name(other);
             if (Variables.leads(before, name) && Variables.term(before, name) == term()) {
                 Map<String, Object> msg = event.msg();
-                boolean mayPassOn = event.action().is(Action.SEND_APPEND_ENTRIES)
+                boolean mayForward = event.action().is(Action.SEND_APPEND_ENTRIES)
                         && msg != null
                         && !other.equals(msg.get("to"))
                         && MessageHints.whyUnsendable(other, name, before, msg) == null;
                 String advice =
                         ". If it forwards the entries of " + other + ", which is safe, write this as an event of "
                                 + other + ", and " + other + " as the sender wherever the message is handled";
-                cause(fact + ", whose leader is " + other, mayPassOn ? advice : "");
+                cause(fact + ", whose leader is " + other, mayForward ? advice : "");
                 return;
             }
         }

@@ -92,7 +92,7 @@ public final class RareSteps {
         respondLate();
         switch (values.event.action()) {
             case START_ELECTION -> {
-                standWithoutVote();
+                campaignWithoutVote();
                 leadWithoutVote();
             }
             case HANDLE_APPEND_ENTRIES -> {
@@ -136,7 +136,7 @@ public final class RareSteps {
      * voter, but it is not tried: a voter that stores no self-vote almost always counts one anyway, and this event is
      * the best place to report that bug.
      */
-    private void standWithoutVote() {
+    private void campaignWithoutVote() {
         if (isRemoved()) {
             accept(
                     query.step("StartElectionWithoutVote", before, node),

@@ -49,12 +49,12 @@ public final class CompiledAction {
     /**
      * Compiles a definition; empty if it contains an unsupported expression, so that TLC has to evaluate it.
      *
-     * @param guards whether to compile disjunctions and quantifiers in its guards as plain booleans. If false, they are
+     * @param allowsBooleanGuards whether to compile disjunctions and quantifiers in its guards as plain booleans. If false, they are
      *     unsupported, since TLC would treat them as a choice between steps
      */
-    public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean guards) {
+    public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean allowsBooleanGuards) {
         try {
-            return Optional.of(new Compiler(tool, guards, false).action(definition));
+            return Optional.of(new Compiler(tool, allowsBooleanGuards, false).action(definition));
         } catch (NotCompiled e) {
             return Optional.empty();
         }

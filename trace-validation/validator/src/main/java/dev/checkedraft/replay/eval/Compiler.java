@@ -70,7 +70,7 @@ final class Compiler {
      * Whether to accept disjunctions, quantifiers and LET names as conjuncts of the action. They are then compiled as
      * plain booleans, and not as a choice between steps.
      */
-    private final boolean guards;
+    private final boolean allowsBooleanGuards;
 
     /** Whether this is the initial state, where {@code x = e} assigns x. */
     private final boolean isInitial;
@@ -82,9 +82,9 @@ final class Compiler {
 
     private int slots;
 
-    Compiler(ReplayTool tool, boolean guards, boolean isInitial) {
+    Compiler(ReplayTool tool, boolean allowsBooleanGuards, boolean isInitial) {
         this.tool = tool;
-        this.guards = guards;
+        this.allowsBooleanGuards = allowsBooleanGuards;
         this.isInitial = isInitial;
     }
 
@@ -226,7 +226,7 @@ final class Compiler {
         SymbolNode operator = node.getOperator();
         ExpressionTree code = scope.get(operator);
         if (code != null) {
-            if (!isExpression && !guards) {
+            if (!isExpression && !allowsBooleanGuards) {
                 throw unsupported(node);
             }
             return code;
@@ -267,7 +267,7 @@ final class Compiler {
      * named constant with TLC's value.
      */
     private ExpressionTree constant(SymbolNode operator, Value value) {
-        if (operator instanceof OpDefNode definition && isOfRaftSpec(definition)) {
+        if (operator instanceof OpDefNode definition && isFromRaftSpec(definition)) {
             int before = markedCount;
             ExpressionTree body = folded(definition);
             if (markedCount == before) {
@@ -284,7 +284,7 @@ final class Compiler {
     }
 
     /** Whether the definition is in one of the Raft specs, whose text is the same for every cluster. */
-    private static boolean isOfRaftSpec(OpDefNode definition) {
+    private static boolean isFromRaftSpec(OpDefNode definition) {
         return Set.of("Raft", "AnyRaft", "RaftMembership")
                 .contains(definition.getLocation().source());
     }
@@ -302,7 +302,7 @@ final class Compiler {
     private ExpressionTree builtIn(int opcode, OpApplNode node) {
         ExprOrOpArgNode[] args = node.getArgs();
         if (!isExpression && CHOICES.contains(opcode)) {
-            if (!guards) {
+            if (!allowsBooleanGuards) {
                 throw unsupported(node);
             }
             return state(node);

@@ -35,7 +35,7 @@ public final class MessageStore {
     /** The messages by kind and recipient, oldest first; built on first use. */
     private @Nullable Map<Integer, ArrayDeque<PackedMessage>> index;
 
-    private @Nullable BloomFilter forgotten;
+    private @Nullable BloomFilter evicted;
 
     /** The number of messages added. */
     private int added;
@@ -89,7 +89,7 @@ public final class MessageStore {
 
     /** Whether a message that {@link #find} does not find may have been sent and then evicted. */
     public boolean mayHaveForgotten(PackedMessage packet) {
-        BloomFilter old = forgotten;
+        BloomFilter old = evicted;
         return old != null && (!packet.isComplete() || old.mayContain(packet.contentHash()));
     }
 
@@ -148,7 +148,7 @@ public final class MessageStore {
         bytes += MemoryEstimates.of(packet);
         boolean isMoved = false;
         while (order.size() == capacity || (bytes > maxBytes && !order.isEmpty())) {
-            forgetOldest();
+            evictOldest();
             isMoved = true;
         }
         if (2 * (order.size() + 1) > table.length) {
@@ -206,7 +206,7 @@ public final class MessageStore {
     public void limit(long most) {
         maxBytes = most;
         while (bytes > maxBytes && order.size() > 1) {
-            forgetOldest();
+            evictOldest();
         }
     }
 
@@ -217,7 +217,7 @@ public final class MessageStore {
         }
     }
 
-    private void forgetOldest() {
+    private void evictOldest() {
         while (true) {
             PackedMessage oldest = order.removeFirst();
             if (index != null) {
@@ -226,9 +226,9 @@ public final class MessageStore {
             if (!oldest.sentAgain) {
                 remove(oldest);
                 bytes -= MemoryEstimates.of(oldest);
-                BloomFilter old = forgotten == null ? new BloomFilter(maxBytes / 8) : forgotten;
+                BloomFilter old = evicted == null ? new BloomFilter(maxBytes / 8) : evicted;
                 old.add(oldest.contentHash());
-                forgotten = old;
+                evicted = old;
                 return;
             }
             oldest.sentAgain = false;

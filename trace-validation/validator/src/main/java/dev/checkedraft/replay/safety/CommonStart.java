@@ -23,7 +23,7 @@ import tlc2.value.impl.Value;
  */
 final class CommonStart {
     /** If all logs together have at most this many entries, the prefix is empty and the checker stores everything. */
-    private static final long MOST_STORED = 10_000;
+    private static final long MAX_STORED = 10_000;
 
     private final Value entries;
 
@@ -39,14 +39,14 @@ final class CommonStart {
     /**
      * The number of entries that the checker must store at the start: those after the prefix, summed over all servers.
      */
-    final long others;
+    final long entriesAfterPrefix;
 
     CommonStart(TlcValues cluster, TLCState state) {
         long stored = 0;
         for (Value server : cluster.names()) {
             stored += LogValue.length(Variables.log(state, server));
         }
-        entries = stored <= MOST_STORED ? TupleValue.EmptyTuple : committable(cluster, state);
+        entries = stored <= MAX_STORED ? TupleValue.EmptyTuple : committable(cluster, state);
         length = LogValue.length(entries);
         long after = 0;
         for (Value server : cluster.names()) {
@@ -55,7 +55,7 @@ final class CommonStart {
                 after += LogValue.length(Variables.log(state, server)) - length;
             }
         }
-        others = after;
+        entriesAfterPrefix = after;
     }
 
     private static Value committable(TlcValues cluster, TLCState state) {

@@ -63,12 +63,12 @@ public final class ReadSafety {
      * @param quorums the quorums of each configuration that the leader may have been using then
      * @param index the lowest valid read index: the leader's commit index or its last entry of an earlier term,
      *     whichever is higher
-     * @param ownIndex the lowest valid commit index for an answer that reports no read index. It includes the first
+     * @param minCommitIndex the lowest valid commit index for an answer that reports no read index. It includes the first
      *     entry of the leader's term, if there is one: implementations wait for that entry, so an earlier answer is
      *     almost always a bug
      */
     private record Read(
-            String node, long number, long committed, int term, Set<ReadQuorums> quorums, int index, int ownIndex) {}
+            String node, long number, long committed, int term, Set<ReadQuorums> quorums, int index, int minCommitIndex) {}
 
     /**
      * A fault in a read event.
@@ -108,13 +108,13 @@ public final class ReadSafety {
     private final Map<String, Set<Confirmer>> confirmersByRead = latest();
 
     /** Whether the trace starts with a leader, so that reads may have arrived before its first event. */
-    private final boolean beginsLate;
+    private final boolean startsWithLeader;
 
     /** Whether the last read event answered a read that arrived before the trace began. */
-    private boolean isOfEarlierRead;
+    private boolean answersReadBeforeTrace;
 
     /** Whether the last read event was an answer with a read index, from a server that lacks the committed entries. */
-    private boolean isOfOtherEntries;
+    private boolean answererLacksCommitted;
 
     /**
      * The number of the latest read that each confirmer has confirmed. That also confirms all earlier reads at the same
@@ -139,7 +139,7 @@ public final class ReadSafety {
     public ReadSafety(SpecEvaluator spec, TraceHeader header, boolean isMerged) {
         this.spec = spec;
         hasOrder = !isMerged;
-        beginsLate = header.initial().values().stream().anyMatch(state -> "Leader".equals(state.get("role")));
+        startsWithLeader = header.initial().values().stream().anyMatch(state -> "Leader".equals(state.get("role")));
         hasConfirmations = !header.omits().contains(TraceAction.CONFIRM_READ.label());
         commits = new ReportedCommits(header);
     }
@@ -176,7 +176,7 @@ public final class ReadSafety {
     }
 
     private void recordIndex(EventValues values, TLCState state) {
-        if (knowsCommitted(state, values.node)) {
+        if (hasCommittedInOwnTerm(state, values.node)) {
             indexed.put(values.event.node(), new Indexed(Variables.term(state, values.node), started));
         }
     }
@@ -205,8 +205,8 @@ public final class ReadSafety {
      */
     public @Nullable Wrong check(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
-        isOfEarlierRead = false;
-        isOfOtherEntries = false;
+        answersReadBeforeTrace = false;
+        answererLacksCommitted = false;
         return switch (values.event.action()) {
             case START_READ -> deviation(start(id, values, states));
             case CONFIRM_READ -> {
@@ -228,7 +228,7 @@ public final class ReadSafety {
         int term = 0;
         Set<ReadQuorums> quorums = new HashSet<>();
         int index = Integer.MAX_VALUE;
-        int ownIndex = Integer.MAX_VALUE;
+        int minCommitIndex = Integer.MAX_VALUE;
         long number = started++;
         for (TLCState state : states) {
             if (Variables.leads(state, values.node)) {
@@ -237,14 +237,14 @@ public final class ReadSafety {
                 int earlier = lastOfEarlierTerms(state, values.node);
                 int firstOwn = Math.min(earlier + 1, LogValue.length(Variables.log(state, values.node)));
                 index = Math.min(index, Math.max(earlier, (int) commits.of(node)));
-                ownIndex = Math.min(ownIndex, Math.max(firstOwn, Variables.commitIndex(state, values.node)));
+                minCommitIndex = Math.min(minCommitIndex, Math.max(firstOwn, Variables.commitIndex(state, values.node)));
                 recordIndex(values, state);
             }
         }
         for (Confirmer early : confirmersByRead.getOrDefault(id, Set.of())) {
             confirmed.merge(new Confirmer(node, early.server, early.term), number, Math::max);
         }
-        Read read = new Read(node, number, commits.committed(), term, quorums, index, ownIndex);
+        Read read = new Read(node, number, commits.committed(), term, quorums, index, minCommitIndex);
         return pending.computeIfAbsent(id, first -> new LinkedHashMap<>(2)).put(node, read) == null
                 ? null
                 : "the read " + id + " was invoked again before it returned";
@@ -297,8 +297,8 @@ public final class ReadSafety {
 
     private @Nullable Wrong answer(String id, EventValues values, List<TLCState> states) {
         Read read = answeredBy(values.event);
-        isOfEarlierRead = read == null && beginsLate && finished.add(id);
-        if (isOfEarlierRead) {
+        answersReadBeforeTrace = read == null && startsWithLeader && finished.add(id);
+        if (answersReadBeforeTrace) {
             return null;
         } else if (read == null) {
             return deviation("the read " + id + " has not started, or was answered before");
@@ -306,15 +306,15 @@ public final class ReadSafety {
         finish(id, read.node);
         boolean isByLeader = isByLeader(read, values, states.get(0));
         String stale = hasOrder ? commits.staleness(values.event, isByLeader, read.committed) : null;
-        isOfOtherEntries = lacksCommitted(values, states, read.committed);
+        answererLacksCommitted = lacksCommitted(values, states, read.committed);
         if (stale != null && mayNameIndex(read, values, states.get(0))) {
             stale += ". If this response only returns a read index to wait for, report it as \"index\"";
         }
         Wrong violation = stale == null ? deviation(whyNotAnswerable(read, values, states)) : new Wrong(true, stale);
         if (isByLeader) {
-            Long told = values.event.index();
+            Long reportedIndex = values.event.index();
             long least = read.term > 0 ? read.index : lastOfEarlierTerms(states.get(0), values.node);
-            indexes.add(read.number, told == null ? least : told);
+            indexes.add(read.number, reportedIndex == null ? least : reportedIndex);
         }
         return violation;
     }
@@ -326,15 +326,15 @@ public final class ReadSafety {
     private static boolean mayNameIndex(Read read, EventValues values, TLCState state) {
         return values.event.index() == null
                 && Variables.leads(state, values.node)
-                && !knowsCommitted(state, values.node)
+                && !hasCommittedInOwnTerm(state, values.node)
                 && lastOfEarlierTerms(state, values.node) >= read.committed;
     }
 
     private @Nullable Wrong answerByLease(EventValues values, List<TLCState> states) {
-        Long told = values.event.index();
-        indexes.add(started++, told == null ? commits.of(values.event.node()) : told);
+        Long reportedIndex = values.event.index();
+        indexes.add(started++, reportedIndex == null ? commits.of(values.event.node()) : reportedIndex);
         String stale = hasOrder ? commits.staleness(values.event, true, commits.committed()) : null;
-        isOfOtherEntries = lacksCommitted(values, states, commits.committed());
+        answererLacksCommitted = lacksCommitted(values, states, commits.committed());
         return stale == null ? deviation(whyNotAnswerable(null, values, states)) : new Wrong(true, stale);
     }
 
@@ -370,7 +370,7 @@ public final class ReadSafety {
     /** Whether the trace had enough information to decide if the read event that was just checked is correct. */
     public boolean isDecided(TraceEvent event) {
         return !event.action().answersRead()
-                || (hasOrder && !isOfEarlierRead && !isOfOtherEntries && commits.shows(event));
+                || (hasOrder && !answersReadBeforeTrace && !answererLacksCommitted && commits.shows(event));
     }
 
     /**
@@ -382,7 +382,7 @@ public final class ReadSafety {
         boolean isConfirmed = hasConfirmations && values.event.action() == TraceAction.ANSWER_READ;
         return hasOrder
                 && values.event.action().answersRead()
-                && !isOfEarlierRead
+                && !answersReadBeforeTrace
                 && !isConfirmed
                 && (!isDecided(values.event) || commits.mayLackCommits())
                 && !states.stream().allMatch(state -> leadsLastTerm(state, values.node));
@@ -393,7 +393,7 @@ public final class ReadSafety {
      */
     public String doubt(TraceEvent answer) {
         return "this read may be stale: "
-                + (isOfOtherEntries
+                + (answererLacksCommitted
                         ? "the log of " + answer.node() + LACKS_COMMITTED
                         : "report the commitIndex in each event, and the answer's \"index\" if"
                                 + " commitIndex may lag");
@@ -406,7 +406,7 @@ public final class ReadSafety {
 
     private boolean leadsLastTerm(TLCState state, Value node) {
         int term = Variables.term(state, node);
-        return knowsCommitted(state, node)
+        return hasCommittedInOwnTerm(state, node)
                 && spec.cluster().servers().stream()
                         .allMatch(server -> Variables.term(state, spec.cluster().name(server)) <= term);
     }
@@ -435,7 +435,7 @@ public final class ReadSafety {
         if (!Variables.leads(state, values.node)) {
             return values.event.node() + " is not the leader";
         }
-        return knowsCommitted(state, values.node) ? null : values.event.node() + NO_OWN_COMMIT;
+        return hasCommittedInOwnTerm(state, values.node) ? null : values.event.node() + NO_OWN_COMMIT;
     }
 
     /**
@@ -443,10 +443,10 @@ public final class ReadSafety {
      */
     private @Nullable String whyNotAnswerable(Read read, EventValues values, TLCState state) {
         String node = values.event.node();
-        Long told = values.event.index();
+        Long reportedIndex = values.event.index();
         long commit = Variables.commitIndex(state, values.node);
         boolean isByLeader = isByLeader(read, values, state);
-        long index = told == null ? commit : isByLeader ? told : Math.min(told, commit);
+        long index = reportedIndex == null ? commit : isByLeader ? reportedIndex : Math.min(reportedIndex, commit);
         // Merged traces do not show which of the leader's reads began after a follower's read, so any of them may
         // serve.
         Long later = hasOrder ? indexes.leastAfter(read.number) : isByLeader ? null : indexes.leastAfter(-1);
@@ -463,9 +463,9 @@ public final class ReadSafety {
     /** Why {@code MayAnswer(i, read)} of Reads.tla fails with this read index; null if it holds. */
     private @Nullable String whyNotConfirmed(Read read, long index, EventValues values, TLCState state) {
         String node = values.event.node();
-        boolean isTold = values.event.index() != null;
+        boolean hasReportedIndex = values.event.index() != null;
         if (read.node.equals(node)
-                && (isTold ? read.index : read.ownIndex) <= index
+                && (hasReportedIndex ? read.index : read.minCommitIndex) <= index
                 && read.quorums.stream().anyMatch(quorums -> quorums.include(confirming(read, node, read.term)))) {
             return null;
         }
@@ -474,12 +474,12 @@ public final class ReadSafety {
         }
         int term = Variables.term(state, values.node);
         boolean isKept = keepsIndex(read, values, state);
-        if (isTold) {
+        if (hasReportedIndex) {
             int least = term == read.term || isKept ? read.index : lastOfEarlierTerms(state, values.node);
             if (index < least) {
                 return "its read index is " + index + ", but the entries up to " + least + " may be committed";
             }
-        } else if (!knowsCommitted(state, values.node)
+        } else if (!hasCommittedInOwnTerm(state, values.node)
                 && !isKept
                 && index < LogValue.length(Variables.log(state, values.node))) {
             return node + NO_OWN_COMMIT;
@@ -509,7 +509,7 @@ public final class ReadSafety {
         return low;
     }
 
-    private static boolean knowsCommitted(TLCState state, Value node) {
+    private static boolean hasCommittedInOwnTerm(TLCState state, Value node) {
         int commit = Variables.commitIndex(state, node);
         return Variables.leads(state, node)
                 && commit > 0

@@ -107,25 +107,25 @@ public final class ReportedCommits {
      *
      * @param isByLeader whether a leader answered. A leader's read index may exceed its commit index; a follower's may
      *     not
-     * @param then the number of entries that were committed when the read arrived
+     * @param committedAtArrival the number of entries that were committed when the read arrived
      */
-    public @Nullable String staleness(TraceEvent answer, boolean isByLeader, long then) {
-        Long told = answer.index();
+    public @Nullable String staleness(TraceEvent answer, boolean isByLeader, long committedAtArrival) {
+        Long readIndex = answer.index();
         Long commitIndex = commits.get(answer.node());
         Long length = lengths.get(answer.node());
         String has;
-        if (told != null && told < then) {
-            has = "its read index is " + told;
-        } else if (told != null && isByLeader) {
+        if (readIndex != null && readIndex < committedAtArrival) {
+            has = "its read index is " + readIndex;
+        } else if (readIndex != null && isByLeader) {
             return null;
-        } else if (commitIndex != null && commitIndex < then) {
+        } else if (commitIndex != null && commitIndex < committedAtArrival) {
             has = answer.node() + " has commitIndex " + commitIndex;
-        } else if (length != null && length < then) {
+        } else if (length != null && length < committedAtArrival) {
             has = "the log of " + answer.node() + " ends at index " + length;
         } else {
             return null;
         }
-        return "the read " + answer.value() + " is stale: " + has + ", but " + then
+        return "the read " + answer.value() + " is stale: " + has + ", but " + committedAtArrival
                 + " entries were committed when the read arrived";
     }
 }

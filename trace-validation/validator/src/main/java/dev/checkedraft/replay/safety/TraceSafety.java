@@ -75,7 +75,7 @@ public final class TraceSafety {
     public static @Nullable TraceSafety from(
             TLCState state, TlcValues cluster, Set<Property> properties, long entries) {
         CommonStart start = new CommonStart(cluster, state);
-        if (start.others > entries) {
+        if (start.entriesAfterPrefix > entries) {
             return null;
         }
         TraceSafety checks = new TraceSafety(cluster, properties, start);

@@ -32,7 +32,7 @@ final class CommittedLogs {
     private static final class Server {
         long length = UNKNOWN;
         /** The most entries that the server has both held and treated as committed since its last restart. */
-        long own;
+        long ownCommitted;
 
         SourceLine ownSource = SourceLine.NONE;
         /** The number of committed entries in the server's initial state. It may have acknowledged them earlier. */
@@ -130,18 +130,18 @@ final class CommittedLogs {
             server.length = UNKNOWN;
         }
         if (step.action() == TraceAction.RESTART) {
-            server.own = 0;
+            server.ownCommitted = 0;
         }
         hasChangedVoters |= step.action() == TraceAction.CHANGE_VOTERS;
         boolean commitsMore = state.commitIndex() > committed;
         committed = Math.max(committed, state.commitIndex());
         update(server, state, isOrdered ? committed : committedAtStart, source);
         // The line must repeat the commit index. With a lower one, or none, it may follow an unrecorded restart.
-        if (log != null && log.length() < Math.min(server.own, state.commitIndex())) {
+        if (log != null && log.length() < Math.min(server.ownCommitted, state.commitIndex())) {
             broken(
-                    source.says(name + " has committed " + Plurals.of(server.own, "entries")
+                    source.says(name + " has committed " + Plurals.of(server.ownCommitted, "entries")
                             + ", but its log ends at index " + log.length()),
-                    List.of(server.ownSource.says(name + " has commitIndex " + server.own)));
+                    List.of(server.ownSource.says(name + " has commitIndex " + server.ownCommitted)));
         } else if (log != null && (before == UNKNOWN || log.length() < before)) {
             checkQuorum(name, source);
         }
@@ -151,7 +151,7 @@ final class CommittedLogs {
         if (doubt == null && log != null && log.length() < server.heldAtStart) {
             doubt = "the loss of committed entries at " + source.where() + ", which " + name
                     + " may have acknowledged before the trace begins";
-        } else if (doubt == null && log != null && log.length() < server.own) {
+        } else if (doubt == null && log != null && log.length() < server.ownCommitted) {
             doubt = "the loss of committed entries at " + source.where() + ", because " + name
                     + " may have restarted earlier";
         } else if (doubt == null && server.length != UNKNOWN && state.commitIndex() > server.length) {
@@ -165,8 +165,8 @@ final class CommittedLogs {
     private static void update(Server server, ReportedState state, long committed, SourceLine source) {
         LogSize log = state.logSize();
         server.length = log == null ? server.length : log.length();
-        if (Math.min(state.commitIndex(), server.length) > server.own) {
-            server.own = Math.min(state.commitIndex(), server.length);
+        if (Math.min(state.commitIndex(), server.length) > server.ownCommitted) {
+            server.ownCommitted = Math.min(state.commitIndex(), server.length);
             server.ownSource = source;
         }
         if (server.length != UNKNOWN && server.length < committed) {

@@ -29,7 +29,7 @@ final class EntryValues {
     /**
      * The key in {@link #differences} for two different values of which neither is a no-op. No server has this name.
      */
-    private static final String NO_NO_OP = " ";
+    private static final String NEITHER_IS_NO_OP = " ";
 
     /**
      * Consecutive positions of one term. Each slot has a value's hash and source line; its file is null if it is empty.
@@ -41,7 +41,7 @@ final class EntryValues {
          * For each slot, the server that held a no-op there, or "" if the holder is unknown and the entry may lack its
          * value; otherwise null.
          */
-        final @Nullable String[] doubtfulHolders = new @Nullable String[PAGE_SIZE];
+        final @Nullable String[] noOpHolders = new @Nullable String[PAGE_SIZE];
 
         final long[] lines = new long[PAGE_SIZE];
         final long[] orders = new long[PAGE_SIZE];
@@ -60,14 +60,14 @@ final class EntryValues {
     private @Nullable Page recent;
 
     /** For each term, the highest first index of an evicted page. */
-    private final Map<Long, Long> forgotten = new HashMap<>();
+    private final Map<Long, Long> evicted = new HashMap<>();
     /** The first line with an entry whose earlier value may have been evicted; null if there is none. */
     private @Nullable SourceLine uncompared;
 
     private final Set<String> witnesses;
     /** The servers that have held a value, and so are no witnesses. */
     private final Set<String> withValues = new HashSet<>();
-    /** The first difference for each server that holds a no-op in place of a value, and for {@link #NO_NO_OP}. */
+    /** The first difference for each server that holds a no-op in place of a value, and for {@link #NEITHER_IS_NO_OP}. */
     private final Map<String, Violation> differences = new LinkedHashMap<>();
 
     private boolean hasConfiguration;
@@ -77,7 +77,7 @@ final class EntryValues {
     }
 
     private Page newPage(long term, long first, SourceLine source) {
-        if (uncompared == null && first <= forgotten.getOrDefault(term, -1L)) {
+        if (uncompared == null && first <= evicted.getOrDefault(term, -1L)) {
             uncompared = source;
         }
         return new Page(term, first);
@@ -90,7 +90,7 @@ final class EntryValues {
             recent = page;
             if (pages.size() > MAX_PAGES) {
                 Page oldest = pages.values().iterator().next();
-                forgotten.merge(oldest.term, oldest.first, Math::max);
+                evicted.merge(oldest.term, oldest.first, Math::max);
                 pages.values().remove(oldest);
             }
         }
@@ -131,7 +131,7 @@ final class EntryValues {
         int slot = (int) (position.index() % PAGE_SIZE);
         Page page = page(position.term(), position.index() - slot, source);
         String file = page.files[slot];
-        String doubtful = page.doubtfulHolders[slot];
+        String noOpHolder = page.noOpHolders[slot];
         int hash = hash(voters == null ? entry.value() : voters.sets().toString());
         boolean differs = file != null && page.hashes[slot] != hash;
         if (file != null && differs) {
@@ -139,12 +139,12 @@ final class EntryValues {
             String text = (server.isEmpty() ? "a leader" : server) + (server.equals(holder) ? " holds" : " has sent")
                     + " a different value at " + position + " than that entry had before";
             differences.putIfAbsent(
-                    doubtful != null ? doubtful : mayLackValue ? holder : NO_NO_OP,
+                    noOpHolder != null ? noOpHolder : mayLackValue ? holder : NEITHER_IS_NO_OP,
                     new Violation(Rule.LOG, source.says(text), List.of(earlier.says("the earlier value"))));
         }
-        if (file == null || (doubtful != null && (differs || withValues.contains(holder)))) {
+        if (file == null || (noOpHolder != null && (differs || withValues.contains(holder)))) {
             page.hashes[slot] = hash;
-            page.doubtfulHolders[slot] = mayLackValue ? holder : null;
+            page.noOpHolders[slot] = mayLackValue ? holder : null;
             page.files[slot] = source.where().file();
             page.lines[slot] = source.where().line();
             page.orders[slot] = source.order();
@@ -169,7 +169,7 @@ final class EntryValues {
     @Nullable
     Violation difference() {
         return differences.entrySet().stream()
-                .filter(pair -> pair.getKey().equals(NO_NO_OP) || withValues.contains(pair.getKey()))
+                .filter(pair -> pair.getKey().equals(NEITHER_IS_NO_OP) || withValues.contains(pair.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);

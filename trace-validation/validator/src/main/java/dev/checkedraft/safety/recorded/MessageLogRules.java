@@ -22,7 +22,7 @@ public final class MessageLogRules {
     private static final long BYTES_PER_TERM = 8 << 10;
 
     private final MessageLogHeader header;
-    private final long mostTerms;
+    private final long maxTerms;
     private final RecordedPromises promises;
     private final RuleTranslator translator;
     private final EntryValues values;
@@ -58,7 +58,7 @@ public final class MessageLogRules {
      */
     public MessageLogRules(MessageLogHeader header, long bytes) {
         this.header = header;
-        mostTerms = bytes / (BYTES_PER_TERM * ((header.servers().size() + 2) / 3));
+        maxTerms = bytes / (BYTES_PER_TERM * ((header.servers().size() + 2) / 3));
         promises = new RecordedPromises(header.servers());
         values = new EntryValues(header.witnesses());
         translator = new RuleTranslator(promises, true);
@@ -97,7 +97,7 @@ public final class MessageLogRules {
 
     /** Whether the log has more terms than the memory allows. */
     public boolean isFull() {
-        return promises.size() > mostTerms;
+        return promises.size() > maxTerms;
     }
 
     /** The number of messages so far. */
@@ -113,7 +113,7 @@ public final class MessageLogRules {
     public RuleVerdict verdict(boolean hasEnded) {
         return isFull()
                 ? verdictSoFar(false)
-                        .without("the messages after the first " + mostTerms
+                        .without("the messages after the first " + maxTerms
                                 + " terms, which fill the heap: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g")
                 : verdictSoFar(hasEnded);
     }
@@ -151,7 +151,7 @@ public final class MessageLogRules {
             }
         }
         Checked checked = replay.checked();
-        boolean isUndecided = lines == 0 || !doubts.isEmpty() || (hasEnded && breaksItsPromise(checked));
+        boolean isUndecided = lines == 0 || !doubts.isEmpty() || (hasEnded && isLessCompleteThanDeclared(checked));
         if (lines == 0) {
             doubts.add("anything, because the log has no messages");
         } else if (complete == Completeness.UNKNOWN) {
@@ -171,14 +171,14 @@ public final class MessageLogRules {
         return new RuleVerdict(violations, doubts, isUndecided, checked);
     }
 
-    private PromiseReplay replay(RecordingCoverage coverage, boolean needsCarrier) {
-        PromiseReplay replay = PromiseReplay.of(promises, coverage, needsCarrier);
+    private PromiseReplay replay(RecordingCoverage coverage, boolean countsOnlySent) {
+        PromiseReplay replay = PromiseReplay.of(promises, coverage, countsOnlySent);
         replay.addUnlessFound(values.difference());
         return replay;
     }
 
     /** Whether the header calls the log complete, but elections or commits that this should cover went unchecked. */
-    private boolean breaksItsPromise(Checked checked) {
+    private boolean isLessCompleteThanDeclared(Checked checked) {
         long all = checked.all(Subject.ELECTIONS) + checked.all(Subject.COMMITS);
         long made = checked.checked(Subject.ELECTIONS) + checked.checked(Subject.COMMITS);
         return switch (header.complete()) {

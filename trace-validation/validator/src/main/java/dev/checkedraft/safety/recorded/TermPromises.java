@@ -150,10 +150,10 @@ final class TermPromises {
      * A class of equivalent new commits: they have the same number of copies, and either all or none of them commit an
      * entry of this term. {@code isFirst} tells the class's first commit from its last.
      */
-    private record Alike(long holders, boolean isOfOwnEntry, boolean isFirst) {}
+    private record CommitClass(long holders, boolean commitsOwnEntry, boolean isFirst) {}
 
     /** The first and the last new commit of each equivalence class. Checking these stands in for checking all. */
-    final Map<Alike, NewCommit> newCommits = new LinkedHashMap<>();
+    final Map<CommitClass, NewCommit> newCommits = new LinkedHashMap<>();
 
     TermPromises(long term) {
         this.term = term;
@@ -217,9 +217,9 @@ final class TermPromises {
                         .count()
                 + (stored >= commit.index ? 1 : 0);
         Mark first = firstEntry;
-        boolean isOfOwnEntry = first != null && commit.index >= first.position.index();
+        boolean commitsOwnEntry = first != null && commit.index >= first.position.index();
         NewCommit made = new NewCommit(commit, acknowledged, stored);
-        newCommits.putIfAbsent(new Alike(holders, isOfOwnEntry, true), made);
-        newCommits.put(new Alike(holders, isOfOwnEntry, false), made);
+        newCommits.putIfAbsent(new CommitClass(holders, commitsOwnEntry, true), made);
+        newCommits.put(new CommitClass(holders, commitsOwnEntry, false), made);
     }
 }
