@@ -92,7 +92,7 @@ final class Applier {
      * repair that is due.
      */
     private boolean hasNextCommand() {
-        state.skipTo(Math.min(snapshots.applyLimit(), backlog.clearUpTo()));
+        state.skipTo(Math.min(snapshots.applyLimit(), backlog.indexBeforeNextCommand()));
         digests.applied();
         if (snapshots.repairIfDue()) {
             digests.reset();
@@ -101,7 +101,7 @@ final class Applier {
         boolean hasRoom = budget.hasRoom(Use.REPLIES);
         pausedTicks = hasRoom ? 0 : pausedTicks;
         return !backlog.isEmpty()
-                && backlog.clearUpTo() < snapshots.applyLimit()
+                && backlog.indexBeforeNextCommand() < snapshots.applyLimit()
                 && !checkpoints.isFull()
                 && (hasRoom || pausedTicks > MAX_PAUSE_TICKS);
     }

@@ -37,7 +37,7 @@ final class Backlog {
     }
 
     /** The last index before the next queued command. The state machine can skip to it without executing anything. */
-    long clearUpTo() {
+    long indexBeforeNextCommand() {
         return entries.isEmpty() ? lastIndex : entries.getFirst().index - 1;
     }
 

@@ -28,10 +28,10 @@ final class BootstrapCheck {
     private final Transport transport;
 
     /** The incarnation ID of each peer that answered the previous round. */
-    private Map<String, Long> before = Map.of();
+    private Map<String, Long> previousRound = Map.of();
 
     /** The incarnation ID of each peer that has answered the current round. */
-    private Map<String, Long> answered = new HashMap<>();
+    private Map<String, Long> currentRound = new HashMap<>();
     /** The ID of the current round, which answers must echo. */
     private long question;
 
@@ -52,7 +52,7 @@ final class BootstrapCheck {
     /** The peers that have not yet answered "empty" in the current round. */
     List<String> awaited() {
         return settings.peers().stream()
-                .filter(peer -> !answered.containsKey(peer))
+                .filter(peer -> !currentRound.containsKey(peer))
                 .toList();
     }
 
@@ -63,14 +63,14 @@ final class BootstrapCheck {
         if (answer.question() != question || !settings.absentFirstVoters().isEmpty()) {
             return false;
         }
-        answered.put(answer.from(), answer.start());
+        currentRound.put(answer.from(), answer.start());
         if (!awaited().isEmpty()) {
             return false;
-        } else if (answered.equals(before)) {
+        } else if (currentRound.equals(previousRound)) {
             return true;
         }
-        before = answered;
-        answered = new HashMap<>();
+        previousRound = currentRound;
+        currentRound = new HashMap<>();
         question++;
         ask();
         return false;

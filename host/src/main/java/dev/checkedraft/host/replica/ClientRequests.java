@@ -188,7 +188,7 @@ final class ClientRequests {
      * current attempt.
      */
     void handle(Reply reply) {
-        Request request = named(reply.id());
+        Request request = openRequest(reply.id());
         if (request == null || request.term != reply.term()) {
             return;
         }
@@ -201,7 +201,7 @@ final class ClientRequests {
 
     /** Answers a write that this node has just applied, if one of its own clients submitted it. */
     void applied(RequestId id, Result result) {
-        Request request = named(id);
+        Request request = openRequest(id);
         if (request != null) {
             finish(request, result);
         }
@@ -215,7 +215,7 @@ final class ClientRequests {
         open.values().forEach(request -> request.mayBeInSnapshot |= request.term != 0);
     }
 
-    private @Nullable Request named(RequestId id) {
+    private @Nullable Request openRequest(RequestId id) {
         return id.start() == settings.start() ? open.get(id.number()) : null;
     }
 

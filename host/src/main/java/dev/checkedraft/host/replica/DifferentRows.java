@@ -58,7 +58,7 @@ final class DifferentRows {
     private final Set<String> reported = new HashSet<>();
 
     /** The request that this follower will answer once it has applied the requested index; null if there is none. */
-    private @Nullable DigestRequest asked = null;
+    private @Nullable DigestRequest pendingRequest = null;
 
     DifferentRows(
             NodeSettings settings,
@@ -189,17 +189,17 @@ final class DifferentRows {
      * never catch up with any request.
      */
     void handle(DigestRequest request) {
-        DigestRequest earlier = asked;
+        DigestRequest earlier = pendingRequest;
         if (earlier == null || !earlier.from().equals(request.from()) || request.index() <= earlier.index()) {
-            asked = request;
+            pendingRequest = request;
         }
     }
 
     /** Answers the queued digest request if its index has been applied. Call it after applying entries. */
     void answer() {
-        DigestRequest request = asked;
+        DigestRequest request = pendingRequest;
         if (request != null && request.index() <= state.applied()) {
-            asked = null;
+            pendingRequest = null;
             Long digest = digests.after(request.index());
             if (digest != null) {
                 transport.send(new StateDigest(settings.id(), request.from(), request.round(), digest));

@@ -29,7 +29,7 @@ final class DiskQueue {
     private final Metrics metrics;
 
     /** The callbacks of the submitted transactions, oldest first, until {@link #poll} runs them. */
-    private final Deque<Runnable> open = new ArrayDeque<>();
+    private final Deque<Runnable> callbacks = new ArrayDeque<>();
 
     /** The number of transactions that the disk thread has finished since the last {@link #poll}. */
     private final AtomicInteger finished = new AtomicInteger();
@@ -57,7 +57,7 @@ final class DiskQueue {
 
     void submit(@Nullable Save save, @Nullable RowChange rows, Runnable whenDurable) throws StoreException {
         Changes changes = changes(save, rows);
-        open.addLast(whenDurable);
+        callbacks.addLast(whenDurable);
         if (thread == null) {
             write(changes);
             poll();
@@ -88,7 +88,7 @@ final class DiskQueue {
             usualTicks = Math.max(waitedTicks, usualTicks * 3 / 4);
             waitedTicks = 0;
             metrics.transactions.increment();
-            open.removeFirst().run();
+            callbacks.removeFirst().run();
         }
     }
 
@@ -128,6 +128,6 @@ final class DiskQueue {
     }
 
     boolean isIdle() {
-        return open.isEmpty();
+        return callbacks.isEmpty();
     }
 }

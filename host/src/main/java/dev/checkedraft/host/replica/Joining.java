@@ -148,7 +148,7 @@ final class Joining {
         } else if (status.lastIndex() > 0) {
             return;
         } else if (message instanceof HasState answer && answer.question() == bootstrap.question()) {
-            heard(envelope.stamp(), answer.isLeader());
+            handleHasState(envelope.stamp(), answer.isLeader());
         } else if (message instanceof NoState answer && mayBootstrap() && bootstrap.showsNewCluster(answer)) {
             filter.followRows();
             driver.create();
@@ -173,11 +173,11 @@ final class Joining {
         }
     }
 
-    private void heard(ClusterStamp peer, boolean isLeader) {
+    private void handleHasState(ClusterStamp peer, boolean isLeader) {
         boolean isForeign = !peer.isCompatible(filter.own());
         boolean mayReplace = isLeader && tick - leaderConfirmedAt > SILENCE_TICKS;
         if (!filter.isOwn(peer) && (filter.chosen() == null || mayReplace)) {
-            turnTo(peer, isLeader);
+            switchTo(peer, isLeader);
         }
         if (filter.isRejoining() ? isForeign : filter.isOwn(peer)) {
             confirmedAt = tick;
@@ -191,7 +191,7 @@ final class Joining {
      * Switches to a peer's cluster. Only if the operator has declared that no node has ever run may this node vote
      * there at once. Otherwise it must rejoin, and be admitted by that cluster's leader.
      */
-    private void turnTo(ClusterStamp cluster, boolean isLeader) {
+    private void switchTo(ClusterStamp cluster, boolean isLeader) {
         Save own = driver.log().stateWithoutEntries();
         if (own != null && settings.isNewCluster()) {
             reopen(own);

@@ -118,7 +118,7 @@ final class LeadershipTransfers {
             pending = new Pending(cause, candidates, status.term(), tick, now, reply);
             // Probe only up to the last command. Later entries take no time to apply, and followers may not learn of
             // their commit until the next heartbeat.
-            probes.send(candidates, Math.min(goal(status), driver.log().endOfCommands()), tick);
+            probes.send(candidates, Math.min(requiredIndex(status), driver.log().endOfCommands()), tick);
         }
     }
 
@@ -140,7 +140,7 @@ final class LeadershipTransfers {
         if (waited > NodeSettings.HEARTBEAT && waiting.candidates.stream().noneMatch(reachability::responds)) {
             end(unresponsive(best));
         } else if (now - waiting.sinceNanos < TIMEOUT_NANOS) {
-            probes.send(waiting.candidates, goal(status), tick);
+            probes.send(waiting.candidates, requiredIndex(status), tick);
         } else if (waiting.cause == Cause.SHUTDOWN) {
             transfer(best, status, waiting.reply); // Transfer anyway: an election would find no better leader.
         } else {
@@ -186,7 +186,7 @@ final class LeadershipTransfers {
     }
 
     /** The index that a successor must have applied. */
-    private long goal(Status status) {
+    private long requiredIndex(Status status) {
         return driver.log().termUpTo(state.applied()) < status.term() ? status.commitIndex() : state.applied();
     }
 

@@ -215,7 +215,7 @@ final class ServerDriver {
             String snapshot = packet.snapshot();
             if (snapshot != null) {
                 outgoing.send(packet, snapshot);
-            } else if (!isHungLeader || !keepsLeaderInOffice(packet)) {
+            } else if (!isHungLeader || !preventsElection(packet)) {
                 transport.send(new RaftPacket(packet));
             }
         }
@@ -226,7 +226,7 @@ final class ServerDriver {
      * Whether a leader's packet keeps followers from electing another leader. With leases, any packet may, since
      * confirming a read also renews the lease.
      */
-    private boolean keepsLeaderInOffice(Packet packet) {
+    private boolean preventsElection(Packet packet) {
         return settings.hasLeases() || packet.type().equals("AppendEntries");
     }
 }

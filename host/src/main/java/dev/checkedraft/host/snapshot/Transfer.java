@@ -47,7 +47,7 @@ final class Transfer {
     private final Transport transport;
     private SnapshotPart part;
     private String lastName = "";
-    private int characters = MIN_CHARACTERS;
+    private int chunkCharacters = MIN_CHARACTERS;
     private int waitedTicks = 0;
     private boolean isProbing = false;
     private State state = State.RUNNING;
@@ -73,7 +73,7 @@ final class Transfer {
         Map.Entry<String, String> row = rows.after(lastName);
         for (int size = 0; row != null && chunk.size() < maxRows; row = rows.after(lastName)) {
             size += row.getKey().length() + row.getValue().length() + ROW_OVERHEAD;
-            if (size > characters && !chunk.isEmpty()) {
+            if (size > chunkCharacters && !chunk.isEmpty()) {
                 break;
             }
             chunk.add(row);
@@ -116,9 +116,9 @@ final class Transfer {
 
     private void adaptSize() {
         if (waitedTicks <= QUICK_TICKS) {
-            characters = Math.min(MAX_CHARACTERS, 2 * characters);
+            chunkCharacters = Math.min(MAX_CHARACTERS, 2 * chunkCharacters);
         } else if (waitedTicks > 2 * QUICK_TICKS) {
-            characters = Math.max(MIN_CHARACTERS, characters / 2);
+            chunkCharacters = Math.max(MIN_CHARACTERS, chunkCharacters / 2);
         }
     }
 

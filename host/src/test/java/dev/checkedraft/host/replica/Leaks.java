@@ -23,8 +23,8 @@ final class Leaks {
 
     /** The collections that need not be empty, with their largest size. */
     private static final Map<String, Integer> LONG_LIVED = Map.ofEntries(
-            Map.entry("BootstrapCheck.before", ANY),
-            Map.entry("BootstrapCheck.answered", ANY),
+            Map.entry("BootstrapCheck.previousRound", ANY),
+            Map.entry("BootstrapCheck.currentRound", ANY),
             Map.entry("ClusterFilter.reported", 100),
             Map.entry("DifferentRows.reported", ANY),
             Map.entry("DifferentRows.rounds", 64),
