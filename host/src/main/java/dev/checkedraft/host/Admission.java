@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.LongAdder;
  * cause full garbage collections, so the node then keeps the queue short.
  */
 final class Admission {
-    /** Overload is sustained once most requests were rejected in so many consecutive periods. */
+    /** Overload counts as sustained once most requests were rejected in this many consecutive periods. */
     static final int SUSTAINED_PERIODS = 10;
 
-    /** Each open request then reserves room for an average reply, and at least so many bytes. */
+    /** Under sustained overload, each open request reserves room for an average reply, and at least this many bytes. */
     private static final int MIN_RESERVED_BYTES = 4096;
 
-    /** Fewer open requests would leave the node idle while they wait for a quorum. */
+    /** The lowest limit on open requests. With fewer, the node would be idle while they wait for a quorum. */
     private static final int MIN_OPEN = 64;
 
     private final long shareBytes;
@@ -29,7 +29,7 @@ final class Admission {
         this.shareBytes = shareBytes;
     }
 
-    /** Any thread may call it. */
+    /** Whether to accept a new request. Any thread may call this method. */
     boolean admit(boolean hasMemory, int openRequests) {
         boolean isAdmitted = hasMemory && openRequests < maxOpen;
         excessRejections.add(isAdmitted ? -1 : 1);
@@ -41,7 +41,7 @@ final class Admission {
         replyBytes.add(bytes);
     }
 
-    /** Called regularly by the supervisor. */
+    /** Ends a measuring period, and recomputes the limit on open requests. The supervisor calls this regularly. */
     void endPeriod() {
         overloadedPeriods = excessRejections.sumThenReset() > 0 ? overloadedPeriods + 1 : 0;
         long averageReply = replyBytes.sumThenReset() / Math.max(1, replies.sumThenReset());

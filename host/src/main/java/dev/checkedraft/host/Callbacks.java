@@ -10,28 +10,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Runs users' callbacks. Those of a turn start together, since waking a thread for each costs more than running it. */
+/**
+ * Runs users' callbacks outside the event loop. The callbacks of one turn are handed over as a batch, since waking a
+ * thread for each would cost more than running it.
+ */
 final class Callbacks implements Executor {
-    /** So many callbacks may block before others have to wait. */
+    /** The size of the host's own pool: this many callbacks may block before others have to wait. */
     private static final int THREADS = 16;
 
     private final Executor ownThreads;
     private final Executor threads;
 
-    /** A user's executor gets a task for each callback. */
+    /** Whether callbacks are batched. They are not with a user's executor, which gets one task per callback. */
     private final boolean batches;
 
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isThreadComing = new AtomicBoolean();
 
-    /** @param executor null for threads of the host's own */
+    /**
+     * Creates the executor for one node.
+     *
+     * @param executor the user's executor; null to use the host's own pool
+     */
     Callbacks(@Nullable Executor executor, String node) {
         ownThreads = ownThreads(node);
         threads = executor == null ? ownThreads : executor;
         batches = executor == null;
     }
 
-    /** They end when they are idle, so they need not be stopped. */
+    /** Creates the host's own pool. Its threads exit when idle, so it need not be shut down. */
     private static Executor ownThreads(String node) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS,
@@ -44,7 +51,10 @@ final class Callbacks implements Executor {
         return threads;
     }
 
-    /** An executor that is full or has been shut down must neither stop the node nor leave a future open. */
+    /**
+     * Runs a task, on the host's own pool if the user's executor rejects it. A full or terminated executor must neither
+     * stop the node nor leave a future incomplete.
+     */
     @Override
     public void execute(Runnable task) {
         try {
@@ -74,7 +84,10 @@ final class Callbacks implements Executor {
         }
     }
 
-    /** A task may block, so one more thread is on its way as long as others wait. */
+    /**
+     * Runs the waiting tasks. Any task may block, so before each one, another thread is started if more tasks are
+     * waiting.
+     */
     private void runAll() {
         isThreadComing.set(false);
         for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {

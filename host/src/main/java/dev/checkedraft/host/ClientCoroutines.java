@@ -9,9 +9,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Runs the blocking clients of a {@link SimulatedHost}. Each has a thread, but only one runs at a time, until it waits. */
+/**
+ * Runs the blocking clients of a {@link SimulatedHost} as coroutines. Each client has a thread, but only one runs at a
+ * time, until it waits for a future.
+ */
 final class ClientCoroutines {
-    /** Time in which a client computes does not count, so a slow machine or a breakpoint cannot fail a test. */
+    /**
+     * How long a client may block outside the simulation. Time spent computing does not count, so a slow machine or a
+     * breakpoint cannot fail a test.
+     */
     private static final int MAX_BLOCKED_SECONDS = 10;
 
     private static final int MAX_UNWIND_MILLIS = 1000;
@@ -23,7 +29,7 @@ final class ClientCoroutines {
         private final Semaphore suspended = new Semaphore(0);
         private final Runnable body;
 
-        /** Null while the client runs, and after it has ended. */
+        /** The future that the client is waiting for; null while it runs, and after it has ended. */
         private @Nullable Future<?> awaited = CompletableFuture.completedFuture(true);
 
         private @Nullable Throwable failure = null;
@@ -78,7 +84,7 @@ final class ClientCoroutines {
         client.start();
     }
 
-    /** The calling thread, if it is one of these clients. */
+    /** The client that the calling thread runs; null if the thread is not one of these clients. */
     @Nullable
     Client current() {
         return Thread.currentThread() instanceof Client client && clients.contains(client) ? client : null;
@@ -103,7 +109,10 @@ final class ClientCoroutines {
         return false;
     }
 
-    /** Forgets all clients, and lets those that a failure has left behind unwind, one at a time. */
+    /**
+     * Removes all clients. Any that are still suspended after a failure are interrupted and allowed to unwind, one at a
+     * time.
+     */
     void stop() {
         for (Client client : clients) {
             client.interrupt();

@@ -17,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Holds the rows of a {@link SimulatedHost}, and checks that each call depends only on its argument and on those rows. */
 final class DeterminismCheck {
-    /** Indexes have gaps, because a real log also has entries without a command. */
+    /** The distance between command indexes. It is above 1 because a real log also has entries without a command. */
     private static final int INDEX_STRIDE = 2;
 
     private static final String NEW_INSTANCE = "on a new instance, as after a restart or an upgrade";
@@ -63,7 +63,12 @@ final class DeterminismCheck {
         return call.outcome.result;
     }
 
-    /** @param earlier a call to repeat on its old rows. This exposes a cache that a snapshot would make stale */
+    /**
+     * Executes a call, and checks that a new state machine instance gives the same outcome.
+     *
+     * @param earlier an earlier call to repeat on its old rows, or null. This exposes a cache that a snapshot would
+     *     make stale
+     */
     private Call check(String name, Function<ReplicatedState, Result> action, @Nullable Call earlier) {
         Call call = new Call(name, action, state, execute(longLived, state, action));
         state = call.outcome.state;
@@ -93,7 +98,7 @@ final class DeterminismCheck {
         return new Outcome(result, new State(replica.applied(), replica.rows().all()));
     }
 
-    /** The result of an outcome, and the service's rows that the other outcome lacks or has with another text. */
+    /** Describes an outcome: its result, and the service's rows in which it differs from the other outcome. */
     private static String describe(Outcome outcome, Outcome other) {
         Map<String, String> different = new TreeMap<>();
         outcome.state.rows.forEach((name, text) -> {

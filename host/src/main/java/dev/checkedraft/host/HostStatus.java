@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /** An immutable view of a host's state. It may be stale, so never answer a client from it. */
 public final class HostStatus {
-    /** After so long without a turn, the others may have elected another leader. */
+    /** After this long without a turn, the other nodes may have elected a new leader. */
     private static final Duration STALLED = Duration.ofSeconds(1);
 
     private final NodeStatus node;

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Passes a node's progress and its end on to the open requests, and to the user's listener. */
+/**
+ * Receives the event loop's notifications. It flushes callbacks, expires open requests, and calls the user's
+ * {@code onLeaderChange} listener.
+ */
 final class NodeEvents implements NodeLoop.Listener {
     private final OpenRequests requests;
     private final Callbacks callbacks;
@@ -13,7 +16,7 @@ final class NodeEvents implements NodeLoop.Listener {
     private final Consumer<HostStatus> listener;
     private final Consumer<String> log;
 
-    /** Ends when the listener has been told of all changes so far. */
+    /** Completes when the listener has been called for all changes so far. Chaining on it keeps the calls in order. */
     private CompletableFuture<?> told = CompletableFuture.completedFuture(true);
 
     NodeEvents(

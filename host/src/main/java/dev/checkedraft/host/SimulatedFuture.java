@@ -14,7 +14,11 @@ final class SimulatedFuture<T> extends CompletableFuture<T> {
     private final Consumer<Future<?>> simulateUntilDone;
     private final Collection<SimulatedFuture<?>> stages;
 
-    /** @param stages receives every stage that is derived from this future */
+    /**
+     * Creates an incomplete future.
+     *
+     * @param stages receives every stage that is derived from this future
+     */
     SimulatedFuture(Consumer<Future<?>> simulateUntilDone, Collection<SimulatedFuture<?>> stages) {
         this.stages = stages;
         this.simulateUntilDone = simulateUntilDone;

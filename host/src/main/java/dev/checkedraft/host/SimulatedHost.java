@@ -71,7 +71,7 @@ public final class SimulatedHost implements RaftClient {
     private static final int SHOWN_STEPS = 50;
     private static final String ABANDONED = " (its client already got UNKNOWN)";
 
-    /** @param execution executes the request in the given step */
+    /** A queued request. {@code execution} executes it, given the step that it meets. */
     private record Request(String label, Function<Step, Result> execution, Consumer<Result> answer) {}
 
     private final DeterminismCheck service;
@@ -81,7 +81,7 @@ public final class SimulatedHost implements RaftClient {
     private final ClientCoroutines clients = new ClientCoroutines();
     private final Thread owner = Thread.currentThread();
 
-    /** One line for each step so far. A foreign thread reads it when it is refused. */
+    /** One line for each step so far. It is synchronized because a foreign thread reads it for its error message. */
     private final List<String> history = Collections.synchronizedList(new ArrayList<>());
 
     /** The dependent stages that have not been checked for failed assertions. */
@@ -177,7 +177,11 @@ public final class SimulatedHost implements RaftClient {
         return service.apply(name, operation, step == Step.FULL);
     }
 
-    /** @param problem why the arguments are invalid, so that the request fails without a step; null if they are valid */
+    /**
+     * Queues a request, and returns its future.
+     *
+     * @param problem why the arguments are invalid, so that the request fails without a step; null if they are valid
+     */
     private <T> CompletableFuture<T> submit(
             String name, @Nullable String problem, Function<Step, Result> execution, Function<String, T> value) {
         checkUsable();
@@ -289,7 +293,9 @@ public final class SimulatedHost implements RaftClient {
         }
     }
 
-    /** Returns the first failure. It is kept because a client or a callback may swallow it. */
+    /**
+     * Records a failure, and returns the first one recorded. It is kept because a client or a callback may swallow it.
+     */
     private synchronized AssertionError fail(Throwable cause) {
         AssertionError first = failure;
         if (first == null) {
