@@ -12,7 +12,9 @@ public final class FrozenRows {
     private final NavigableMap<String, String> current;
     private final Consumer<FrozenRows> onClose;
 
-    /** The original values of the rows that have changed since; empty for a row that did not exist. */
+    /**
+     * The original value of each row that has changed since the view was created; empty for a row that did not exist.
+     */
     private final NavigableMap<String, Optional<String>> originals = new TreeMap<>();
 
     private long retainedBytes = 0;
@@ -28,13 +30,15 @@ public final class FrozenRows {
             originals.put(name, Optional.ofNullable(before));
             retainedBytes += NodeRows.bytes(name, before);
         } else if (original.equals(Optional.ofNullable(now))) {
-            // Otherwise, every row that passes through a queue would stay here.
+            // The row is back to its original state. Keeping it would leak every row that is added and then removed.
             originals.remove(name);
             retainedBytes -= NodeRows.bytes(name, now);
         }
     }
 
-    /** The first row whose name is above this one; null if there is none. No row has the empty name. */
+    /**
+     * The first row of the view whose name sorts after {@code name}; null if there is none. Pass "" for the first row.
+     */
     public Map.@Nullable Entry<String, String> after(String name) {
         String last = name;
         while (true) {

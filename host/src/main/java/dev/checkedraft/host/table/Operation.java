@@ -10,15 +10,18 @@ public sealed interface Operation {
      */
     record Write(long session, long seq, String command) implements Operation {}
 
-    /** Opens a session. Only entries of database version 4 or earlier choose its number; otherwise that is 0. */
+    /**
+     * Opens a session. {@code number} is 0, except in entries of database version 4 or earlier, which chose the
+     * session's ID.
+     */
     record OpenSession(long number) implements Operation {}
 
     /** Removes all sessions but the most recently used ones. */
     record ExpireSessions(int keep) implements Operation {}
 
-    /** Gives the cluster its ID, unless it has one. */
+    /** Sets the cluster ID, unless the cluster already has one. */
     record SetClusterId(long id) implements Operation {
-        /** The row {@link NodeRows#CLUSTER_ID} that the entry of this index writes. */
+        /** The text of the row {@link NodeRows#CLUSTER_ID}, if this operation is the entry at {@code index}. */
         public String row(long index) {
             return id + " " + index;
         }

@@ -1,9 +1,10 @@
 package dev.checkedraft.host.table;
 
 /**
- * Names a request among all of a cluster.
+ * Identifies a client request uniquely within a cluster.
  *
- * @param start a random number, not below 0, for one start of the node that a client has asked
- * @param number counts the requests of that start
+ * @param start the incarnation ID of the node that received the request: a random, non-negative number chosen at
+ *     startup
+ * @param number the request's sequence number within that incarnation
  */
 public record RequestId(long start, long number) {}

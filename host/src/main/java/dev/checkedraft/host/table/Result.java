@@ -4,11 +4,11 @@ import dev.checkedraft.host.service.RaftException.Reason;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * How a request has ended.
+ * The outcome of a request.
  *
- * @param reason why it has failed; null if it is done
- * @param text the reply, or what is wrong
- * @param leader the node to ask instead; null if there is none
+ * @param reason why the request failed; null if it succeeded
+ * @param text the reply, or the error message
+ * @param leader for {@code NOT_LEADER}, the node to ask instead; otherwise null
  */
 public record Result(
         @Nullable Reason reason, String text, @Nullable String leader) {

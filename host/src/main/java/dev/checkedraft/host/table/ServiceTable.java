@@ -16,7 +16,7 @@ final class ServiceTable implements Table {
     private final long index;
     private boolean mayChange;
 
-    /** What the changed rows were before this call. */
+    /** The undo log: the value that each changed row had before this call, or null if the row did not exist. */
     private final Map<String, @Nullable String> before = new HashMap<>();
 
     private long writtenCharacters = 0;
@@ -94,7 +94,7 @@ final class ServiceTable implements Table {
         before.forEach(rows::set);
     }
 
-    /** Ends the call. */
+    /** Forbids further changes, because the state machine's call has returned. */
     void close() {
         mayChange = false;
     }

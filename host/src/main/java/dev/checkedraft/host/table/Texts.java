@@ -4,11 +4,11 @@ import dev.checkedraft.host.service.Table;
 import java.nio.charset.StandardCharsets;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks the text that gets into logs, tables and messages. */
+/** Validates the text of commands, rows and replies, which must survive storage and transmission unchanged. */
 public final class Texts {
     private Texts() {}
 
-    /** Says why a text cannot be kept; null if it can. */
+    /** Why a text cannot be stored: it is too long, or has an unpaired surrogate. Null if it can be stored. */
     public static @Nullable String problem(String text) {
         if (text.length() > Table.MAX_LENGTH) {
             return StoredTexts.tooLong(text.length());
@@ -16,7 +16,7 @@ public final class Texts {
         for (int k = 0; k < text.length(); k++) {
             if (Character.isSurrogate(text.charAt(k))) {
                 if (Character.isBmpCodePoint(text.codePointAt(k))) {
-                    // On disk and in other nodes, it would be another character.
+                    // UTF-8 encoding would replace it, so the disk and the other nodes would have a different text.
                     return StoredTexts.loneSurrogate(k);
                 }
                 k++;
@@ -25,7 +25,7 @@ public final class Texts {
         return null;
     }
 
-    /** The message of an exception, made fit to be kept. */
+    /** An exception's message, made storable: truncated to the maximum length, with unpaired surrogates replaced. */
     public static String message(@Nullable String message) {
         String text = String.valueOf(message);
         byte[] bytes =
