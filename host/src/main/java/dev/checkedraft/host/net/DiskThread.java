@@ -58,7 +58,7 @@ final class DiskThread implements Executor {
         return isBusy ? now - busySince : 0;
     }
 
-    /** Waits until the thread has ended. Returns whether it has run all tasks. */
+    /** Lets the thread finish its queue, and waits until it has ended. Returns whether all tasks have run. */
     boolean drain() throws InterruptedException {
         isClosing = true;
         Thread running = thread;

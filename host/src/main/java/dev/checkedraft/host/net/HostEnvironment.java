@@ -19,22 +19,25 @@ public interface HostEnvironment extends Seams {
         return SqliteStore.open(directory, true, SqliteStore.Fsync.REAL);
     }
 
-    /** The limits for a node that may use so many bytes of the heap. */
+    /** The limits for a node that may use {@code memory} bytes of the heap. */
     default MemoryLimits limits(long memory) {
         return MemoryLimits.of(memory);
     }
 
-    /** The clock by which a host sees that its node is stalled, gives up requests, and limits the waits of {@code close}. */
+    /**
+     * The clock for detecting a stalled node, timing out requests, and limiting the waits of {@code close}, in
+     * nanoseconds.
+     */
     default long supervisionTime() {
         return System.nanoTime();
     }
 
-    /** How many nanoseconds pass until the next tick, if the node asks for so many. */
+    /** The real delay until the next tick when the node asks for {@code nanos} nanoseconds. */
     default long tickDelay(long nanos) {
         return nanos;
     }
 
-    /** The clock of the connections. */
+    /** The clock for connection timeouts, in nanoseconds. */
     default long connectionTime() {
         return System.nanoTime();
     }

@@ -11,12 +11,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * All settings of a host.
  *
- * @param members for each node, the address at which this one reaches it. A host name is not resolved yet
- * @param listenOn this node's own port for peers
+ * @param members the address at which this node reaches each node. Host names are not yet resolved
+ * @param listenOn the address on which this node listens for peers
  * @param data the directory of the node's state and trace
  * @param trace null for no trace
- * @param tls the node's certificates; null for none, and then only this machine may reach the node
- * @param log receives a line for each event that an operator should know
+ * @param tls the node's certificates; null for no TLS, in which case only loopback addresses are allowed
+ * @param log receives a line for each event that an operator should know about
  */
 public record HostOptions(
         NodeSettings node,

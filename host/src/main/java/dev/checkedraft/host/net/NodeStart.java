@@ -69,7 +69,10 @@ public final class NodeStart {
         }
     }
 
-    /** A voter without an address may have been removed since. Only a node that has no peer could never learn that. */
+    /**
+     * Checks that every voter has an address. A missing one is only a warning, since that voter may have been removed
+     * while this node was down. It is an error if the node has no peer from which it could learn of the removal.
+     */
     private static void checkVoters(DataDirectory directory, HostOptions options) throws StoreException {
         List<String> nodes = options.node().nodes();
         List<String> absent = directory.voters().stream()

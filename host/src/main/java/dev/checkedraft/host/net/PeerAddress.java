@@ -11,7 +11,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Chooses among the IP addresses of a peer's host name, and logs why connections fail. For use by the node's thread only. */
 final class PeerAddress {
-    /** A connection that needed no replacement for this long has worked, so its address is tried first again. */
+    /** A connection that has lasted this long counts as having worked, so its address is tried first again. */
     private static final long STABLE_NANOS = 3 * Peers.SILENCE_NANOS;
 
     /** Shorter outages, such as a quick restart, are not logged. */
@@ -24,7 +24,10 @@ final class PeerAddress {
     private final boolean hasTls;
     private final Consumer<String> log;
 
-    /** A set rather than a position, since a name server may shuffle its answers. */
+    /**
+     * The addresses tried in the current cycle. This is a set and not a position, since a name server may shuffle its
+     * answers.
+     */
     private final Set<InetAddress> tried = new HashSet<>();
 
     private final Set<String> logged = new HashSet<>();
@@ -43,7 +46,10 @@ final class PeerAddress {
         return configured;
     }
 
-    /** Returns the address for the next attempt; null if none is allowed, which counts as a failure. */
+    /**
+     * Chooses one of the resolved addresses for the next attempt. Returns null, and records a failure, if none is
+     * allowed.
+     */
     @Nullable
     InetSocketAddress choose(List<InetAddress> found, long now) {
         List<InetAddress> allowed = found.stream()
@@ -71,7 +77,7 @@ final class PeerAddress {
         return new InetSocketAddress(next, configured.getPort());
     }
 
-    /** Logs each address and cause once per outage. */
+    /** Records a failed attempt. Each address and cause is logged once per outage. */
     void failed(InetSocketAddress address, String cause, long now) {
         long since = failingSince == null ? now : failingSince;
         failingSince = since;

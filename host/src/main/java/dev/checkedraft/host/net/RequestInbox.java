@@ -13,10 +13,12 @@ import java.util.List;
  * until the loop's timer releases them. Any other request releases them too, so reads never wait.
  */
 final class RequestInbox {
-    /** A smaller group is not worth waiting for. */
+    /** The fewest answered writes for which the inbox waits for a group. A smaller group is not worth the delay. */
     static final int MIN_GROUP = 8;
 
-    /** A larger burst is spread over several turns, so that heartbeats go on. */
+    /**
+     * The most requests in one turn. A larger burst is spread over several turns, so that heartbeats are not delayed.
+     */
     static final int MAX_PER_TURN = 2048;
 
     private final Deque<Input> requests = new ArrayDeque<>();
@@ -33,7 +35,10 @@ final class RequestInbox {
         return isDue();
     }
 
-    /** Expects a new write for each one that a turn has answered. Returns whether a group begins, which needs a timer. */
+    /**
+     * Expects a new write for each write that a turn has answered. Returns whether a new group starts, for which the
+     * caller must set a timer.
+     */
     synchronized boolean expect(long answeredWrites) {
         boolean begins = groupSize == 0 && answeredWrites >= MIN_GROUP;
         if (begins || groupSize > 0) {
@@ -53,7 +58,7 @@ final class RequestInbox {
         return !requests.isEmpty() && (isReleased || requests.size() >= groupSize);
     }
 
-    /** Moves the requests for one turn, if they are due. */
+    /** Moves the requests for one turn to {@code turn}, if they are due. */
     synchronized void drainTo(List<Input> turn) {
         if (isDue()) {
             for (int count = 0; count < MAX_PER_TURN && !requests.isEmpty(); count++) {

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Remembers the selectors of a node's thread. If that dies, Netty may leave them open, and a socket keeps its port as long as
- * it is registered with one.
+ * A selector provider that remembers the selectors of a node's event loop, so that they can be closed. Netty may leave
+ * them open if its thread dies, and a socket keeps its port for as long as it is registered with a selector.
  */
 final class Selectors extends SelectorProvider {
     private final SelectorProvider system = SelectorProvider.provider();
     private final List<Selector> opened = new CopyOnWriteArrayList<>();
 
-    /** Call it once their thread has ended. */
+    /** Closes all selectors. Call it only after the event loop's thread has ended. */
     void closeAll() {
         opened.forEach(DiskFiles::closeQuietly);
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Watches a node's thread from another one. However that thread ends, the supervisor frees the port and the directory, and
- * reports the cause. It outlasts a full heap by retrying.
+ * Watches a node's event loop from a separate thread. However the loop ends, the supervisor releases the port and the
+ * directory, and reports the cause. If the heap is full, it retries until that succeeds.
  */
 public final class Supervisor {
     private static final long PERIOD_MILLIS = 100;
@@ -27,10 +27,13 @@ public final class Supervisor {
     private final HostOptions options;
     private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
 
-    /** What this thread has run into, and so probably what has killed the other. Netty does not tell. */
+    /**
+     * The last error on the supervisor's own thread. It is the best guess at what killed the event loop, which Netty
+     * does not report.
+     */
     private @Nullable Throwable lastError = null;
 
-    /** Is freed for the cleanup. */
+    /** Spare heap, which is released so that the cleanup can run after an OutOfMemoryError. */
     private final AtomicReference<byte @Nullable []> reserve = new AtomicReference<>(new byte[RESERVE_BYTES]);
 
     private long periods = 0;
@@ -44,7 +47,7 @@ public final class Supervisor {
         this.options = options;
     }
 
-    /** Begins the node's turns. */
+    /** Starts the event loop and the supervisor's thread. */
     public void start(NodeLoop.Listener listener) {
         Thread turns = loop.run(listener);
         Thread thread = new Thread(
@@ -54,7 +57,10 @@ public final class Supervisor {
         thread.start();
     }
 
-    /** Completes when the port and the directory are free again; with the cause, if the node has failed. */
+    /**
+     * Completes when the port and the directory have been released; exceptionally, with the cause, if the node has
+     * failed.
+     */
     public CompletableFuture<@Nullable Void> stopped() {
         return stopped;
     }
@@ -88,7 +94,7 @@ public final class Supervisor {
         listener.watch();
         Tls tls = options.tls();
         if (tls != null && ++periods % RELOAD_PERIODS == 0) {
-            tls.reload(); // Connections can last for months, and bad files should be logged now.
+            tls.reload(); // Reload even without new connections, so that bad files are logged now and not months later.
         }
     }
 
@@ -121,8 +127,9 @@ public final class Supervisor {
     }
 
     /**
-     * Throws while the heap is full, since closing a file cannot be retried once it has run out of memory. If the heap stays
-     * full, the node's own rows are the likely cause, and the reserve has to do.
+     * Makes sure that the cleanup has free heap, since closing a file cannot be retried after it runs out of memory.
+     * While the heap is full, this throws OutOfMemoryError, and the caller retries. If the heap stays full, the node's
+     * own rows are the likely cause, and releasing the reserve has to be enough.
      */
     private void makeRoom() {
         if (reserve.get() != null && heapProbes++ < MAX_HEAP_PROBES) {

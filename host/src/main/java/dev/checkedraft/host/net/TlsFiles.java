@@ -14,7 +14,7 @@ final class TlsFiles {
     /** Rejected files are checked again after this time, since a certificate may not have been valid yet. */
     private static final long RETRY_NANOS = 2_000_000_000;
 
-    /** A version of a file. Its time alone would miss a copy that preserves times. */
+    /** Identifies one version of a file. The modification time alone would miss a copy that preserves timestamps. */
     private record Version(String file, long modified, int contentHash) {}
 
     private final Path directory;
@@ -50,7 +50,8 @@ final class TlsFiles {
     private void reload(List<Version> found) {
         TlsIdentity next = TlsIdentity.read(directory, name);
         String problem = next.problem();
-        // If the old files fail the check too, they are no better, or the peers trust another authority than this node.
+        // If the old files fail the check too, either they are no better, or the peers trust another authority than
+        // this node does. Then reject only files that no peer could accept.
         String refusal = problem != null && identity.problem() != null
                 ? TlsIdentity.problemUnderAnyAuthority(directory, name)
                 : problem;

@@ -21,12 +21,16 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The TLS contexts made from one version of a node's or client's three files. */
 record TlsIdentity(String name, SslContext accepting, JdkSslContext connecting) {
-    /** Far more than a handshake needs. */
+    /** The number of steps of the in-memory test handshake: far more than it needs. */
     private static final int MAX_HANDSHAKE_STEPS = 50;
 
     private static final int BUFFER_BYTES = 1 << 17;
 
-    /** @throws IllegalArgumentException if a file is missing or cannot be parsed */
+    /**
+     * Reads the files of a node or client.
+     *
+     * @throws IllegalArgumentException if a file is missing or cannot be parsed
+     */
     static TlsIdentity read(Path directory, String name) {
         File authority = file(directory, "ca.pem");
         return read(directory, name, builder -> builder.trustManager(authority));
@@ -59,14 +63,20 @@ record TlsIdentity(String name, SslContext accepting, JdkSslContext connecting) 
         return file.toFile();
     }
 
-    /** A peer is identified by its common name. Netty 4.2 would also verify a host name by default. */
+    /**
+     * Turns off Netty 4.2's default host name verification. A peer is identified by its certificate's common name
+     * instead.
+     */
     static void skipHostNameCheck(SSLEngine client) {
         SSLParameters parameters = client.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("");
         client.setSSLParameters(parameters);
     }
 
-    /** Why every peer would reject these files, such as a wrong key or name; null if that depends on its authority. */
+    /**
+     * Why any peer would reject these files, whichever authority it trusts, such as a wrong key or name; otherwise
+     * null.
+     */
     static @Nullable String problemUnderAnyAuthority(Path directory, String name) {
         // These contexts only shake hands with each other, in memory.
         return read(directory, name, builder -> builder.trustManager(InsecureTrustManagerFactory.INSTANCE))
