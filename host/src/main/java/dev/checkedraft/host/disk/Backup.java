@@ -23,24 +23,24 @@ import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A copy of a node's database, with which a new cluster can start. All nodes then have the same rows, as a
- * snapshot without a log.
+ * The contents of a backup, ready to start a new cluster. Every new node gets the same rows, as a snapshot with an
+ * empty log.
  *
- * @param owner the node that the copy was made of
- * @param term the term of the new nodes
- * @param lastIndex the index of the last entry
- * @param lastTerm its term
- * @param rows the rows of the new nodes, after this entry
+ * @param owner the node that was backed up
+ * @param term the term in which the new nodes start
+ * @param lastIndex the index of the backup's last entry
+ * @param lastTerm the term of that entry
+ * @param rows the rows of the new nodes, with all entries applied
  */
 public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTerm, Map<String, String> rows) {
     static final String NO_DATA = "expected the data of a node that has run, found none";
 
     /**
-     * Reads and checks a backup, or the database of a node that has stopped, without changing it.
+     * Reads and validates a backup, or the database of a stopped node, without changing it.
      *
-     * @param directory where a copy has space for a moment
-     * @param state a new one, which applies the entries that the saved rows lack
-     * @param asIs whether to take a database that may lack its last writes
+     * @param directory where to put a temporary copy
+     * @param state an empty state, which applies the entries that the persisted rows do not yet reflect
+     * @param asIs whether to accept a database that may lack its last writes
      */
     public static Backup read(Path file, Path directory, ReplicatedState state, boolean asIs)
             throws StoreException, IOException {
@@ -52,7 +52,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
             NodeData data = NodeData.read(copy.resolve(SqliteStore.FILE), null, rows::put);
             return of(data.owner(), data.state(), new Store.Machine(data.applied(), rows), state);
         } catch (StoreException e) {
-            // The user does not know the copy.
+            // Name the user's file in the message, not the temporary copy.
             String problem = String.valueOf(e.getMessage()).replace(copy.resolve(SqliteStore.FILE) + ": ", "");
             throw new StoreException(problem.startsWith(file + ": ") ? problem : file + ": " + problem);
         } finally {
@@ -60,7 +60,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
         }
     }
 
-    /** The backup of what a store had when it was opened. */
+    /** The backup of the state that a store had when it was opened. */
     public static Backup of(NodeIdentity owner, Store store, ReplicatedState state) throws StoreException {
         return of(owner, store.state(), store.machine(), state);
     }
@@ -77,7 +77,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
             }
         }
         Map<String, String> rows = new LinkedHashMap<>(state.rows().all());
-        // This is deterministic, so each machine may restore the backup by itself.
+        // This row is deterministic, so each machine can restore the backup independently.
         rows.put(
                 NodeRows.RESTORED,
                 nameOf(saved, rows.get(NodeRows.CLUSTER_ID)) + state.rows().digest());
@@ -85,7 +85,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
         return new Backup(owner, saved.term(), saved.lastIndex(), saved.lastTerm(), rows);
     }
 
-    /** How the row {@link NodeRows#RESTORED} begins in a cluster that is restored from this data. */
+    /** The prefix of the row {@link NodeRows#RESTORED} in a cluster that is restored from this data. */
     static String nameOf(Save saved, @Nullable String clusterIdRow) {
         return Objects.requireNonNullElse(clusterIdRow, "0 0") + " " + saved.lastIndex() + " " + saved.lastTerm() + " ";
     }
@@ -99,7 +99,9 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
         return rows.size() - 1;
     }
 
-    /** Fills a new node's store. All nodes of the new cluster must start with the same backup and first voters. */
+    /**
+     * Writes this backup into a new node's store. All nodes of the new cluster need the same backup and initial voters.
+     */
     public void restore(Store store, NodeIdentity node) throws StoreException {
         Snapshot snapshot = new Snapshot(lastIndex, lastTerm, Voters.of(node.members()));
         Save first = node.server().create(new DurableState(new HardState(term, null), snapshot, List.of()));
@@ -109,7 +111,9 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
                 first, null, new Install(new Stage(1, all), lastIndex, rows.size(), NodeRows.digestOf(rows))));
     }
 
-    /** Creates a directory for each voter of a new cluster, with the beginning of its trace. */
+    /**
+     * Creates a data directory under {@code parent} for each voter of a new cluster, including the header of its trace.
+     */
     public void restore(Path parent, List<String> voters) throws StoreException, IOException {
         for (String id : voters) {
             if (Files.exists(parent.resolve(id))) {
@@ -117,7 +121,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
                         parent.resolve(id) + ": exists already: move it away, or restore into another directory");
             }
         }
-        // In another place first, so that a failure leaves no node without its rows.
+        // Build the directories elsewhere first, so that a failure leaves no node without its rows.
         Path unfinished = Files.createTempDirectory(parent, "unfinished");
         Map<String, Path> directories = new LinkedHashMap<>();
         try {

@@ -11,8 +11,9 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * Keeps a node's start apart from the backups that the same JVM takes of it. A start opens SQLite's files directly, and
- * closing them releases the POSIX locks of the whole process, which the node would share with a backup's connection.
+ * Makes a node's start and a backup of that node in the same JVM mutually exclusive. A start opens SQLite's files
+ * directly, and closing them releases all of the process's POSIX locks on them, including those of a backup's
+ * connection.
  */
 final class BackupLock implements AutoCloseable {
 

@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The empty table that marks a backup. Its node may have voted and acknowledged entries afterwards, so
- * the file must not take the place of its database.
+ * An empty table that marks a database as a backup. The node may have voted and acknowledged entries after the backup
+ * was taken, so the file must never be used as that node's database.
  */
 final class BackupMark {
     private BackupMark() {}

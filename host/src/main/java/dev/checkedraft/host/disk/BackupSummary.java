@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What a validated database holds, as far as that decides whether it may replace a backup.
+ * The facts about a validated database that decide whether a new backup may replace an existing one.
  *
- * @param clusterId the row with the ID, once the log is applied; null if there is none
+ * @param clusterId the cluster ID's row, as it will be once the log is applied; null if there is none
  * @param restored the row that names the backup from which the cluster was restored; null if there is none
  */
 record BackupSummary(
@@ -26,7 +26,7 @@ record BackupSummary(
         @Nullable String clusterId,
         @Nullable String restored,
         boolean hasClientData) {
-    /** Validates a database. */
+    /** Validates a database, and summarizes it. */
     static BackupSummary read(Path database) throws IOException, StoreException {
         Map<String, String> hostRows = new HashMap<>();
         AtomicBoolean hasClientData = new AtomicBoolean();
@@ -52,7 +52,10 @@ record BackupSummary(
                 data, state, hostRows.get(NodeRows.CLUSTER_ID), hostRows.get(NodeRows.RESTORED), hasClientData.get());
     }
 
-    /** Whether it shows that no client has ever written. An empty table does not, since rows can be deleted. */
+    /**
+     * Whether the database shows that no client has ever written. An empty table is not enough, since rows can be
+     * deleted.
+     */
     boolean isUnused() {
         return !hasClientData && restored == null && state.firstIndex() == 1;
     }
@@ -70,7 +73,8 @@ record BackupSummary(
             // A node that lags may not have learned the ID yet.
             return clusterId == null ? isBehind(earlier) : clusterId.equals(earlier.clusterId);
         }
-        // An upgraded cluster has got its ID after that backup. A new one gets it before any client's entry.
+        // The earlier backup has no ID. That fits if this cluster is an upgraded one, which got its ID after that
+        // backup. A new cluster gets its ID before any client's entry.
         long idIndex = clusterId == null
                 ? state.lastIndex() + 1
                 : Long.parseLong(clusterId.split(" ", 2)[1]);
@@ -82,19 +86,25 @@ record BackupSummary(
     }
 
     /**
-     * Whether it certainly has every committed entry that the other has. A later last term does not show that: see
-     * Figure 8 of the Raft paper.
+     * Whether this database certainly has every committed entry that the other has. A higher last term does not prove
+     * that: see Figure 8 of the Raft paper.
      */
     boolean covers(BackupSummary other) {
         return !lacksCommitsOf(other) && (!lacksLastEntryOf(other) || other.lacksCommitsOf(this));
     }
 
-    /** Whether its log lacks an entry that the other has applied. A rolled-back node does, whatever its term. */
+    /**
+     * Whether this log lacks an entry that the other database has applied, as that of a rolled-back node does, whatever
+     * its term.
+     */
     private boolean lacksCommitsOf(BackupSummary other) {
         return lacksEntryOf(other, other.data.applied());
     }
 
-    /** Such an entry was either never committed, or lost in a rollback. The two cases look alike. */
+    /**
+     * Whether this log lacks the other's last entry. That entry was either never committed, or lost in a rollback, and
+     * the two cases look alike.
+     */
     boolean lacksLastEntryOf(BackupSummary other) {
         return lacksEntryOf(other, other.state.lastIndex());
     }
@@ -107,7 +117,10 @@ record BackupSummary(
                 || (term != 0 && otherTerm != 0 && term != otherTerm);
     }
 
-    /** Whether their committed entries differ, or two with the same index and term. Only a rollback causes that. */
+    /**
+     * Whether each database lacks an entry that the other has applied, or they have different entries with the same
+     * index and term. Only a rollback causes either.
+     */
     boolean contradicts(BackupSummary other) {
         if (lacksCommitsOf(other) && other.lacksCommitsOf(this)) {
             return true;

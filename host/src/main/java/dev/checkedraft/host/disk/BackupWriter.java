@@ -12,7 +12,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Writes a backup of a node's database, also while the node runs. It replaces an earlier one only if it can be restored. */
+/**
+ * Writes a backup of a node's database, even while the node runs. An earlier backup is replaced only after the new one
+ * has passed validation, and only if no data would be lost.
+ */
 public final class BackupWriter {
 
     private BackupWriter() {}
@@ -50,7 +53,9 @@ public final class BackupWriter {
         }
     }
 
-    /** A rename would replace a symbolic link, and leave the file behind it stale. */
+    /**
+     * The real path of the backup. Renaming onto a symbolic link would replace the link, and leave its target stale.
+     */
     private static Path resolveLinks(Path backup) throws IOException {
         if (Files.exists(backup)) {
             return backup.toRealPath();
@@ -92,7 +97,7 @@ public final class BackupWriter {
                 target + ": ends with other entries than " + database + ", and either may be committed" + advice);
     }
 
-    /** Keeps a backup under the first free name {@code FILE.1}, {@code FILE.2} and so on. */
+    /** Copies a backup to the first free name among {@code FILE.1}, {@code FILE.2} and so on. */
     private static void keepCopy(Path backup) throws IOException {
         int number = 1;
         while (Files.exists(Path.of(backup + "." + number), LinkOption.NOFOLLOW_LINKS)) {
@@ -111,7 +116,10 @@ public final class BackupWriter {
         DiskFiles.sync(backup.resolveSibling(""));
     }
 
-    /** Null if the file is missing or empty. One that cannot be read now may still be the only copy of its data. */
+    /**
+     * Summarizes an existing backup; null if the file is missing or empty. An unreadable file is an error, since it may
+     * still be the only copy of its data.
+     */
     private static @Nullable BackupSummary summaryOfBackup(Path backup) throws IOException, StoreException {
         try {
             return Files.exists(backup) && Files.size(backup) > 0 ? BackupSummary.read(backup) : null;
@@ -122,7 +130,10 @@ public final class BackupWriter {
         }
     }
 
-    /** Opens the database only through SQLite, since closing it in any other way would release the node's locks. */
+    /**
+     * Copies a database and marks the copy as a backup. The source is opened only through SQLite, since closing it in
+     * any other way would release the running node's locks.
+     */
     private static void copy(Path database, Path copy) throws SQLException, IOException, StoreException {
         LockWait.retry(line -> {}, () -> validateAndCopy(database, copy));
         try (Connection db = Sqlite.connect(copy)) {

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A node's directory that is locked and validated. Its data is not written until a store is opened on it. */
+/** A node's data directory, locked and validated. Its data is not modified until a store is opened on it. */
 public final class DataDirectory implements Closeable {
     private final Path path;
     private final NodeIdentity owner;
@@ -65,7 +65,10 @@ public final class DataDirectory implements Closeable {
         return NodeData.empty(owner);
     }
 
-    /** The same directory, whose store logs its warnings here. Only with a log does opening it wait for a lock. */
+    /**
+     * This directory, with a log for its store's warnings. Opening the store waits for another program's lock only if
+     * there is a log.
+     */
     public DataDirectory withLog(Consumer<String> lines) {
         return new DataDirectory(path, owner, lock, data, lines);
     }
@@ -110,7 +113,7 @@ public final class DataDirectory implements Closeable {
         return lock;
     }
 
-    /** Unlocks the directory. Closing its store does that, too. */
+    /** Unlocks the directory. Closing a store that was opened on it also unlocks it. */
     @Override
     public void close() throws IOException {
         lock.close();

@@ -36,22 +36,30 @@ final class Database implements AutoCloseable {
 
     private static final int NORMAL = 1;
 
-    /** Changing the journal mode uses a rollback journal, which only this level makes atomic and durable. */
+    /**
+     * The {@code synchronous} level for changing the journal mode. That uses a rollback journal, which only this level
+     * makes atomic and durable.
+     */
     private static final int EXTRA = 3;
 
     /** After a large transaction, the WAL shrinks to this size, which is above its usual one. */
     private static final int MAX_WAL_BYTES = 8 << 20;
 
-    /** A WAL that a reader has let grow to this many frames, or 64 MiB, is logged. */
+    /** A warning is logged if a reader lets the WAL grow to this many frames, which is 64 MiB. */
     private static final int LONG_WAL_FRAMES = 16_384;
 
-    /** With fewer free pages, of 4 KB each, the database is not compacted. */
+    /** The number of free pages, of 4 KB each, below which the database is never vacuumed. */
     private static final int MIN_FREE_PAGES = 2_000;
 
-    /** How often a transaction checks that the WAL is still the same file. Each checks that it exists. */
+    /**
+     * How often a transaction checks that the WAL is still the same file. Every transaction checks that the WAL exists.
+     */
     private static final long KEY_CHECK_NANOS = 10_000_000;
 
-    /** How long a stopping node retries a lock. With SQLite's busy timeout, this is less than {@code close} waits. */
+    /**
+     * How long a stopping node waits for another program's lock. Together with SQLite's busy timeout, this is less than
+     * {@code RaftHost.close} waits.
+     */
     private static final long STOP_WAIT_NANOS = 5_000_000_000L;
 
     private final Path file;
@@ -59,7 +67,10 @@ final class Database implements AutoCloseable {
     private final SyncPolicy policy;
     private final Connection db;
 
-    /** While this read-only connection is open, closing the other one neither checkpoints nor deletes the WAL. */
+    /**
+     * A read-only connection that protects the WAL: while it is open, closing {@link #db} neither checkpoints nor
+     * deletes the WAL.
+     */
     private final Connection walKeeper;
 
     private final FileChannel wal;
@@ -78,7 +89,7 @@ final class Database implements AutoCloseable {
     /** A WAL checkpoint is due when the WAL has this many frames. */
     private int checkpointFrames;
 
-    /** False during a write, and so for good after one has thrown anything. */
+    /** Whether writes are allowed. It is false during each write, so it stays false if a write throws anything. */
     private boolean mayWrite = true;
 
     private Database(
@@ -118,9 +129,9 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * Opens a validated database for writing, and makes all of it durable, however the last run has ended.
+     * Opens a validated database for writing, and makes all of it durable, however the previous run ended.
      *
-     * @param saves the number of transactions that the validation has found
+     * @param saves the number of transactions that the validation found
      * @param migration runs before the first {@link #commit}
      */
     static Database open(Path file, long saves, SyncPolicy policy, Transaction migration, Consumer<String> log)
@@ -133,12 +144,12 @@ final class Database implements AutoCloseable {
         BackupLock backups = BackupLock.forStart(file);
         try (backups) {
             DiskFiles.syncAncestors(directoryOf(file));
-            // The other files are evidence of a database, so their names must not become durable before its own.
+            // The other files imply that a database exists, so the database's directory entry must be durable first.
             DiskFiles.sync(directoryOf(file));
             saveCount = new SaveCount(directoryOf(file));
             DiskFiles.rewrite(WriteAheadLog.of(file));
             WriteAheadLog.invalidateIndex(file);
-            // Before SQLite opens the file: closing it afterwards would release SQLite's locks.
+            // Read the mark before SQLite opens the file, since closing the file later would release SQLite's locks.
             boolean isMarked = FileMark.isIn(file);
 
             walKeeper = Sqlite.connectReadOnly(file);
@@ -179,7 +190,7 @@ final class Database implements AutoCloseable {
 
     private void prepare(Transaction migration, boolean isMarked, long saves)
             throws SQLException, IOException, StoreException {
-        syncWal(); // The count must not get ahead of what a killed process has left unsynced.
+        syncWal(); // Sync first: the count must not get ahead of transactions that a killed process left unsynced.
         saveCount.write(saves);
         syncSaveCount();
         emptyWal();
@@ -194,7 +205,8 @@ final class Database implements AutoCloseable {
         if (!isMarked || !FileMark.isIn(db)) {
             mark();
         }
-        // The WAL of a running node is never empty, which tells a complete copy of its files from an incomplete one.
+        // Write something, so that a running node's WAL is never empty. That tells a complete copy of its files from an
+        // incomplete one.
         Sqlite.execute(db, "PRAGMA user_version = " + Sqlite.text(db, "PRAGMA user_version"));
         policy.fsync().sync(wal);
         db.setAutoCommit(false);
@@ -205,7 +217,10 @@ final class Database implements AutoCloseable {
         return free > MIN_FREE_PAGES && free > Long.parseLong(Sqlite.text(db, "PRAGMA page_count")) / 2;
     }
 
-    /** Puts the mark into the file itself. Until then, a copy of the file would pass for a backup. */
+    /**
+     * Writes the {@link FileMark} and checkpoints it into the database file. Until then, a copy of that file would pass
+     * for a backup.
+     */
     private void mark() throws SQLException, IOException, StoreException {
         db.setAutoCommit(false);
         FileMark.set(db);
@@ -244,8 +259,9 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * SQLite does not wait for the write lock once a transaction has read, so each begins with a write of no rows. The driver's
-     * {@code BEGIN IMMEDIATE} mode would hold the lock between transactions.
+     * Takes SQLite's write lock with a statement that changes no rows. SQLite does not wait for that lock once a
+     * transaction has read, so every transaction begins with this. The driver's {@code BEGIN IMMEDIATE} mode would hold
+     * the lock between transactions.
      */
     private int takeWriteLock() throws SQLException, StoreException {
         try {
@@ -259,7 +275,7 @@ final class Database implements AutoCloseable {
             }
             DiskFiles.closeQuietly(emptyWrite);
             emptyWrite = null; // The driver finalizes a statement after SQLITE_PROTOCOL.
-            db.rollback(); // An earlier read may have left a snapshot open, which the other program makes stale.
+            db.rollback(); // End any earlier read's snapshot, which the other program's write makes stale.
             throw new LockWait.LockedException(file + ": cannot write: the database is locked");
         }
     }
@@ -277,8 +293,9 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * A process loses its POSIX locks on a file when it closes any descriptor of it. Another SQLite program then takes the
-     * database for unused and deletes the WAL, and later commits would go to a file without a name.
+     * Checks that the WAL has not been deleted or replaced. A process loses its POSIX locks on a file when it closes
+     * any descriptor of that file. Another SQLite program then considers the database unused and deletes the WAL, and
+     * later commits would go to an unlinked file.
      */
     private void checkHasWal() throws IOException, StoreException {
         // Reading the attributes makes Linux give the next write a new timestamp, which slows its fsync.
@@ -301,8 +318,8 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * Checkpoints and truncates the WAL, unless a reader prevents that. The frames of an interrupted transaction would take
-     * space, and could look like later transactions after the next crash.
+     * Checkpoints and truncates the WAL. Returns false if a reader prevents that. The frames of an interrupted
+     * transaction would waste space, and could look like later transactions after the next crash.
      */
     private boolean emptyWal() throws SQLException, IOException {
         boolean isEmpty = checkpoint("TRUNCATE");
@@ -326,7 +343,10 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** While the WAL has no later version of it, only the count reveals a stale page with the term and vote. */
+    /**
+     * Fsyncs the {@link SaveCount}. After a WAL checkpoint, only that count can reveal a stale database page with the
+     * term and vote.
+     */
     private void syncSaveCount() throws IOException {
         if (policy.syncsDatabase()) {
             saveCount.sync();
@@ -364,7 +384,10 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** The file then shows that it is complete without a WAL. If another program has it open, the WAL stays. */
+    /**
+     * Leaves WAL mode at a clean shutdown, so that the database file shows that it is complete by itself. If another
+     * program has the database open, the WAL stays.
+     */
     private void leaveWalMode() throws SQLException {
         walKeeper.close();
         setSynchronous(db, policy.syncsDatabase() ? EXTRA : OFF);

@@ -13,14 +13,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Keeps other nodes out of a directory. Closing any channel of the file would end all locks of this process on it. So a JVM
- * opens one at a time.
+ * A file lock that keeps other nodes out of a data directory. Closing any channel on the lock file would release all of
+ * this process's locks on it, so a JVM opens only one such channel at a time.
  */
 final class DirectoryLock implements Closeable {
     /** The directories that this JVM has locked, and whether each lock is shared. */
     private static final Map<String, Boolean> TAKEN = new ConcurrentHashMap<>();
 
-    /** Channels that not even the garbage collector may close. */
+    /**
+     * Channels that must never be closed, not even by the garbage collector, since that would release another node's
+     * lock.
+     */
     private static final Set<FileChannel> KEPT_OPEN = ConcurrentHashMap.newKeySet();
 
     private final String directory;
@@ -45,7 +48,10 @@ final class DirectoryLock implements Closeable {
         return lock;
     }
 
-    /** Keeps a node from starting while its files are read. Returns null if it runs. */
+    /**
+     * Takes a shared lock, which keeps a node from starting while its files are read. Returns null if the node is
+     * running.
+     */
     static @Nullable DirectoryLock share(Path directory) throws IOException {
         return tryLock(directory, true, StandardOpenOption.READ);
     }
@@ -69,7 +75,7 @@ final class DirectoryLock implements Closeable {
                 return lock;
             }
         } catch (OverlappingFileLockException e) {
-            // A node of another class loader has it, and would lose it if this channel were closed.
+            // A node in another class loader holds the lock, and would lose it if this channel were closed.
             KEPT_OPEN.add(file);
             TAKEN.remove(real);
             return null;

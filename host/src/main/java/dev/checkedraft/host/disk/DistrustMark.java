@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file that a node leaves when it stops because its data contradicts the cluster's. That data passes all checksums, and
- * would otherwise pass for a good backup.
+ * The marker file that a node leaves when it stops because its data contradicts the cluster's. That data passes all
+ * checksums, so without the marker it could be backed up as if it were good.
  */
 public final class DistrustMark {
     private DistrustMark() {}

@@ -10,7 +10,7 @@ public final class LockWait {
 
     private static final long PAUSE_MILLIS = 100;
 
-    /** An operation has failed only because of a lock, and may be retried. */
+    /** Thrown if an operation has failed only because of a lock, and may be retried. */
     static final class LockedException extends StoreException {
         private static final long serialVersionUID = 1;
 
@@ -27,13 +27,16 @@ public final class LockWait {
 
     private LockWait() {}
 
-    /** Returns the result of the first attempt that finds no lock. Logs once that it waits. */
+    /**
+     * Retries until an attempt is not blocked by a lock, for at most {@value #MAX_MINUTES} minutes. Logs once that it
+     * is waiting.
+     */
     public static <T, E extends Exception> T retry(Consumer<String> log, Attempt<T, E> attempt)
             throws StoreException, E {
         return retry(log, () -> false, attempt);
     }
 
-    /** The same, but it can be told to give up early. */
+    /** Like {@link #retry(Consumer, Attempt)}, but gives up early once {@code givesUp} is true. */
     static <T, E extends Exception> T retry(Consumer<String> log, BooleanSupplier givesUp, Attempt<T, E> attempt)
             throws StoreException, E {
         long begun = System.nanoTime();
@@ -54,7 +57,7 @@ public final class LockWait {
         }
     }
 
-    /** Returns false if the thread is interrupted. */
+    /** Sleeps between two attempts. Returns false if the thread is interrupted. */
     private static boolean pause() {
         try {
             Thread.sleep(PAUSE_MILLIS);

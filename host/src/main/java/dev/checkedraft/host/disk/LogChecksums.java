@@ -8,7 +8,7 @@ final class LogChecksums {
     /** The index of the last deleted entry; 0 if there is none. */
     private long baseIndex;
 
-    /** The checksum of that entry, and then those of the remaining entries. */
+    /** The checksum of the entry at {@link #baseIndex}, followed by those of the entries still in the log. */
     private final List<Long> checksums = new ArrayList<>();
 
     LogChecksums(long baseIndex, long baseChecksum) {

@@ -33,12 +33,15 @@ record NodeData(
         HardStateRow hardState,
         LogChecksums log,
         boolean isBackup) {
-    /** "raft" in the file's header, where {@code file} and this class look for it. */
+    /**
+     * "raft" in ASCII: the application ID in the database's header, which this class and the {@code file} command
+     * check.
+     */
     static final int APPLICATION_ID = 0x72616674;
 
     /**
-     * Version 3 has added snapshots and membership changes, 4 the {@link FileMark}, 5 the header, 6 the cluster ID, and 7
-     * the digest of the rows.
+     * The current database version. Version 3 added snapshots and membership changes, 4 the {@link FileMark}, 5 the
+     * server's header, 6 the cluster ID, and 7 the digest of the rows.
      */
     static final int VERSION = 7;
 
@@ -61,7 +64,7 @@ record NodeData(
             throws StoreException, IOException {
         boolean isIncomplete = DatabaseFiles.isIncomplete(file);
         checkWriteAheadLog(file);
-        // Before the database, which a running node keeps ahead of this number.
+        // Read the count before the database, which a running node always keeps ahead of the count.
         long synced = SaveCount.read(SaveCount.of(file));
         try (Connection db = Sqlite.connectForCheck(file)) {
             db.setAutoCommit(false); // All queries see the same transaction.
@@ -81,7 +84,10 @@ record NodeData(
         }
     }
 
-    /** A frame that a running node is writing can look damaged, but only real damage stays in its place. */
+    /**
+     * Checks the write-ahead log for damage. A frame that a running node is writing can look damaged, so the damage
+     * must show at the same position twice.
+     */
     private static void checkWriteAheadLog(Path file) throws IOException, StoreException {
         Path log = WriteAheadLog.of(file);
         long damage = WriteAheadLog.damage(log);
@@ -140,7 +146,10 @@ record NodeData(
                 members.isEmpty() ? List.of() : List.of(members.split(",")));
     }
 
-    /** With other initial voters, two quorums need not overlap. Until a node has a state, they may still be corrected. */
+    /**
+     * Checks that the database belongs to this node and cluster, with the same initial voters. With other initial
+     * voters, two quorums need not overlap. They may still be corrected while the node has no state.
+     */
     private static void checkOwner(NodeIdentity expected, NodeIdentity found, boolean hasState, Path file)
             throws StoreException {
         check("the state of node", expected.node(), found.node(), file);

@@ -13,14 +13,17 @@ import java.util.List;
  *
  * @param cluster the cluster's name
  * @param node the node's name
- * @param members the names of the initial voters. With others, majorities need not overlap, so acknowledged writes
- *     could be lost
+ * @param members the names of the initial voters. They must never change: majorities of different sets need not
+ *     overlap, so acknowledged writes could be lost
  */
 public record NodeIdentity(String cluster, String node, List<String> members) {
-    /** For how long a node that has leases promises to elect no one: its shortest election timeout. */
+    /**
+     * The lease duration: how long a follower promises not to elect another leader. It equals the minimum election
+     * timeout.
+     */
     public static final Duration LEASE = Duration.ofMillis(500);
 
-    /** The regular expression for the name of a node. Tables and lists separate names by other characters. */
+    /** The regular expression for a node's name. It excludes the characters that separate names in tables and lists. */
     public static final String NAME = "[A-Za-z0-9_.-]{1,64}";
 
     public NodeIdentity {
@@ -33,15 +36,18 @@ public record NodeIdentity(String cluster, String node, List<String> members) {
         return cluster.isEmpty() ? builder : builder.clusterName(cluster);
     }
 
-    /** The server's state for that of a bare core, which may have had leases. */
+    /**
+     * Converts the durable state of a bare core, as old databases have it, to a server's state. The core may have
+     * granted leases.
+     */
     public Save stateOf(DurableState core) {
         return server().leases(System::nanoTime, LEASE, Duration.ZERO).create(core);
     }
 
     /**
-     * The status of a server that is opened on a state.
+     * The status that this node's server would have if it were opened on this state.
      *
-     * @throws IllegalArgumentException if no server of this node can be opened on it
+     * @throws IllegalArgumentException if the server cannot be opened on the state
      */
     Status statusOf(Save state, long applied) {
         return server().leases(System::nanoTime, Duration.ZERO, Duration.ZERO)

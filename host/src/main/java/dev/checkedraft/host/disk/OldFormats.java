@@ -28,12 +28,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * state of a bare core instead of a server's header, and may lack the transaction count and the initial voters.
  */
 final class OldFormats {
-    /** @param advice what to add to a refusal that rests on this guess */
+    /** A guess at the initial voters, with advice to append to an error that is based on the guess. */
     record GuessedVoters(List<String> names, String advice) {}
 
     private OldFormats() {}
 
-    /** The expression for a column that a database may lack. */
+    /** The SQL expression for a column that an old database may lack: its name, or NULL. */
     static String column(Connection db, String table, String column) throws SQLException {
         return Sqlite.hasColumn(db, table, column) ? column : "NULL";
     }
@@ -51,7 +51,8 @@ final class OldFormats {
     /** Adds the digest of the persisted rows. Earlier releases cannot write the snapshot table afterwards. */
     static void addDigest(Connection db, long digest) throws SQLException {
         if (Sqlite.hasColumn(db, "snapshot", "size") && !Sqlite.hasColumn(db, "snapshot", "digest")) {
-            // With the default, a stale page from before this change does not pass for data without a digest.
+            // The default is not NULL, so that a stale page from before this change cannot pass for data without a
+            // digest.
             addColumn(db, "snapshot", "digest", "INTEGER NOT NULL DEFAULT 0");
             Sqlite.execute(db, "UPDATE snapshot SET digest = ?", digest);
         }
@@ -83,8 +84,8 @@ final class OldFormats {
     }
 
     /**
-     * The initial voters of data that does not record them: those of its trace or, without a trace, the expected ones and
-     * the nodes whose old data is in sibling directories.
+     * Guesses the initial voters of a database that does not record them. They are the servers in its trace or, without
+     * a trace, the expected voters plus the nodes whose old data is in sibling directories.
      */
     static GuessedVoters guessVoters(Path file, NodeIdentity expected) throws StoreException {
         Path data = file.toAbsolutePath().resolveSibling("");
@@ -106,8 +107,8 @@ final class OldFormats {
     }
 
     /**
-     * Returns the nodes of the cluster whose equally old data is in a sibling directory, where {@code raft cluster} puts
-     * it, with these directories.
+     * Finds the cluster's nodes that have equally old data in sibling directories, where {@code raft cluster} puts it.
+     * Returns each node's directory, by name.
      */
     private static Map<String, Path> findSiblings(Path data, NodeIdentity owner) throws StoreException {
         Map<String, Path> found = new TreeMap<>();

@@ -25,8 +25,8 @@ public sealed interface RowChange {
     record Stage(long table, List<Map.Entry<String, String>> rows) implements RowChange {}
 
     /**
-     * Stages the last chunk of a snapshot, and replaces all rows and entries by that snapshot. It comes with the Save that
-     * relies on it.
+     * Stages the last chunk of a snapshot, and replaces all rows and entries with that snapshot. It must be in the same
+     * transaction as the Save that depends on the snapshot.
      */
     record Install(Stage last, long applied, int size, long digest) implements RowChange {}
 

@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The number of transactions that a node's database must have, in a file beside it. It is written after each sync, so
- * the database never has fewer, also after a crash or power failure. SQLite alone cannot tell that its write-ahead log
- * was damaged, truncated or removed: it takes the rest for a transaction that a crash has interrupted.
+ * A lower bound on the number of transactions in a node's database, kept in a file beside it. It is written after each
+ * commit is synced, so the database never has fewer, even after a crash or power failure.
+ *
+ * <p>It reveals a damaged, truncated or removed write-ahead log. SQLite alone would mistake the missing part for a
+ * transaction that a crash has interrupted.
  */
 final class SaveCount implements Closeable {
     static final String FILE = SqliteStore.FILE + "-saves";
@@ -26,7 +28,8 @@ final class SaveCount implements Closeable {
         if (!Files.exists(path)) {
             Files.createFile(path);
         }
-        DiskFiles.sync(directory); // A missing file counts as removed, and an earlier start may not have got this far.
+        // Always sync: a missing file counts as removed, and an earlier start may have crashed before this point.
+        DiskFiles.sync(directory);
         file = FileChannel.open(path, StandardOpenOption.WRITE);
     }
 
@@ -52,7 +55,7 @@ final class SaveCount implements Closeable {
         file.force(false);
     }
 
-    /** The number, and its checksum. */
+    /** The file's contents: the count, followed by its checksum. */
     private static ByteBuffer record(long saves) {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES).putLong(0, saves);
         return bytes.putLong(Long.BYTES, DiskFiles.checksum(bytes.slice(0, Long.BYTES)));

@@ -18,7 +18,7 @@ import org.sqlite.SQLiteOpenMode;
 public final class Sqlite {
     private static final String UPGRADE_ADVICE = "use sqlite-jdbc 3.46.1.3 or later";
 
-    /** How SQLite reports that it has no space for a copy, or no directory for it. */
+    /** The error codes by which VACUUM reports that it has no space for its copy, or no temporary directory. */
     private static final Set<SQLiteErrorCode> NO_SPACE = Set.of(
             SQLiteErrorCode.SQLITE_FULL, SQLiteErrorCode.SQLITE_IOERR_GETTEMPPATH, SQLiteErrorCode.SQLITE_CANTOPEN);
 
@@ -31,7 +31,7 @@ public final class Sqlite {
 
     private static Connection connect(Path file, SQLiteConfig config) throws SQLException, IOException {
         try {
-            // Otherwise, a query follows each insert, which takes longer than the insert.
+            // Otherwise the driver runs a query after each insert, which takes longer than the insert.
             config.setGetGeneratedKeys(false);
         } catch (NoSuchMethodError e) {
             throw new SQLException(
@@ -75,7 +75,7 @@ public final class Sqlite {
         }
     }
 
-    /** SQLite takes locks, opens the WAL and recovers from a crash only when a connection reads. */
+    /** Reads from the database, which makes SQLite take its locks, open the WAL and recover from a crash. */
     static void readHeader(Connection db) throws SQLException {
         text(db, "PRAGMA user_version");
     }
@@ -140,7 +140,7 @@ public final class Sqlite {
         return isBusy(e) ? new LockWait.LockedException(problem) : new StoreException(problem);
     }
 
-    /** Whether the file itself is damaged. A full disk or another program's lock are no reason to give up the data. */
+    /** Whether an error means that the file itself is damaged, as opposed to a full disk or another program's lock. */
     private static boolean isDamage(SQLException e) {
         return hasCode(e, SQLiteErrorCode.SQLITE_CORRUPT) || hasCode(e, SQLiteErrorCode.SQLITE_NOTADB);
     }

@@ -7,8 +7,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The tables in which snapshots are collected, and those that are left over. No transaction takes longer because a snapshot
- * is large: installing one only renames tables, and the rows of unused tables are deleted a few at a time.
+ * The SQLite tables in which incoming snapshots are collected, and the obsolete tables that await deletion. No
+ * transaction's duration depends on a snapshot's size: installing one only renames tables, and obsolete rows are
+ * deleted a few at a time.
  */
 final class StagingTables {
     private static final String PREFIX = "staged_";

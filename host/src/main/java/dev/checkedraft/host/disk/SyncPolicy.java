@@ -15,8 +15,9 @@ public record SyncPolicy(boolean syncsDatabase, SqliteStore.Fsync fsync, IntSupp
     private static final int MAX_FRAMES = 2_000;
 
     /**
-     * A WAL checkpoint stalls a node's writes for four fsyncs, so the WAL grows almost to its size limit first. Followers
-     * write the same transactions, and with equal lengths they would all stall at once, which delays commits too.
+     * Randomized WAL lengths for checkpoints, different for each node. A WAL checkpoint stalls a node's writes for four
+     * fsyncs, so the WAL is allowed to grow almost to its size limit first. Followers write the same transactions, so
+     * with equal lengths they would all stall at once, which would delay commits.
      */
     static IntSupplier staggered(NodeIdentity owner) {
         SplittableRandom random = new SplittableRandom(owner.node().hashCode());

@@ -26,14 +26,15 @@ import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Writes the header of a node's trace. Each start of the node rewrites it, because it may need a newer version, or more
- * servers. It always lets voters change: a leader appends the same ones again for a node that rejoins.
+ * Writes the header of a node's trace. Each start of the node rewrites it, because the trace may need a newer version
+ * or more servers. The header always allows membership changes, since a leader re-appends its configuration for a node
+ * that rejoins.
  */
 final class TraceHeaderFile {
-    /** The minimum length of the header, which leaves space for longer ones. */
+    /** The header is padded to at least this length, so that a longer one can usually be written in place. */
     private static final int MIN_BYTES = 1024;
 
-    /** A copy of the first file with a longer header, until it replaces the original. */
+    /** The temporary copy of the first part with a longer header, until it replaces the original. */
     private static final String LONGER_FILE = "trace-roomier";
 
     private static final Map<String, String> ABOUT = Map.of("made by", "a RaftHost");
@@ -58,7 +59,7 @@ final class TraceHeaderFile {
         return padded(ABOUT, MIN_BYTES);
     }
 
-    /** The header line of traces that start from this state. */
+    /** The header line of a trace that starts from these initial states. */
     byte[] beginning(Map<String, Map<String, Object>> states) {
         initial = states;
         return bytes();

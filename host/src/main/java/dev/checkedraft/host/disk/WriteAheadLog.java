@@ -10,30 +10,34 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Measures SQLite's write-ahead log (https://sqlite.org/walformat.html), and finds damage in it. SQLite takes
- * everything from the first wrong frame on for a transaction that a crash has interrupted. But each transaction is synced
- * before the next begins, so a crash can only damage the last one.
+ * Inspects SQLite's write-ahead log (https://sqlite.org/walformat.html) for its length and for damage. SQLite treats
+ * everything from the first invalid frame on as a transaction that a crash has interrupted, and silently drops it. But
+ * each transaction is synced before the next begins, so a crash can only damage the last one. An intact transaction
+ * after an invalid frame therefore proves real damage.
  */
 final class WriteAheadLog {
     private static final int HEADER = 32;
     private static final int FRAME_HEADER = 24;
 
-    /** The length of both copies of the header in the log's index. */
+    /** The combined length of the two copies of the header in the WAL index (the -shm file). */
     private static final int INDEX_HEADERS = 96;
 
-    /** A salt that is further ahead of the header's is unrelated to it: a new log may begin with a random one. */
+    /**
+     * How far a frame's salt may be ahead of the header's and still count as related. A new WAL may start with a random
+     * salt.
+     */
     private static final int MAX_MISSED_RESETS = 1 << 20;
 
     private static final int SECTOR = 512;
     private static final int CHECKSUM = 24;
 
-    /** The position of the byte in a database file that is 2 in WAL mode. */
+    /** The offset in a database file of the byte that is 2 in WAL mode. */
     private static final int WRITE_VERSION = 18;
 
-    /** The first four bytes of a log whose checksums read it as little-endian integers. */
+    /** The magic number of a WAL whose checksums are computed on little-endian words. */
     private static final int LITTLE_ENDIAN = 0x377f0682;
 
-    /** The length of a page, unless the header has another. */
+    /** The page size to assume if the header is damaged. */
     private static final int PAGE = 4096;
 
     private static final int MAX_PAGE = 1 << 16;
@@ -42,7 +46,7 @@ final class WriteAheadLog {
     private final ByteBuffer header;
     private final boolean hasHeader;
 
-    /** The byte order in which checksums read the log. */
+    /** The byte order of the words on which checksums are computed. */
     private final ByteOrder order;
 
     private WriteAheadLog(FileChannel file) throws IOException {
@@ -67,17 +71,19 @@ final class WriteAheadLog {
         try {
             return !Files.exists(log) || Files.size(log) < HEADER;
         } catch (NoSuchFileException e) {
-            return true; // Its node has just closed.
+            return true; // The node has just closed the database, and deleted the WAL.
         }
     }
 
-    /** Whether a database was in WAL mode when this file was last written, so that its log is a part of it. */
+    /** Whether a database file was last written in WAL mode, so that its WAL may hold some of its data. */
     static boolean isUsedBy(Path database) throws IOException {
         ByteBuffer version = DiskFiles.read(database, WRITE_VERSION, 1);
         return version.hasRemaining() && version.get() == 2;
     }
 
-    /** Whether a log has at least this many frames. Its size does not tell, since it is reused. */
+    /**
+     * Whether a WAL has at least this many current frames. The file's size does not tell, since SQLite reuses the file.
+     */
     static boolean hasFrames(FileChannel log, int frames) throws IOException {
         ByteBuffer header = DiskFiles.read(log, 0, HEADER);
         if (header.remaining() < HEADER) {
@@ -102,8 +108,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Returns the position of a wrong frame, or of a wrong header, that intact transactions follow; -1 if there is none.
-     * Reads one frame at a time, since the log may be larger than the heap.
+     * Returns the offset of an invalid frame or header that is followed by an intact transaction; -1 if there is none.
+     * Reads one frame at a time, since the WAL may be larger than the heap.
      */
     static long damage(Path log) throws IOException {
         if (isEmpty(log)) {
@@ -112,7 +118,7 @@ final class WriteAheadLog {
         try (FileChannel file = FileChannel.open(log)) {
             return new WriteAheadLog(file).damage();
         } catch (NoSuchFileException e) {
-            return -1; // Its node has just closed.
+            return -1; // The node has just closed the database, and deleted the WAL.
         }
     }
 
@@ -127,16 +133,17 @@ final class WriteAheadLog {
             if (hasHeader && isNewerThanHeader(frame, checksumBefore)) {
                 return 0;
             }
-            // The first frame shares a sector with the header, so it cannot stand in for a damaged one.
+            // Without a valid header, trust each frame's own salts. The first frame shares a sector with the header, so
+            // it cannot stand in for the header.
             salts = hasHeader ? salts : frame.getLong(8);
             boolean isCommit = frame.getInt(4) != 0;
             boolean isIntact = isIntact(frame, salts, checksumBefore);
-            // Intact frames without a commit may remain from a longer transaction that was given up earlier.
+            // Intact frames without a commit may be left over from a longer transaction that was aborted earlier.
             if (isIntact && isCommit && hasEnded) {
                 return wrong;
             }
             wrong = wrong < 0 && !isIntact ? at : wrong;
-            // A sector that a power failure has kept from the disk still has an old frame, perhaps a commit.
+            // A sector that a power failure kept from reaching the disk still has an old frame, perhaps a commit frame.
             boolean isCurrent = frame.getLong(8) == salts && (isIntact || (at + 8) % SECTOR != 0);
             hasEnded |= wrong >= 0 && isCommit && isCurrent;
             checksumBefore = frame.getLong(16);
@@ -156,7 +163,7 @@ final class WriteAheadLog {
                 && DiskFiles.read(file, 0, HEADER).equals(header);
     }
 
-    /** Reads a frame; returns false if the log ends before the frame does. */
+    /** Reads the frame at an offset. Returns false if the file ends before the frame does. */
     private boolean read(ByteBuffer frame, long at) throws IOException {
         frame.clear();
         while (frame.hasRemaining() && file.read(frame, at + frame.position()) > 0) {}
@@ -164,8 +171,8 @@ final class WriteAheadLog {
     }
 
     /**
-     * Whether a frame has a page, the log's salts, and the right checksum, which continues that of the frame before. Frames
-     * with other salts remain from before the log was last started from its beginning.
+     * Whether a frame has a page number, the WAL's current salts, and the right cumulative checksum. Frames with other
+     * salts are left over from before the WAL was last reset.
      */
     private boolean isIntact(ByteBuffer frame, long salts, long checksumBefore) {
         if (frame.getInt(0) == 0 || frame.getLong(8) != salts) {
