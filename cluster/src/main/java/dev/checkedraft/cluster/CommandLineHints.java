@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Puts the options of {@code raft} into the host's messages, which name the settings of its builder. */
+/**
+ * Rewrites the host's error messages for the command line, replacing the names of builder settings with {@code raft}
+ * options.
+ */
 final class CommandLineHints {
     private static final Map<String, String> OPTIONS = Map.of(
             "list them as members, and give the same firstVoters as before",
@@ -34,7 +37,7 @@ final class CommandLineHints {
         return text;
     }
 
-    /** Reads the certificates of a node or client. A refusal has the command that makes them. */
+    /** Reads the certificates of a node or client. If that fails, the error includes the command that creates them. */
     static Tls certificates(Path directory, String name) {
         try {
             return new Tls(directory, name);

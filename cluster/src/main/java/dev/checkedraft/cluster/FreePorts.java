@@ -10,12 +10,18 @@ import java.util.stream.IntStream;
 
 /** Finds free ports on this machine, for nodes that are started and restarted. */
 public final class FreePorts {
-    /** Below the ephemeral ports (on Linux, from 32,768): an outgoing connection could otherwise take a node's port. */
+    /**
+     * The first port to try. The range lies below the ephemeral ports (on Linux, from 32,768), or an outgoing
+     * connection could take a node's port.
+     */
     private static final int FIRST = 20_000;
 
     private static final int COUNT = 12_000;
 
-    /** Starts at a position that depends on the process, since other processes look for ports, too. */
+    /**
+     * The offset of the next port to try. Its start depends on the process ID, since other processes look for ports
+     * too.
+     */
     private static final AtomicInteger NEXT_OFFSET =
             new AtomicInteger((int) (ProcessHandle.current().pid() * 101 % COUNT));
 

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Finds out whether the traces of a cluster lack steps, because a node's disk was replaced or its trace has ended.
- * Validating them would report a divergence that is none, or accept a run that it has not seen.
+ * Detects that a cluster's traces lack steps, because a node's disk was replaced or its trace has ended. Validating
+ * such traces would report a false divergence, or accept a run without having seen all of it.
  */
 final class LostTraces {
     private LostTraces() {}
@@ -29,12 +29,12 @@ final class LostTraces {
         return "the trace in " + directory + " has ended, because a node ran without one or reached --trace-limit";
     }
 
-    /** Describes a gap in the traces of nodes that do not run yet; null if there is none. */
+    /** Describes a gap in the traces, before the nodes are started; null if there is none. */
     static @Nullable String before(List<Path> directories) {
         try {
             return gap(directories);
         } catch (IOException e) {
-            return null; // the node repairs its trace, or the validation says what is wrong with it
+            return null; // Either the node repairs its trace, or the validation reports the problem.
         }
     }
 
@@ -58,7 +58,10 @@ final class LostTraces {
         return null;
     }
 
-    /** Whether a node has no steps yet, or began with the state that a leader sent it: it may be new, or its disk. */
+    /**
+     * Whether a node's trace is empty, or begins with a disk loss or a snapshot. The node may then be new, or its disk
+     * may have been replaced.
+     */
     private static boolean hasJoined(Path directory) throws IOException {
         TraceEvent first = find(directory, event -> true);
         Map<String, Object> message = first == null ? null : first.msg();
@@ -67,13 +70,16 @@ final class LostTraces {
                 || (message != null && message.get("entries") instanceof LogSize);
     }
 
-    /** Whether another trace began at a restore or with {@code --new-traces}, and this one did not. */
+    /**
+     * Whether the trace in {@code other} starts from initial states, as after a restore or {@code --new-traces}, and
+     * the trace in {@code directory} does not start from the same ones.
+     */
     private static boolean beginsElsewhere(Path directory, Path other) throws IOException {
         Map<String, Map<String, Object>> theirs = initialState(other);
         return !theirs.isEmpty() && !theirs.equals(initialState(directory));
     }
 
-    /** Whether the first message that a node has received from another is one that the other's trace does not send. */
+    /** Whether the first message that {@code receiver} got from {@code sender} is missing from the sender's trace. */
     private static boolean hasMessageOfLostTrace(Path receiver, Path sender) throws IOException {
         String name = String.valueOf(sender.getFileName());
         TraceEvent received = receiver.equals(sender)

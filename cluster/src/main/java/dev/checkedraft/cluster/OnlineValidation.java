@@ -72,7 +72,7 @@ public final class OnlineValidation {
         return reason -> gap.compareAndSet(null, verdict.isDone() ? null : reason);
     }
 
-    /** Why the validation has ended without a verdict, because a trace does not go on; null if all do. */
+    /** Why the validation has ended without a verdict, because a trace has a gap; null if no trace has one. */
     @Nullable
     String gap() {
         return gap.get();

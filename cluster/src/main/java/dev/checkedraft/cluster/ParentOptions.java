@@ -30,7 +30,7 @@ final class ParentOptions {
         return Optional.ofNullable(type.cast(before.matchedOption(option).getValue()));
     }
 
-    /** The names of as many nodes as an option before the subcommand asks for. */
+    /** The names n1, n2 and so on, for the node count in an option before the subcommand; see {@link #use}. */
     Optional<List<String>> useNodes(String option, String overriding) {
         return use(option, Integer.class, overriding).map(count -> {
             if (count < 1 || count > Member.MOST) {

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import org.sqlite.SQLiteJDBCLoader;
 
 /**
- * Loads SQLite's native library. The driver unpacks it into a directory, which is deleted at once, because a killed
- * process would leave it behind. That takes a system property, which a library such as the host may not set.
+ * Loads SQLite's native library. The driver unpacks it into a directory, which this class deletes at once, because a
+ * killed process would leave it behind. Choosing that directory needs a system property, which the host, as a library,
+ * must not set.
  */
 final class SqliteLibrary {
     private static boolean isLoaded = false;
@@ -16,8 +17,8 @@ final class SqliteLibrary {
     private SqliteLibrary() {}
 
     /**
-     * Loads the library from the temporary directory, or from below this one if that is full or mounted with {@code
-     * noexec}.
+     * Loads the library through the temporary directory, or through {@code directory} if the former is full or mounted
+     * with {@code noexec}.
      */
     static synchronized void load(Path directory) throws IOException {
         if (isLoaded) {

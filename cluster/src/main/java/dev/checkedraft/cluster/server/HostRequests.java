@@ -11,12 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Gives a host the requests of the HTTP API, and turns how they end into statuses. */
+/** Passes the HTTP API's requests to a host, and maps their outcomes to HTTP status codes. */
 final class HostRequests {
     private final RaftHost host;
     private final boolean forwards;
 
-    /** @param forwards whether a follower takes writes and reads. Otherwise it redirects them */
+    /**
+     * Creates the bridge to a host.
+     *
+     * @param forwards whether a follower forwards writes and reads to the leader, instead of redirecting the client
+     */
     HostRequests(RaftHost host, boolean forwards) {
         this.host = host;
         this.forwards = forwards;
@@ -59,7 +63,11 @@ final class HostRequests {
                 why -> CommandResult.error(503, why));
     }
 
-    /** @param unknown the result if the outcome is unknown, for this reason */
+    /**
+     * Maps a failed request to an error response.
+     *
+     * @param unknown creates the response for an unknown outcome, given the error message
+     */
     private static CompletableFuture<CommandResult> orFailure(
             CompletableFuture<CommandResult> done, Function<String, CommandResult> unknown) {
         return done.exceptionally(thrown -> {

@@ -23,7 +23,7 @@ final class MetricsText {
                 .increment();
     }
 
-    /** @param diskBytes the size of the node's files, in bytes */
+    /** The current metrics as text. {@code diskBytes} is the total size of the node's files. */
     String of(RaftHost host, long diskBytes) {
         HostStatus status = host.status();
         Status server = status.server();

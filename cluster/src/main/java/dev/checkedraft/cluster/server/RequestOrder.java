@@ -45,7 +45,7 @@ final class RequestOrder extends ChannelDuplexHandler {
         if (message instanceof HttpResponse response
                 && response.status().codeClass() != HttpStatusClass.INFORMATIONAL
                 && HttpUtil.isKeepAlive(response)) {
-            // In a task of its own, because the handler that answers may still be reading its request.
+            // Use a separate task, because the handler that answers may still be reading its request.
             promise.addListener(written -> context.executor().execute(() -> {
                 isUnanswered = false;
                 passOn(context);

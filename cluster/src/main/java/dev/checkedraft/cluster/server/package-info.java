@@ -1,5 +1,8 @@
 /**
- * A node's event loop, its connections to peers, and its HTTP API for clients.
+ * One node of the demo: a {@code RaftHost} that runs the key-value store, with an HTTP API for clients.
+ *
+ * <p>Read {@code Node} first, then {@code HttpApi}, which routes requests, and {@code HostRequests}, which passes them
+ * to the host.
  *
  * <p>Internal: see API.md.
  */

@@ -7,8 +7,9 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks the answers to writes against what the nodes apply. A write is applied at one index at most, with one result. One
- * that was refused is never applied, and one that is done or rejected has that result.
+ * Checks the answers to writes against what the nodes apply. A write must be applied at no more than one index, with
+ * the same result on all nodes. A refused write must never be applied, and a successful or rejected write must have
+ * been applied with the result that its client got.
  */
 final class AppliedWrites implements SimulatedService.Listener {
     private record Application(long index, Result result) {}
@@ -16,7 +17,10 @@ final class AppliedWrites implements SimulatedService.Listener {
     private final Map<String, Application> applications = new HashMap<>();
     private final Map<String, Result> refusals = new HashMap<>();
 
-    /** The first thing that went wrong; null if nothing has. An exception would count as one of the state machine. */
+    /**
+     * The first problem found; null if there is none. It is stored, since an exception would be blamed on the state
+     * machine.
+     */
     private @Nullable String problem = null;
 
     @Override
@@ -29,7 +33,11 @@ final class AppliedWrites implements SimulatedService.Listener {
         checkNotBoth(name);
     }
 
-    /** @param hasSession whether a client may send the write again, so that a refusal says nothing about it */
+    /**
+     * Checks the answer that a client got for a write.
+     *
+     * @param hasSession whether the client may retry the write, so that it may still be applied after a refusal
+     */
     void answered(String name, Result result, boolean hasSession) {
         Reason reason = result.reason();
         Application application = applications.get(name);

@@ -13,15 +13,23 @@ import dev.checkedraft.server.StepObserver;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Adds up the steps of a server's core until they are reported as one, and passes each on to the node's tracer. */
+/**
+ * Accumulates the steps of a server's core, so that they can be reported to the simulator as one step. Each step is
+ * also forwarded to the node's tracer.
+ */
 final class ObservedSteps implements StepObserver {
     static final long UNCHANGED = Long.MAX_VALUE;
 
-    /** Of several actions, the first of these is reported, since checks or milestones depend on it. */
+    /**
+     * If the combined steps include any of these actions, the first in this list is reported, since checks or
+     * milestones depend on it.
+     */
     private static final List<Action> NOTABLE = List.of(Action.START_ELECTION, Action.CHANGE_VOTERS, Action.PROPOSE);
 
     /**
-     * @param hardState null if it has not changed
+     * The combined effect of several steps.
+     *
+     * @param hardState the latest term and vote; null if they have not changed
      * @param logFrom the first index at which the log has changed, or {@link #UNCHANGED}
      */
     record Sum(Action action, @Nullable HardState hardState, long logFrom) {}

@@ -6,11 +6,13 @@ import dev.checkedraft.host.snapshot.MemoryLimits;
 import java.util.Random;
 
 /**
- * The settings that all nodes of a run have, drawn from its seed. The limits are so small that short runs reach them.
+ * The settings that all nodes of a run share, drawn from the run's seed. The limits are small, so that short runs reach
+ * them.
  *
- * @param maxWaitingBytes how many bytes of writes a leader lets wait for their commit
- * @param timeoutTicks after how many ticks a request is answered
- * @param nanosPerEntry by how much the clock advances with each applied entry. Above 0, a turn applies only a few entries
+ * @param maxWaitingBytes the limit on a leader's uncommitted writes, in bytes
+ * @param timeoutTicks the timeout of a client's request
+ * @param nanosPerEntry how far the clock advances with each applied entry. If it is above 0, a turn applies only a few
+ *     entries
  * @param sharesTurns whether some messages wait for the next input and share its turn, as on a busy node
  */
 record RunSettings(
@@ -20,7 +22,7 @@ record RunSettings(
         long nanosPerEntry,
         boolean sharesTurns,
         boolean hasShortTraces) {
-    /** About as much as an entry of the simulated clients takes. */
+    /** The approximate size of one entry of the simulated clients. */
     static final int ENTRY_BYTES = 100;
 
     static RunSettings of(long seed) {

@@ -25,7 +25,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * A node's message in the simulated network.
  *
- * @param content what the server's packet in it says; the message itself if it has none, or only part of a snapshot
+ * @param content the decoded content of the server's packet in the message; the host's message itself if it has no
+ *     packet, or is a snapshot chunk other than the last
  */
 record SimulatedMessage(Envelope envelope, Object content) implements Server.Carrier {
     static SimulatedMessage of(Envelope envelope) {
@@ -45,7 +46,10 @@ record SimulatedMessage(Envelope envelope, Object content) implements Server.Car
         return content instanceof Message m ? m : null;
     }
 
-    /** The kind by which schedules refer to it. The host's messages count as those that take the same way. */
+    /**
+     * The kind by which schedules refer to this message. A host message counts as the Raft message that travels in the
+     * same direction.
+     */
     MessageKind kind() {
         PeerMessage message = envelope.message();
         Message inSpec = inSpec();

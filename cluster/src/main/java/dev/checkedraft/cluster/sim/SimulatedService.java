@@ -11,8 +11,8 @@ import dev.checkedraft.host.table.Result;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The key-value store, with a name before each command, so that it can tell when it applies which write. It also has a
- * command that it rejects after it has changed rows.
+ * The key-value store for simulations. Each command is prefixed with a name, so that a listener can tell which write is
+ * applied. There is also a command that changes rows and is then rejected, to test the rollback.
  */
 final class SimulatedService implements StateMachine {
     /** The row that only a rejected command adds. */
@@ -20,7 +20,7 @@ final class SimulatedService implements StateMachine {
 
     private static final String REJECT = "reject ";
 
-    /** Is told of each command that is applied. */
+    /** Is notified of each command that is applied. */
     interface Listener {
         Listener NONE = (name, index, result) -> {};
 
@@ -34,7 +34,7 @@ final class SimulatedService implements StateMachine {
         this.listener = listener;
     }
 
-    /** An empty state that nobody listens to. */
+    /** Creates an empty state without a listener. */
     static ReplicatedState newState() {
         return new ReplicatedState(new SimulatedService(Listener.NONE), SimulatedClients.newSessions());
     }
@@ -44,7 +44,7 @@ final class SimulatedService implements StateMachine {
         return state.rows().get("key " + key);
     }
 
-    /** @param name a word */
+    /** The command for a write. {@code name} identifies it, and must contain no space. */
     static String command(String name, KvWrite write) {
         return name + " " + write.encoded();
     }
@@ -71,7 +71,7 @@ final class SimulatedService implements StateMachine {
         return reply;
     }
 
-    /** The answer is the index of the last entry that it reflects. */
+    /** Answers every query with the index of the last applied entry, so that stale reads can be detected. */
     @Override
     public String query(String question, Table table) {
         return Long.toString(table.index());

@@ -46,7 +46,7 @@ final class ClusterProcesses implements Closeable {
     /** The highest term for which a node has reported that it leads. */
     private volatile long term = 0;
 
-    /** The node that led in that term; empty if there was none, or it was restarted. */
+    /** The leader of {@link #term}; empty if there was none, or it has been restarted. */
     private volatile String leader = "";
 
     private final @Nullable PlantedFault plant;
@@ -98,7 +98,7 @@ final class ClusterProcesses implements Closeable {
         return directories.getOrDefault(id, data);
     }
 
-    /** Gives a node that does not run an empty disk. */
+    /** Gives a stopped node an empty disk, by switching it to a new directory. */
     void replaceDisk(String id) {
         directories.put(id, TraceParts.newDisk(directory(id)));
     }
@@ -116,7 +116,7 @@ final class ClusterProcesses implements Closeable {
         process(id).stop();
     }
 
-    /** Starts a node that does not run. */
+    /** Starts a node that is not running. */
     void start(String id) throws IOException {
         start(id, directory(id));
     }
@@ -145,7 +145,7 @@ final class ClusterProcesses implements Closeable {
             arguments.add("--lease");
         }
         if (ids().indexOf(id) % 2 == 1) {
-            // The others redirect their clients to the leader.
+            // Every second node forwards requests. The others redirect their clients to the leader.
             arguments.add("--forward");
         }
         if (plant != null) {
@@ -205,7 +205,10 @@ final class ClusterProcesses implements Closeable {
         return true;
     }
 
-    /** A member's address as a node has to use it: that of a proxy, unless it is the node itself. */
+    /**
+     * The address at which the node {@code from} reaches a member: that of a proxy, unless the member is the node
+     * itself.
+     */
     private Member seenFrom(String from, Member to) {
         Proxy proxy = proxies.get(new Link(from, to.id()));
         return proxy == null ? to : new Member(to.id(), to.host(), proxy.port(), to.httpPort());
@@ -234,7 +237,7 @@ final class ClusterProcesses implements Closeable {
         });
     }
 
-    /** Loses all packets from and to these nodes, and none of others. */
+    /** Drops all packets from and to these nodes, and no others. */
     void lose(List<String> ids) {
         proxies.forEach((link, proxy) -> proxy.lose(ids.contains(link.from) || ids.contains(link.to)));
     }

@@ -16,7 +16,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * configurations.
  */
 final class Linearizability {
-    /** After so many steps, the result is {@link Verdict#UNDECIDED}. */
+    /** After this many search steps, the result is {@link Verdict#UNDECIDED}. */
     private static final long MAX_STEPS = 5_000_000;
 
     /** The result for a key's history. */
@@ -69,7 +69,7 @@ final class Linearizability {
         return Verdict.NOT_LINEARIZABLE;
     }
 
-    /** Returns the first operation, by its return, with which a history is no longer linearizable. */
+    /** The earliest operation, by return time, whose result makes the history non-linearizable. */
     static Operation firstViolation(List<Operation> history) {
         List<Operation> ended = history.stream()
                 .filter(operation -> !operation.isOpen())
@@ -88,7 +88,7 @@ final class Linearizability {
         return ended.get(upper);
     }
 
-    /** The history as it was known at some time. */
+    /** The history as it was known at this time: operations that returned later count as still pending. */
     private static List<Operation> until(List<Operation> history, long time) {
         return history.stream()
                 .filter(operation ->

@@ -24,17 +24,23 @@ final class LoadClients {
     static final List<Kind> KINDS = List.of(Kind.GET, Kind.PUT, Kind.DELETE, Kind.CAS);
     private static final int COUNT = 6;
 
-    /** How many clients only read. Clients that write soon notice that the leader has changed, and ask another node. */
+    /**
+     * The number of clients that only read. Writers soon notice a leader change and move on, so only readers keep
+     * asking a deposed leader.
+     */
     private static final int READERS = 2;
 
     private static final int KEYS = 2;
 
-    /** How often {@link #readFrom} reads, and how long it waits each time: for a moment, a leader may still be wrong. */
+    /**
+     * The number of reads in {@link #readFrom}. There are several because a deposed leader may serve stale reads only
+     * briefly.
+     */
     private static final int READS_FROM_NODE = 6;
 
     private static final Duration READ_TIMEOUT = Duration.ofMillis(200);
 
-    /** Long enough for a killed cluster to restart; meanwhile, a client repeats its request. */
+    /** A client's timeout: long enough to keep retrying while a killed cluster restarts. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The number of operations after which clients change to new keys. Short histories are checked quickly. */
@@ -82,7 +88,7 @@ final class LoadClients {
         }
     }
 
-    /** A response that no correct cluster gives; null if there was none. */
+    /** Describes a response that no correct cluster gives; null if there was none. */
     @Nullable
     String problem() {
         Throwable cause = failure;
@@ -131,7 +137,7 @@ final class LoadClients {
                 case CAS -> kv.compareAndSet(key, expect, value);
             };
             if (answer.status() == 410) {
-                // So many sessions were opened meanwhile that this client's session was dropped.
+                // This client's session has been evicted by newer sessions.
                 end(client, key, asked);
                 kv.newSession();
                 return;
@@ -178,8 +184,8 @@ final class LoadClients {
     }
 
     /**
-     * Reads the newest keys from one node, which may no longer lead. Only values count, since other nodes would have them
-     * if this one does not answer.
+     * Reads the newest keys from one node, which may be a deposed leader. Only successful reads are recorded, since the
+     * node is free to refuse or to redirect.
      */
     void readFrom(String url) throws InterruptedException {
         for (int n = 0; n < READS_FROM_NODE; n++) {

@@ -31,7 +31,10 @@ final class NodeStateCheck {
         this.urls = urls;
     }
 
-    /** Returns the status of each node that answers, compared with all earlier ones. */
+    /**
+     * Fetches the status of each node that answers, and checks it against all earlier statuses with the same applied
+     * index.
+     */
     List<JsonNode> fetchAndCheck() throws InterruptedException, Violation {
         List<JsonNode> states = new ArrayList<>();
         for (String url : urls) {

@@ -43,7 +43,7 @@ record Operation(
         return new Operation(kind, expect, value, true, call, OPEN);
     }
 
-    /** Whether it can take effect, with its result, on a key that has this value. */
+    /** Whether this operation could have had its result if the key's value was {@code now}. */
     boolean mayFollow(@Nullable String now) {
         return switch (kind) {
             case GET -> Objects.equals(now, value);
@@ -53,7 +53,7 @@ record Operation(
         };
     }
 
-    /** The key's value after it. */
+    /** The key's value after this operation, if it was {@code now} before. */
     @Nullable
     String after(@Nullable String now) {
         return switch (kind) {

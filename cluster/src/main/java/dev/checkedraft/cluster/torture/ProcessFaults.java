@@ -16,19 +16,19 @@ import java.util.random.RandomGenerator;
  * node runs.
  */
 final class ProcessFaults {
-    /** How often, every 10 ms, to check whether a fault has taken effect. */
+    /** The maximum number of polls, 10 ms apart, for a fault to take effect. */
     private static final int MAX_CHECKS = 1000;
 
-    /** After so many writes, all writing clients know the leader. */
+    /** After this many writes, all writing clients know the leader. */
     private static final int FRESH_WRITES = 100;
 
     /**
-     * Each election makes the following ones slower. After so long without one, the others elect a leader before a lease
-     * that is much too long has ended.
+     * How long to wait before testing leases. Each election slows down the following ones. After this long without one,
+     * the other nodes elect a new leader fast enough to expose a lease that is much too long.
      */
     private static final long CALM_MILLIS = 10_000;
 
-    /** After so many writes, the newest keys have probably changed. */
+    /** After this many writes, the newest keys have probably changed. */
     private static final int SOME_WRITES = 10;
 
     private final RandomGenerator random;
@@ -158,8 +158,8 @@ final class ProcessFaults {
     }
 
     /**
-     * Stops the leader until another one has answered writes, and reads from it once it continues. It cannot hear the
-     * others yet, so only the time can tell it that its lease has ended.
+     * Suspends the leader until a new leader has answered writes, then resumes it and reads from it. It is still
+     * partitioned from the others, so only its clock can tell it that its lease has ended.
      */
     private void suspendLeader() throws IOException, InterruptedException {
         if (nodes.hasLeases()) {
@@ -217,7 +217,7 @@ final class ProcessFaults {
         nodes.restoreNetwork();
     }
 
-    /** Waits until clients have found the leader, and written so often. */
+    /** Waits until the clients have found the leader and made {@code count} more writes, or a time limit passes. */
     private void awaitWrites(int count) throws InterruptedException {
         long enough = clients.written() + count;
         await(() -> clients.written() >= enough);
@@ -249,8 +249,8 @@ final class ProcessFaults {
     }
 
     /**
-     * Restores the votes of non-voters, if there are any. Otherwise, removes a voter and, half of the time, adds it
-     * again after a kill; else a later fault does so, perhaps with another leader.
+     * Promotes the non-voters, if there are any. Otherwise removes a voter and, half of the time, adds it again after
+     * killing a node. If it does not, a later fault adds the voter, perhaps under another leader.
      */
     private void changeVoters(String id) throws IOException, InterruptedException, Violation {
         List<String> without =
@@ -284,7 +284,10 @@ final class ProcessFaults {
         lead(to);
     }
 
-    /** Lets a node lead. A leader refuses that for a node that it has not heard since a fault; then repeats the request. */
+    /**
+     * Transfers leadership to a node. It retries while the leader refuses because it has not heard from that node since
+     * a fault.
+     */
     private void lead(String to) throws IOException, InterruptedException, Violation {
         KvClient.KvResponse answer = operator.transferLeadership(to);
         for (int checks = 0; answer.status() == 409 && checks < MAX_CHECKS; checks++) {

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * frames, reorders them, and duplicates others.
  */
 final class Proxy implements Closeable {
-    /** One frame in so many is delayed, and one is duplicated. */
+    /** On average, one frame in this many is delayed, and one is duplicated. */
     private static final int FAULT_PERIOD = 16;
 
     private final ServerSocket listener;
@@ -31,7 +31,7 @@ final class Proxy implements Closeable {
     private volatile boolean cut = false;
     private volatile boolean loses = false;
 
-    /** The number of losses so far: connections from before the last one are dead. */
+    /** The number of packet loss periods so far. Connections opened before the end of the latest one are dead. */
     private volatile int losses = 0;
 
     private Proxy(ServerSocket listener, int target) {

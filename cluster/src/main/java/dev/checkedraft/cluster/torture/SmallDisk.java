@@ -14,7 +14,7 @@ import java.util.List;
 final class SmallDisk implements Closeable {
     private static final String SIZE = "1g";
 
-    /** How much can be written while the file system shrinks. */
+    /** The free space left when the file system is shrunk, since the node may write in the meantime. */
     private static final long MARGIN = 64 << 20;
 
     /** The file that takes the rest of the space. */
@@ -65,7 +65,7 @@ final class SmallDisk implements Closeable {
         return directory.equals(other);
     }
 
-    /** Leaves no space, or frees it again. */
+    /** Fills the file system, or frees its space again. */
     void setFull(boolean isFull) throws IOException, InterruptedException {
         Path filler = directory.resolve(FILLER);
         if (!isFull) {
@@ -75,7 +75,7 @@ final class SmallDisk implements Closeable {
         }
         FileStore store = Files.getFileStore(directory);
         long used = store.getTotalSpace() - store.getUnallocatedSpace();
-        // So that the file need not be large.
+        // Shrink the file system first, so that the filler need not be large.
         run("mount", "-o", "remount,size=" + (used + MARGIN), directory.toString());
         try (OutputStream out = Files.newOutputStream(filler)) {
             byte[] zeros = new byte[4096];
@@ -88,7 +88,10 @@ final class SmallDisk implements Closeable {
         throw new IOException(directory + ": cannot be filled up");
     }
 
-    /** Replaces a full disk where no file system can be mounted: the process can extend no file beyond a page. */
+    /**
+     * Simulates a full disk where no file system can be mounted: the process can no longer write to any file beyond its
+     * first 4 KB.
+     */
     static void limitFiles(NodeProcess process) throws IOException, InterruptedException {
         run("prlimit", "--pid", String.valueOf(process.pid()), "--fsize=4096:unlimited");
     }
@@ -103,7 +106,7 @@ final class SmallDisk implements Closeable {
         }
     }
 
-    /** Unmounts the file system, and moves its files to the directory below. */
+    /** Unmounts the file system, and keeps its files in the plain directory that was its mount point. */
     @Override
     public void close() throws IOException {
         Path kept = Files.createDirectory(directory.resolveSibling(directory.getFileName() + ".kept"));

@@ -31,13 +31,15 @@ final class Torture {
     /** How much longer a run may take until each kind of fault has occurred. */
     private static final Duration EXTENSION = Duration.ofMinutes(5);
 
-    /** With so many answers, some are to requests from after the fault. */
+    /**
+     * The number of answers to wait for after a fault. With this many, some belong to requests made after the fault.
+     */
     private static final int NEW_ANSWERS = 10;
 
     /** How many operations are printed before the one that is not linearizable. */
     private static final int SHOWN = 12;
 
-    /** If a thread gets less of a processor, a cluster may need minutes to elect a leader. */
+    /** If a thread gets less than this share of a CPU, a correct cluster may need minutes to elect a leader. */
     private static final double MIN_PROCESSOR_SHARE = 0.05;
 
     private final RandomGenerator random;
@@ -119,7 +121,7 @@ final class Torture {
         return !failures.isEmpty() || !limits.isEmpty() || (validation != null && validation.isOver());
     }
 
-    /** Records that something took too long, which is no failure of the cluster on a starved machine. */
+    /** Records a timeout: as a failure, or as a reason for no verdict if the machine is starved of CPU time. */
     private void addTimeout(String problem) {
         double share = processorShare();
         if (share >= MIN_PROCESSOR_SHARE) {
