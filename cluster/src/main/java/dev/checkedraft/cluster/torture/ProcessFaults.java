@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  * node runs.
  */
 final class ProcessFaults {
-    /** The maximum number of polls, 10 ms apart, for a fault to take effect. */
+    /** The maximum number of polls while waiting for a fault to take effect. */
     private static final int MAX_CHECKS = 1000;
 
     /** After this many writes, all writing clients know the leader. */

@@ -18,7 +18,8 @@ final class Transfer {
     private static final int PROBE_TICKS = 10;
 
     /**
-     * The transfer fails if a chunk is not acknowledged within this many ticks. The largest chunk then needs 55 kbit/s.
+     * The transfer fails if a chunk is not acknowledged within this many ticks. Chunks shrink on a slow link, but the
+     * longest possible row still needs 55 kbit/s.
      */
     private static final int STALLED_TICKS = 600;
 

@@ -49,8 +49,8 @@ public final class CompiledAction {
     /**
      * Compiles a definition; empty if it contains an unsupported expression, so that TLC has to evaluate it.
      *
-     * @param allowsBooleanGuards whether to compile disjunctions and quantifiers in its guards as plain booleans. If false, they are
-     *     unsupported, since TLC would treat them as a choice between steps
+     * @param allowsBooleanGuards whether to compile disjunctions and quantifiers in its guards as plain booleans. If
+     *     false, they are unsupported, since TLC would treat them as a choice between steps
      */
     public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean allowsBooleanGuards) {
         try {

@@ -63,8 +63,8 @@ public final class ReadSafety {
      * @param quorums the quorums of each configuration that the leader may have been using then
      * @param index the lowest valid read index: the leader's commit index or its last entry of an earlier term,
      *     whichever is higher
-     * @param minCommitIndex the lowest valid commit index for an answer that reports no read index. It includes the first
-     *     entry of the leader's term, if there is one: implementations wait for that entry, so an earlier answer is
+     * @param minCommitIndex the lowest valid commit index for an answer that reports no read index. It includes the
+     *     first entry of the leader's term, if there is one: implementations wait for that entry, so an earlier answer is
      *     almost always a bug
      */
     private record Read(

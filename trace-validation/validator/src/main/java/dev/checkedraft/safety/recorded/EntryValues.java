@@ -67,7 +67,7 @@ final class EntryValues {
     private final Set<String> witnesses;
     /** The servers that have held a value, and so are no witnesses. */
     private final Set<String> withValues = new HashSet<>();
-    /** The first difference for each server that holds a no-op in place of a value, and for {@link #NEITHER_IS_NO_OP}. */
+    /** The first difference for each server with a no-op in place of a value, and for {@link #NEITHER_IS_NO_OP}. */
     private final Map<String, Violation> differences = new LinkedHashMap<>();
 
     private boolean hasConfiguration;

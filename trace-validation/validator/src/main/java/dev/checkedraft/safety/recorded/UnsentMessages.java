@@ -106,7 +106,7 @@ final class UnsentMessages {
         return null;
     }
 
-    /** Whether a message was certainly sent after the trace began. This holds for a response if it does for its request. */
+    /** Whether a message was certainly sent after the trace began. A response was if its request was. */
     private boolean wasSentDuringTrace(ReportedMessage message, Map<String, Long> firstTerms) {
         ReportedState sender = initial.get(message.from());
         if (sender != null && message.refuses() && message.term() <= sender.currentTerm()) {
