@@ -43,6 +43,7 @@ final class Joining {
 
     /** The tick at which the chosen cluster's leader last answered a probe. */
     private long leaderConfirmedAt = -SILENCE_TICKS - 1;
+
     private long idProposedIn = 0;
 
     /** The server's status at the start of the last rejoin; null if there was none. */

@@ -35,6 +35,7 @@ public final class ReceivedSnapshots {
 
     /** The snapshots that are installed on disk, or about to be, but not yet restored in memory, by name. */
     private final Map<String, NodeRows> installed = new HashMap<>();
+
     private @Nullable Repair repair = null;
 
     public ReceivedSnapshots(ReplicatedState state, Transport transport, RowWriter disk, Consumer<String> notices) {

@@ -30,7 +30,8 @@ class LateBugsTest {
      * @param unsharedStates the number of server states that only one of the two has reached
      * @param unsharedSteps the number of steps that only one of the two has taken
      */
-    private record Comparison(String naiveViolation, String explorerViolation, long unsharedStates, long unsharedSteps) {
+    private record Comparison(
+            String naiveViolation, String explorerViolation, long unsharedStates, long unsharedSteps) {
         /** Names the values of {@code ExplorerComparison.compare}, which returns a list to cross class loaders. */
         static Comparison of(List<?> values) {
             return new Comparison(

@@ -69,6 +69,7 @@ public final class Explanation {
 
     /** The attempt that produced {@link #best}. */
     private final TriedStep likeliest;
+
     private final String rule;
     private final boolean neverSent;
     private final boolean isComplete;

@@ -135,7 +135,8 @@ public enum PlantedViolation {
         Map<String, Object> sent = event.sent() == null ? null : new LinkedHashMap<>(event.sent());
         switch (this) {
             case TERM -> state.put("currentTerm", (Long) state.get("currentTerm") + 1);
-            case VOTE -> state.put("votedFor", Optional.of(Optional.of("n1").equals(state.get("votedFor")) ? "n2" : "n1"));
+            case VOTE ->
+                state.put("votedFor", Optional.of(Optional.of("n1").equals(state.get("votedFor")) ? "n2" : "n1"));
             case VOTE_GIVEN -> sent.put("voteGranted", true);
             case VOTE_FOR_ANOTHER -> {
                 sent.put("voteGranted", true);

@@ -64,11 +64,17 @@ public final class ReadSafety {
      * @param index the lowest valid read index: the leader's commit index or its last entry of an earlier term,
      *     whichever is higher
      * @param minCommitIndex the lowest valid commit index for an answer that reports no read index. It includes the
-     *     first entry of the leader's term, if there is one: implementations wait for that entry, so an earlier answer is
-     *     almost always a bug
+     *     first entry of the leader's term, if there is one: implementations wait for that entry, so an earlier answer
+     *     is almost always a bug
      */
     private record Read(
-            String node, long number, long committed, int term, Set<ReadQuorums> quorums, int index, int minCommitIndex) {}
+            String node,
+            long number,
+            long committed,
+            int term,
+            Set<ReadQuorums> quorums,
+            int index,
+            int minCommitIndex) {}
 
     /**
      * A fault in a read event.
@@ -237,7 +243,8 @@ public final class ReadSafety {
                 int earlier = lastOfEarlierTerms(state, values.node);
                 int firstOwn = Math.min(earlier + 1, LogValue.length(Variables.log(state, values.node)));
                 index = Math.min(index, Math.max(earlier, (int) commits.of(node)));
-                minCommitIndex = Math.min(minCommitIndex, Math.max(firstOwn, Variables.commitIndex(state, values.node)));
+                minCommitIndex =
+                        Math.min(minCommitIndex, Math.max(firstOwn, Variables.commitIndex(state, values.node)));
                 recordIndex(values, state);
             }
         }

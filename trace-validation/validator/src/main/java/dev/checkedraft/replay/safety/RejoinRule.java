@@ -215,7 +215,9 @@ public final class RejoinRule {
         String node = event.node();
         String incarnation = String.valueOf(event.value());
         if (event.action() == TraceAction.LOSE_DISK) {
-            return incarnations.contains(incarnation) ? "the start ID " + incarnation + " was already used by an earlier restart" : null;
+            return incarnations.contains(incarnation)
+                    ? "the start ID " + incarnation + " was already used by an earlier restart"
+                    : null;
         } else if (endsRejoining(event)) {
             return whyNotAdmitted(node, ReportedMessage.of(TraceMessage.APPEND_ENTRIES, event.msg()));
         } else if (rejoining.contains(node)) {
@@ -224,7 +226,9 @@ public final class RejoinRule {
             if (!Variables.leads(state, values.node)) {
                 return node + " is not the leader";
             }
-            return incarnations.contains(incarnation) ? null : "no server restarted with an empty disk under the start ID " + incarnation;
+            return incarnations.contains(incarnation)
+                    ? null
+                    : "no server restarted with an empty disk under the start ID " + incarnation;
         } else if (event.action() == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE && latestIncarnations.containsKey(node)) {
             return whyNotCounted(values, state);
         }
