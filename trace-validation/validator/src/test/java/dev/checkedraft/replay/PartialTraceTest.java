@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
-import dev.checkedraft.validate.TraceValidatorTest;
+import dev.checkedraft.validate.Validations;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +48,7 @@ class PartialTraceTest {
             Set<String> observes = new java.util.LinkedHashSet<>(TraceEvent.STATE_FIELDS);
             observes.remove(field);
             List<TraceEvent> events = without(TestRuns.events(11, 3, 1500), Set.of(field));
-            Verdict verdict = TraceValidatorTest.validate(header(3, observes, Set.of()), events);
+            Verdict verdict = Validations.validate(header(3, observes, Set.of()), events);
             assertInstanceOf(Verdict.Accepted.class, verdict, field);
             assertEquals(List.of(field), verdict.evidence().neverChecked());
         }
@@ -57,13 +57,13 @@ class PartialTraceTest {
     @Test
     void acceptsTraceWithoutStates() {
         List<TraceEvent> events = without(TestRuns.events(12, 3, 1000), Set.copyOf(TraceEvent.STATE_FIELDS));
-        assertInstanceOf(Verdict.Accepted.class, TraceValidatorTest.validate(header(3, Set.of(), Set.of()), events));
+        assertInstanceOf(Verdict.Accepted.class, Validations.validate(header(3, Set.of(), Set.of()), events));
         List<TraceEvent> twoLeaders = new ArrayList<>(events);
         twoLeaders.add(new TraceEvent(Action.PROPOSE, "n1", null, null, "x", Map.of()));
         twoLeaders.add(new TraceEvent(Action.RESTART, "n1", null, null, null, Map.of()));
         twoLeaders.add(new TraceEvent(Action.PROPOSE, "n1", null, null, "x", Map.of()));
         assertInstanceOf(
-                Verdict.Diverged.class, TraceValidatorTest.validate(header(3, Set.of(), Set.of()), twoLeaders));
+                Verdict.Diverged.class, Validations.validate(header(3, Set.of(), Set.of()), twoLeaders));
     }
 
     @Test
@@ -77,7 +77,7 @@ class PartialTraceTest {
             }
             partial.add(with(event, msg, event.sent(), event.state()));
         }
-        assertInstanceOf(Verdict.Accepted.class, TraceValidatorTest.validate(TestRuns.header(3), partial));
+        assertInstanceOf(Verdict.Accepted.class, Validations.validate(TestRuns.header(3), partial));
     }
 
     @Test
@@ -92,19 +92,19 @@ class PartialTraceTest {
             Set<String> all = TestRuns.header(servers).observes();
             assertInstanceOf(
                     Verdict.Accepted.class,
-                    TraceValidatorTest.validate(header(servers, all, Set.of("SendAppendEntries")), noSends),
+                    Validations.validate(header(servers, all, Set.of("SendAppendEntries")), noSends),
                     "run " + k);
             assertInstanceOf(
                     Verdict.Accepted.class,
-                    TraceValidatorTest.validate(header(servers, all, Set.of("Heartbeat")), noHeartbeats),
+                    Validations.validate(header(servers, all, Set.of("Heartbeat")), noHeartbeats),
                     "run " + k);
             assertInstanceOf(
                     Verdict.Diverged.class,
-                    TraceValidatorTest.validate(header(servers, all, Set.of("Heartbeat")), noSends),
+                    Validations.validate(header(servers, all, Set.of("Heartbeat")), noSends),
                     "run " + k);
             assertInstanceOf(
                     Verdict.Diverged.class,
-                    TraceValidatorTest.validate(header(servers, all, Set.of()), noHeartbeats),
+                    Validations.validate(header(servers, all, Set.of()), noHeartbeats),
                     "run " + k);
         }
     }
@@ -121,7 +121,7 @@ class PartialTraceTest {
                     Map<String, Object> msg = new LinkedHashMap<>(event.msg());
                     msg.put("leaderCommit", (Long) msg.get("leaderCommit") + 1000);
                     events.set(at, with(event, msg, event.sent(), event.state()));
-                    Verdict verdict = TraceValidatorTest.validate(
+                    Verdict verdict = Validations.validate(
                             header(3, TestRuns.header(3).observes(), Set.of("SendAppendEntries")), events);
                     assertEquals(
                             at + 2,
@@ -144,7 +144,7 @@ class PartialTraceTest {
             blind.add(isSend(event) ? event : with(event, null, null, Map.of()));
         }
         TraceHeader header = header(3, Set.of(), Set.of());
-        Verdict verdict = TraceValidatorTest.validate(header, blind, new ValidatorOptions(20, 1000));
+        Verdict verdict = Validations.validate(header, blind, new ValidatorOptions(20, 1000));
         assertTrue(verdict instanceof Verdict.Accepted || verdict instanceof Verdict.Undecided, verdict::toString);
     }
 }

@@ -9,7 +9,7 @@ import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
-import dev.checkedraft.validate.TraceValidatorTest;
+import dev.checkedraft.validate.Validations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,7 +48,7 @@ class ReplayAgainstTlcTest {
                 events = corrupted.events();
                 what = corrupted.what();
             }
-            Verdict verdict = TraceValidatorTest.validate(TestRuns.header(servers), events);
+            Verdict verdict = Validations.validate(TestRuns.header(servers), events);
             long explained = eventsExplainedByTlc(tlc.get(servers - 1), TestRuns.header(servers), events);
             // If a message was sent twice, TraceNext cannot distinguish the two.
             boolean same = what.matches("(sent|msg)\\..*")

@@ -75,7 +75,7 @@ class MergerTest {
             }
             assertTrue(rejected == 0 || rejected == 4, "corruption " + k + " was rejected " + rejected + " times of 4");
             boolean inOneOrder =
-                    TraceValidatorTest.validate(TestRuns.header(servers), events) instanceof Verdict.Diverged;
+                    Validations.validate(TestRuns.header(servers), events) instanceof Verdict.Diverged;
             // A merge may find an order that explains more events than the given one, but never fewer.
             assertTrue(inOneOrder || rejected == 0, "corruption " + k);
             corrupted += rejected > 0 ? 1 : 0;

@@ -1,5 +1,7 @@
 package dev.checkedraft.validate;
 
+import static dev.checkedraft.validate.Validations.validate;
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -34,21 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that complete traces are accepted if and only if they are behaviors of the spec. */
-public class TraceValidatorTest {
-    public static Verdict validate(TraceHeader header, List<TraceEvent> events) {
-        return validate(header, events, ValidatorOptions.DEFAULT);
-    }
-
-    public static Verdict validate(TraceHeader header, List<TraceEvent> events, ValidatorOptions options) {
-        TraceValidator validator = TraceValidator.open(header, options, "t");
-        for (TraceEvent event : events) {
-            if (!validator.feed(event)) {
-                break;
-            }
-        }
-        return validator.verdict();
-    }
-
+class TraceValidatorTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 7, 9})
     void acceptsRunsOfTheJavaCore(int servers) {
@@ -87,7 +75,7 @@ public class TraceValidatorTest {
     void validatesDifferentClustersConcurrently() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(4);
         try {
-            List<Callable<Verdict>> tasks = new java.util.ArrayList<>();
+            List<Callable<Verdict>> tasks = new ArrayList<>();
             for (int k = 0; k < 24; k++) {
                 int servers = 1 + k % 6;
                 long seed = k;
@@ -107,7 +95,7 @@ public class TraceValidatorTest {
      */
     @Test
     void rejectsEveryCorruptionThatIsNotHarmless() {
-        Map<String, int[]> rejectedAndHarmless = new TreeMap<>();
+        Set<String> rejected = new TreeSet<>();
         for (int k = 0; k < 1500; k++) {
             int servers = 2 + k % 4;
             List<TraceEvent> events = TestRuns.events(k % 40, servers, 150 + k % 7 * 50);
@@ -115,10 +103,8 @@ public class TraceValidatorTest {
             TraceEvent changed = events.get(corrupted.index());
             String label = "corruption " + k + ": " + corrupted.what() + " at " + corrupted.index() + ", " + changed;
             Verdict verdict = validate(TestRuns.header(servers), corrupted.events());
-            int[] counts =
-                    rejectedAndHarmless.computeIfAbsent(corrupted.what().replaceFirst("\\..*", ""), what -> new int[2]);
             if (verdict instanceof Verdict.Diverged diverged) {
-                counts[0]++;
+                rejected.add(corrupted.what().replaceFirst("\\..*", ""));
                 long line = diverged.divergence().where().line();
                 boolean atItsLine = line == corrupted.index() + 2;
                 switch (corrupted.what()) {
@@ -132,19 +118,13 @@ public class TraceValidatorTest {
                                 label + ": " + diverged.divergence().where());
                 }
             } else {
-                counts[1]++;
                 assertInstanceOf(Verdict.Accepted.class, verdict, label);
                 // The trace is another behavior of the spec: a message was lost, a response arrived once instead of
                 // twice, or another message with the same effect was sent as well.
                 assertTrue(corrupted.what().matches("removed|swapped|msg\\..*"), label);
             }
         }
-        System.out.println("corruptions, rejected and harmless: "
-                + rejectedAndHarmless.entrySet().stream()
-                        .map(e -> e.getKey() + " " + e.getValue()[0] + " " + e.getValue()[1])
-                        .toList());
-        assertEquals(0, rejectedAndHarmless.get("state")[1]);
-        assertEquals(0, rejectedAndHarmless.get("sent")[1]);
+        assertTrue(rejected.containsAll(List.of("state", "sent")), rejected::toString);
     }
 
     @Test
@@ -163,7 +143,7 @@ public class TraceValidatorTest {
                     && event.state().containsKey("matchIndex")) {
                 Map<String, Object> state = new java.util.LinkedHashMap<>(event.state());
                 state.put("matchIndex", Map.of());
-                List<TraceEvent> changed = new java.util.ArrayList<>(events);
+                List<TraceEvent> changed = new ArrayList<>(events);
                 changed.set(k, new TraceEvent(event.action(), event.node(), event.msg(), null, null, state));
                 Verdict verdict = validate(TestRuns.header(3), changed);
                 assertEquals(k, verdict.evidence().events());
@@ -190,7 +170,7 @@ public class TraceValidatorTest {
             if (event.action().is(Action.HANDLE_APPEND_ENTRIES)) {
                 Map<String, Object> msg = new java.util.LinkedHashMap<>(event.msg());
                 msg.put("to", event.node().equals("n1") ? "n2" : "n1");
-                List<TraceEvent> changed = new java.util.ArrayList<>(events);
+                List<TraceEvent> changed = new ArrayList<>(events);
                 changed.set(k, new TraceEvent(event.action(), event.node(), msg, event.sent(), null, event.state()));
                 assertInstanceOf(Verdict.Diverged.class, validate(TestRuns.header(3), changed));
                 return;
@@ -218,7 +198,7 @@ public class TraceValidatorTest {
                 null,
                 null,
                 Map.of());
-        List<TraceEvent> withStray = new java.util.ArrayList<>(events.subList(0, 100));
+        List<TraceEvent> withStray = new ArrayList<>(events.subList(0, 100));
         withStray.add(stray);
         assertInstanceOf(Verdict.Diverged.class, validate(TestRuns.header(3), withStray, fewMessages));
     }

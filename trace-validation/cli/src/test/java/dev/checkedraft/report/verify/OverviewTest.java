@@ -42,6 +42,18 @@ class OverviewTest {
     }
 
     @Test
+    void announcesEachVerdictOnceAsSoonAsItIsKnown() {
+        assertEquals(List.of(), overview.newVerdicts());
+        overview.modelChecked("3 servers", true);
+        assertEquals(List.of("  passed  Safety of Raft.tla with 3 servers"), overview.newVerdicts());
+        overview.tested("Determinism", false);
+        assertEquals(List.of("  FAILED  Determinism"), overview.newVerdicts());
+        proveAllBut("");
+        assertEquals(Overview.THEOREMS.size(), overview.newVerdicts().size());
+        assertEquals(List.of(), overview.newVerdicts());
+    }
+
+    @Test
     void countsRunsThatWereNotValidated() {
         overview.simulated(
                 new CheckedRuns(RunPart.LIMITS, 1, 10, 2, new TreeMap<>(), Evidence.NONE, null, List.of(), null, 0));
