@@ -11,7 +11,7 @@
 //
 //     ./raft conform -- node trace-validation/ports/javascript/raft.mjs
 //
-// Node 20, nothing but its standard library. README.md says how it differs from the port in Python.
+// Node 18 or later, nothing but its standard library. README.md says how it differs from the port in Python.
 
 import { EventEmitter } from "node:events";
 import { createHash } from "node:crypto";

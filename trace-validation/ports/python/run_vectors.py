@@ -149,6 +149,9 @@ class Port:
 
 
 def main(arguments):
+    if arguments[:1] in (["-h"], ["--help"]):
+        print(__doc__)
+        return 0
     verbose = arguments[:1] == ["-v"]
     extras = arguments[verbose : verbose + 1] == ["--extras"]
     command = arguments[verbose + extras :] or [sys.executable, str(HERE / ("extras.py" if extras else "raft.py"))]

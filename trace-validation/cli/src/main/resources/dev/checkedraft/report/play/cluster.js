@@ -1,6 +1,6 @@
 "use strict";
 // The simulated cluster: its network, disks and crashes. The servers run the example port (ports/javascript), which gets the same
-// inputs as from `raft conform`; see TEST-A-RAFT.md.
+// inputs as from `raft conform`; see WRITE-A-PORT.md.
 
 /**
  * @typedef {{ message: PortMessage, from: number, to: number, kind: string, ordinal: number, copies: number }} Packet
