@@ -33,7 +33,7 @@ final class EmittedState {
     /** The observed fields that every reported state should contain. */
     private final Set<String> observed;
 
-    /** The fields that every event contains. */
+    /** The header's {@code late} fields, which an event contains even if they have not changed. */
     private final Set<String> late;
 
     private final List<String> peers;
@@ -106,10 +106,7 @@ final class EmittedState {
         return after.entrySet().stream().allMatch(field -> field.getValue().equals(fields.get(field.getKey())));
     }
 
-    /**
-     * The fields that an event contains, in the order in which they are written: those that changed, and late
-     * ones.
-     */
+    /** The fields to write in an event, in order: the changed fields and the {@code late} fields. */
     Map<String, Object> changes(Map<String, Object> after) {
         Map<String, Object> changes = new LinkedHashMap<>();
         for (String field : FIELD_ORDER) {
@@ -139,7 +136,7 @@ final class EmittedState {
         return unknown;
     }
 
-    /** The indexes that differ from those before, with zeros; all of them if those before are unknown. */
+    /** The match indexes that differ from {@code before}, including zeros; those of all peers if {@code before} is null. */
     private Map<String, Long> changedIndexes(Map<String, Long> is, @Nullable Object before) {
         Map<String, Long> changed = new LinkedHashMap<>();
         if (before == null) {

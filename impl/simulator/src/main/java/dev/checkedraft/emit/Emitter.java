@@ -205,13 +205,13 @@ public final class Emitter {
     }
 
     /**
-     * Reports a consistent snapshot of a multi-threaded server's complete state, between steps or in place of {@link
-     * #state} and {@link #end}. The changes since the last event are split into the steps that lead there: a new term,
-     * a vote, an election won, entries proposed, acknowledged and committed, the end of leadership. A former leader may
-     * report its last {@code matchIndex}, which shows who held the entries that it committed last.
+     * Reports a consistent snapshot of a multi-threaded server's complete state, between steps or in place of {@link #state} and
+     * {@link #end}. The changes since the last event are split into the steps that lead there: a new term, a vote, an election
+     * won, entries proposed, acknowledged and committed, the end of leadership. A former leader may report its last
+     * {@code matchIndex}, which shows who held the entries that it committed last.
      *
-     * <p>A request or heartbeat is sent only if the server has been candidate or leader of its term since the last
-     * event. Otherwise it is dropped, as a network might do.
+     * <p>A request or heartbeat is sent only if the server has been candidate or leader of its term since the last event.
+     * Otherwise the message is dropped, as if the network had lost it.
      */
     public void observed(StateFields fields) {
         if (!open) {
@@ -364,8 +364,8 @@ public final class Emitter {
             return response != null && !changed && sentBy(handler) == null ? TraceAction.IGNORE : handler;
         }
         if (!changed) {
-            // A follower that fetches entries acknowledges them without an AppendEntries. A response of an older term
-            // is a repeated one.
+            // A follower that fetches entries acknowledges them without an AppendEntries. A response from an older term
+            // is a duplicate.
             MessageFields response = sentBy(TraceAction.HANDLE_APPEND_ENTRIES);
             return response != null && response.term() == last.term() ? TraceAction.HANDLE_APPEND_ENTRIES : null;
         }
@@ -373,8 +373,8 @@ public final class Emitter {
         String was = last.role();
         String is = EmittedState.role(after);
         if (!sameTerm) {
-            // An untraced message, such as a pre-vote, may have brought the newer term. Some RequestVote carries it
-            // too.
+            // An untraced message, such as a pre-vote, may have brought the newer term. A RequestVote of that term
+            // explains the change too.
             return is.equals("Follower") ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.START_ELECTION;
         } else if (!was.equals(is)) {
             return is.equals("Follower")
@@ -413,7 +413,7 @@ public final class Emitter {
         return sent;
     }
 
-    /** Whether a message asks again for a vote in an earlier election. The network might have repeated it as well. */
+    /** Whether a message resends a RequestVote of an earlier, already traced election. It counts as a network duplicate. */
     private boolean repeatsRequestForVote(MessageFields message) {
         Map<String, Object> after = reported;
         return message.kind() == TraceMessage.REQUEST_VOTE
@@ -422,7 +422,10 @@ public final class Emitter {
                 && message.term() < EmittedState.term(after);
     }
 
-    /** The events of an action: one, or one for each entry proposed, the last of which has the state. */
+    /**
+     * The events of a step. A proposal has one event per entry, and only the last reports the state; any other step has one
+     * event.
+     */
     private List<TraceEvent> events(Step step, @Nullable MessageFields sent) {
         boolean proposes = step.action == TraceAction.PROPOSE || step.action == TraceAction.CHANGE_VOTERS;
         if (!proposes || log.tracedLength() >= step.logEnd) {
@@ -470,7 +473,7 @@ public final class Emitter {
     }
 
     /**
-     * Adds an event for a message that needs its own: one that a leader sends, or a response to an earlier message.
+     * Adds a separate event for a leader's request, or for a response to an earlier message.
      *
      * @param state the state in which it is sent
      * @param traced the response that the step's own event contains; null if it contains none

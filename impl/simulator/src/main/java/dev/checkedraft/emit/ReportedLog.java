@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A server's log in memory and on disk, with the position from which it is not traced yet. */
+/** A server's log as reported to the {@link Emitter}: the copy in memory, the copy on disk, and the changes not yet traced. */
 final class ReportedLog {
     /** Used in place of an index if the event does not report changes to the log. */
     static final int NO_LOG_CHANGE = -1;
@@ -127,7 +127,7 @@ final class ReportedLog {
         return Math.min(untracedFrom - 1, entries.size());
     }
 
-    /** The last index up to which all untraced entries are of this term. */
+    /** The last index of the consecutive untraced entries with this term; {@link #tracedLength} if there are none. */
     int endOfTerm(long term) {
         int end = tracedLength();
         while (end < entries.size() && at(end + 1).term() == term) {

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A snapshot of a multi-threaded server's state, which is split into the steps that lead there from the last traced
- * state: first those of the server's old term, then the handling of a message, then the rest.
+ * Splits an observed state of a multi-threaded server into the steps that lead there from the last traced state, for
+ * {@link Emitter#observed}. The steps of the server's old term come first, then the handling of a message, then the rest.
  */
 final class StateSnapshot {
     private static final String FOLLOWER = "Follower";
@@ -98,7 +98,7 @@ final class StateSnapshot {
         return step(TraceAction.IGNORE, null, rest, log.length());
     }
 
-    /** Whether this message may have decided the election of this term, which a late vote does not. */
+    /** Whether the message is a RequestVoteResponse of this term or a later one, and so may have decided the term's election. */
     private static boolean isVoteIn(long term, @Nullable MessageFields message) {
         return message != null && message.kind() == TraceMessage.REQUEST_VOTE_RESPONSE && message.term() >= term;
     }
