@@ -11,9 +11,8 @@ import java.util.function.BiConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Detects a call of the core that does not return. It measures processor time, of which a correct core needs little
- * even on a busy machine. A thread in an endless loop cannot be stopped, so the process that calls {@link #start} has
- * to exit.
+ * Detects a call of the core that does not return. It measures CPU time, of which a correct core needs little even on a busy
+ * machine. A thread in an endless loop cannot be stopped, so the process that calls {@link #start} has to exit.
  */
 public final class HangDetector {
     private static final String CORE = RaftNode.class.getPackageName() + ".";
@@ -38,7 +37,7 @@ public final class HangDetector {
         }
     }
 
-    /** Initialized with the first call of the core, because it takes long and many commands never call the core. */
+    /** Holder class, initialized at the first call of the core: initialization is slow, and many commands never call the core. */
     private static final class Resources {
         static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -55,8 +54,8 @@ public final class HangDetector {
         /** The bytes that the thread had allocated when the call began. */
         long allocated = 0;
 
-        // Used only by the watching thread: the last call seen, its processor time then, and how often it was seen
-        // waiting.
+        // Used only by the watchdog thread: the last call seen, the CPU time when it was first seen, and how often it
+        // was seen waiting.
         @Nullable
         Call lastSeen = null;
 
@@ -68,7 +67,7 @@ public final class HangDetector {
             return CALLERS.computeIfAbsent(Thread.currentThread(), thread -> new Caller());
         }
 
-        /** The seconds for which the call has used the processor or waited. Call this once per second. */
+        /** The seconds for which the call has used the CPU or waited. Call this once per second. */
         long seconds() {
             Call call = current;
             long used = Resources.THREADS.getThreadCpuTime(thread.getId());

@@ -6,20 +6,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Vouches for the properties of RaftProperties.tla that read whole logs, in a run of any actions that each change one
- * server. It may fail although they hold. Most have a copy in {@link SafetyChecker}, and the others follow:
+ * Checks incrementally the properties of RaftProperties.tla that read whole logs, in a run whose steps each change one server.
+ * The check is conservative: a pass means that the properties hold, but a failure does not prove a violation.
+ * {@link SafetyChecker} implements most of the properties, and the others are implied:
  *
  * <ul>
- *   <li>CommittedLogsAgree from StateMachineSafety;
- *   <li>CommittedIsAppendOnly from the text of HistoryNext;
- *   <li>RefinesReplicatedLog from these, if a commit index decreases only to 0.
+ *   <li>CommittedLogsAgree by StateMachineSafety;
+ *   <li>CommittedIsAppendOnly by the definition of HistoryNext;
+ *   <li>RefinesReplicatedLog by the properties above, if a commit index decreases only to 0.
  * </ul>
  */
 public final class IncrementalSafety {
     private final SafetyChecker checker;
     private final boolean checksAckedValues;
 
-    /** @param names the properties to vouch for */
+    /** @param names the names of the properties to check */
     public IncrementalSafety(int nodes, Set<String> names) {
         Set<Property> checked = EnumSet.allOf(Property.class);
         checked.removeIf(property -> !names.contains(property.label()));
@@ -30,7 +31,7 @@ public final class IncrementalSafety {
         checksAckedValues = names.contains("LeaderHasAllAckedValues");
     }
 
-    /** Whether the properties certainly hold after a node's step. Once they may not, this must not be called again. */
+    /** Whether the properties certainly hold after a node's step. Do not call this method again after it has returned false. */
     public boolean holdsAfter(
             int node, long term, boolean leads, long commitIndex, List<Long> matchIndex, LogChange log) {
         try {

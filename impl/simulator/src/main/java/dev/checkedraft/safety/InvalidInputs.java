@@ -19,7 +19,7 @@ public final class InvalidInputs {
     private static final String UNKNOWN_SERVER = "stranger";
     private static final String VALUE = "refused";
 
-    /** The message is formatted only for a failure, since that takes longer than the check. */
+    /** An invalid input. Its {@code message} is formatted only on failure, because formatting costs more than the check. */
     private record Invalid(String what, @Nullable Message message, Supplier<Ready> call) {}
 
     private InvalidInputs() {}

@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Records election timeouts that were not interrupted. The timeouts of one node must vary, and two nodes
- * must not have the same timeout in every term (section 5.2: "randomized election timeouts to ensure that split votes
- * are rare").
+ * Detects election timeouts that are not randomized, from the timeouts that ran to completion. A node's timeouts must vary, and
+ * two nodes must not have equal timeouts in most terms (section 5.2: "randomized election timeouts to ensure that split votes are
+ * rare").
  */
 final class ObservedTimeouts {
     /**
@@ -33,10 +33,10 @@ final class ObservedTimeouts {
         /** The number of terms with each timeout. */
         final Map<Integer, Integer> terms = new TreeMap<>();
 
-        /** For each node with a lower number, the number of terms in which it waited too. */
+        /** For each lower-numbered node, the number of terms in which both nodes timed out. */
         final int[] shared;
 
-        /** The number of those terms in which both waited equally long. */
+        /** For each lower-numbered node, the number of terms in which both nodes had the same timeout. */
         final int[] equal;
 
         NodeTimeouts(int node) {

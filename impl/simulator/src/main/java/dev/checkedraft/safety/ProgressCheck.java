@@ -21,12 +21,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * ticks.
  */
 public final class ProgressCheck {
-    /** How often a message may be answered at once after the cluster has settled. */
+    /** The maximum number of delivery rounds, without ticks, in which a settled cluster must stop sending. */
     private static final int MAX_EXCHANGES = 100;
 
     /**
-     * How many more messages than at the start may be in flight, besides a few for each entry and node. Correct nodes
-     * that catch up one entry at a time can have some thousands.
+     * The number of additional messages in flight that counts as a message storm, plus an allowance per entry and node. Correct
+     * nodes that catch up one entry at a time can have several thousand in flight.
      */
     private static final int MAX_IN_FLIGHT = 20_000;
 
@@ -82,7 +82,7 @@ public final class ProgressCheck {
     /**
      * Stops all clocks, and checks that the nodes then stop sending messages. Only applies to a cluster that has settled.
      *
-     * @return who still sends what; null if no message is in flight
+     * @return a description of the livelock or message storm; null if no message is in flight
      */
     public @Nullable String endlessMessages() {
         for (int k = 0; k < MAX_EXCHANGES && !cluster.links().inFlight().isEmpty(); k++) {
@@ -101,10 +101,9 @@ public final class ProgressCheck {
     }
 
     /**
-     * Checks that messages do not multiply, as they do if each response makes a leader send several. They would soon
-     * take all memory.
+     * Checks for a message storm, which would exhaust memory. One cause is a leader that sends several messages per response.
      *
-     * @return who sends what; null if the number of messages in flight is plausible
+     * @return a description of the storm; null if the number of messages in flight is plausible
      */
     public @Nullable String flood() {
         int more = cluster.links().inFlight().size() - inFlightAtStart;
@@ -141,7 +140,7 @@ public final class ProgressCheck {
         }
     }
 
-    /** Ends early in a {@link #flood}, since each further message may cause many more. */
+    /** Delivers the messages in flight, or drops them if the receiver is down. Stops early in a {@link #flood}. */
     public void deliverAll() {
         for (Envelope<?> packet : cluster.links().oldestFirst()) {
             if (flood() != null) {

@@ -25,15 +25,14 @@ public enum Property {
     /** A leader's matchIndex never decreases while it leads. */
     MATCH_INDEX_NEVER_GOES_BACK("MatchIndexNeverGoesBack"),
     /**
-     * The node that another one regards as leader did lead the current term, and a node knows the leader that it heard
-     * from.
+     * If a node names a leader, that leader did lead the node's current term. A node also names the leader that it heard from.
      */
     NAMED_LEADER_LED("NamedLeaderLed"),
     /**
      * After every input, a node's term, vote and log equal those that it has made durable and that a restart restores.
      */
     PERSISTED("Persisted"),
-    /** The core accepts every input that a cluster of its own produces, and never throws. */
+    /** The core never throws on an input that a cluster of such cores produces. */
     NO_EXCEPTION("NoException"),
     /**
      * The same inputs in the same state have the same results, now and later. An input that a node must reject is

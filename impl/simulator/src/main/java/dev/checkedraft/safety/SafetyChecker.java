@@ -86,9 +86,7 @@ public final class SafetyChecker implements StepChecker {
         this(nodes, checked, names, 0);
     }
 
-    /**
-     * Creates a checker for logs that begin with the same {@code base} entries. Observations must not change these.
-     */
+    /** Creates a checker for logs that begin with the same {@code base} entries, which no observation may change. */
     public SafetyChecker(int nodes, Set<Property> checked, IntFunction<String> names, long base) {
         this.nodes = nodes;
         this.names = names;
@@ -134,8 +132,8 @@ public final class SafetyChecker implements StepChecker {
     }
 
     /**
-     * Lets a node forget its term and vote. Until it reports a whole new log, the lost one still counts, as that of a node
-     * which is down: its acknowledgements do, too.
+     * Resets the node's term and vote. Until the node reports a whole new log, its lost log still counts, like that of a crashed
+     * node, because the acknowledgements that it sent still count too.
      */
     @Override
     public void loseDisk(int node) {
@@ -246,7 +244,8 @@ public final class SafetyChecker implements StepChecker {
 
     /** Checks that a new leader's log contains all entries committed in earlier terms. */
     private void checkCompleteness(Observation leader) {
-        // Its log contains the committed entries up to some index, and none after that.
+        // The leader's log contains a prefix of the committed entries, so scan back only to the first entry that it
+        // has.
         for (int k = committed.size() - 1; k >= 0 && !logs.holds(leader.node(), committed.get(k).held); k--) {
             if (committed.get(k).term < leader.term()) {
                 incomplete(leader, committed.get(k));

@@ -27,7 +27,7 @@ public final class SafetyViolation extends RuntimeException {
         return property;
     }
 
-    /** The number of the decision that caused it, starting at 1. */
+    /** The number of the decision that caused the violation, starting at 1. */
     public long step() {
         return step;
     }

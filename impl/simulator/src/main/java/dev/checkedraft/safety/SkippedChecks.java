@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
- * The simulator's checks that restate a part of the spec which has been edited. The validator provides this service, since
- * only it has the spec. Without it, nothing is skipped.
+ * Names the simulator checks to skip because they restate a part of the spec that the user has edited. The validator provides
+ * this service, since only the validator has the spec. Without a provider, nothing is skipped.
  */
 public interface SkippedChecks {
     /** The check that any majority can elect a leader and commit. */
@@ -23,7 +23,7 @@ public interface SkippedChecks {
         return ALL.contains(property.label());
     }
 
-    /** A line that names them; empty if there are none. */
+    /** A report line that names the skipped checks; empty if there are none. */
     static Optional<String> note() {
         return ALL.isEmpty()
                 ? Optional.empty()

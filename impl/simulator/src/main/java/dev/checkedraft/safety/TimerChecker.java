@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks the timing of elections, heartbeats and responses (section 5.2; figure 2, "Rules for Servers"). It counts
- * ticks itself. The election timer is reset when a node grants a vote, receives an AppendEntries from the leader of its
- * term or starts an election, and at no other time. The expected timeout in each term is {@link
- * Config#electionTimeout}; whether timeouts vary between nodes and terms is observed on nodes whose timers were not
- * reset. A node without a vote waits longer, and needs a reason: see {@link RaftNode#electionDue}.
+ * Checks the timing of elections, heartbeats and responses (section 5.2; figure 2, "Rules for Servers"). It counts ticks itself.
+ * The election timer is reset when a node grants a vote, receives an AppendEntries from the leader of its term or starts an
+ * election, and at no other time. The expected timeout in each term is {@link Config#electionTimeout}; whether timeouts vary
+ * between nodes and terms is observed on nodes whose timers were not reset. A non-voter waits longer, and campaigns only in
+ * special cases: see {@link RaftNode#electionDue}.
  */
 public final class TimerChecker {
     /** If the timeout interval is at least this wide, in ticks, timeouts must vary. */
@@ -42,7 +42,9 @@ public final class TimerChecker {
         /** Ticks since the election timer was last reset or, for a leader, since its last heartbeat was due. */
         int waited = 0;
 
-        /** The ticks since it first refused a candidate for its log, after the last reset; -1 if it has not. */
+        /**
+         * Ticks since the node first saw a candidate with a less up-to-date log, after the last timer reset; -1 if it saw none.
+         */
         int ahead = -1;
 
         /** The term in which the timer was last reset. */
