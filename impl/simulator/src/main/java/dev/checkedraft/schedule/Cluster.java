@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A cluster of nodes of the core, or of ports, that is driven by decisions. Its accessors are what the next decision is
- * based on. A node that is down, or whose state is not known, does not lead and has an empty log.
+ * A cluster of core nodes or ports that is driven by decisions. Schedule generators use the accessors to choose the next
+ * decision. A node that is down, or whose state is unknown, does not lead and has an empty log.
  */
 public interface Cluster {
     Setup setup();
@@ -48,7 +48,7 @@ public interface Cluster {
 
     boolean haveSameLog(int node, int other);
 
-    /** Whether the sender of a slice leads, and has these entries and this commit index. */
+    /** Whether the sender is a leader that has the entries and the commit index that {@code send} asks for. */
     default boolean canSend(Decision.Send send) {
         return leads(send.node())
                 && send.to() <= setup().nodes()

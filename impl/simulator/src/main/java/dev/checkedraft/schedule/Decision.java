@@ -113,8 +113,8 @@ public sealed interface Decision {
     }
 
     /**
-     * A client requests a new set of voters. The leader takes the next step towards it. Applies only if the setup
-     * allows changes of voters, and to a leader that accepts the request.
+     * A client requests a new set of voters. The leader takes the next step towards it. Applies only if the setup allows
+     * membership changes, and to a leader that accepts the request.
      *
      * @param voters the requested voters, in ascending order
      */

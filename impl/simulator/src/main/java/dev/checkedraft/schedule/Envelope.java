@@ -71,7 +71,7 @@ public class Envelope<M> {
         return delivered;
     }
 
-    /** The reference to this message in decisions: the k-th of its kind on its link. */
+    /** The reference by which decisions name this message: its link, its kind, and its ordinal for that link and kind. */
     public MessageRef ref() {
         return new MessageRef(from, to, kind, ordinal);
     }

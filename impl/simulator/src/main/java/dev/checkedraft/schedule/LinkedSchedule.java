@@ -15,15 +15,15 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A schedule in which each decision about a message is linked to the decision that sent the message. So the message can
- * still be found after other decisions were removed, which changes the numbers of messages.
+ * A schedule in which each decision about a message is linked to the decision that sent the message. Shrinking removes decisions,
+ * which renumbers later messages; the link still identifies the message.
  *
  * @param setup the cluster
- * @param items the decisions, all of which applied when last carried out
+ * @param items the decisions, all of which applied when last executed
  */
 public record LinkedSchedule(Setup setup, List<Item> items) {
     /**
-     * A decision.
+     * A decision, with its link to the decision that sent its message.
      *
      * @param id its identity, which survives removals and replacements
      * @param sentBy the id of the decision that sent its message; -1 if it refers to no message, or only by number
@@ -109,8 +109,8 @@ public record LinkedSchedule(Setup setup, List<Item> items) {
     }
 
     /**
-     * Keeps only what may have caused the last decision: all decisions about its node, those about the senders of its
-     * messages before that, and so on.
+     * Keeps only the causal past of the last decision: the earlier decisions about its node, the decisions that sent their
+     * messages, and so on transitively.
      */
     public LinkedSchedule causes() {
         Set<Integer> nodes = new HashSet<>();

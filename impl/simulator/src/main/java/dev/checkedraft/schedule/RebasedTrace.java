@@ -11,13 +11,12 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Rebases the trace of a cluster that started with a high term and a long log ({@link Setup#baseTerm}, {@link
- * Setup#baseLog}), so that it reads like that of a cluster that started empty.
+ * Rebases the trace of a cluster that started with a high term and a long log ({@link Setup#baseTerm}, {@link Setup#baseLog}), so
+ * that it reads like that of a cluster that started empty.
  *
- * <p>To the spec, both are equivalent. It only compares terms and adds 1 to them. The initial entries are in every
- * log and older than any leader's term, so they are never missing, never conflict, and are committed only together with
- * later ones. A term below the base, which no correct core produces, is mapped to a number that no run reaches, so that
- * validation fails.
+ * <p>The two are equivalent for the spec, which only compares terms and adds 1 to them. The initial entries are in every log and
+ * older than any leader's term, so they are never missing, never conflict, and are committed only together with later ones. A
+ * term below the base, which no correct core produces, is mapped to a number that no run reaches, so that validation fails.
  */
 public final class RebasedTrace {
     private final long baseTerm;

@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * The limits on what the text of a schedule may ask for. A single line can stand for any amount of memory and time, and
- * so can many lines that are each within a limit. Therefore entries, values and ticks are added up.
+ * Bounds the memory and time that a schedule file can demand. The limits on entries, value bytes and recovery ticks apply to the
+ * whole schedule, since many small lines can cost as much as one large line.
  */
 public final class ScheduleLimits {
-    /** The most entries: those of the initial log, and all that are proposed. */
+    /** The maximum number of entries, counting the initial log and all proposals. */
     public static final int ENTRIES = 200_000;
 
     /** The highest initial term. Terms have to stay below 2^53, which is the most that a port may report. */
@@ -25,10 +25,12 @@ public final class ScheduleLimits {
     /** The longest word, such as a value, in bytes. */
     static final int WORD_BYTES = 100_000;
 
-    /** The most bytes of all proposed values. */
+    /** The maximum total size of all proposed values, in bytes. */
     static final int VALUE_BYTES = 1_000_000;
 
-    /** The most ticks of all recoveries. Each also runs for some election timeouts after the cluster has settled. */
+    /**
+     * The maximum total of ticks in all recoveries, including the election timeouts that each runs after the cluster has settled.
+     */
     static final int RECOVERY_TICKS = 500_000;
 
     private static final int TIMEOUTS_OF_RECOVERY = 10;
@@ -39,7 +41,7 @@ public final class ScheduleLimits {
 
     ScheduleLimits() {}
 
-    /** Refuses a number above its limit. */
+    /** Throws if {@code number} exceeds {@code most}. */
     static void check(String what, long number, long most) {
         if (number > most) {
             throw new IllegalArgumentException(
@@ -51,7 +53,7 @@ public final class ScheduleLimits {
         return word.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** Counts a decision, and refuses it if the schedule then exceeds a limit. */
+    /** Adds a decision to the totals, and throws if one then exceeds its limit. */
     void add(Decision decision, int baseLog, int maxElectionTimeout) {
         Decision input = decision instanceof CrashDuring during
                 ? during.input()

@@ -40,10 +40,10 @@ final class ScheduleText {
 
     private static final Setup DEFAULTS = Setup.of(1, 0);
 
-    /** More than any line needs. */
+    /** The maximum number of words in a line; more than any valid line needs. */
     private static final int MAX_WORDS = 100;
 
-    /** A message about a line is cut off here, since it may quote a long word. */
+    /** The maximum length of an error message, which may quote a long word. */
     private static final int MAX_MESSAGE = 250;
 
     private final ScheduleLimits limits = new ScheduleLimits();

@@ -180,7 +180,7 @@ public record Setup(
                 firstVoters());
     }
 
-    /** The voters while the log contains no change of voters. */
+    /** The initial voters, which apply until the log contains a membership change. */
     public Voters firstVoters() {
         return Voters.of(NodeIds.names(voters == 0 ? nodes : voters));
     }
@@ -200,8 +200,8 @@ public record Setup(
         if (voters == 0 && options.isEmpty()) {
             return new TraceHeader(NodeIds.names(nodes), observes, about);
         }
-        // Optional features may need fields that version 1 does not have, such as a snapshot's length.
-        // A leader that takes a node with an empty disk back appends its voters again, even if they never change.
+        // Optional features may need fields that version 1 does not have, such as a snapshot's length. When a node
+        // rejoins with an empty disk, the leader appends the configuration again, even if the voters never change.
         boolean hasVoters = voters > 0 || options.contains(NODE);
         return new TraceHeader(
                 hasVoters ? TraceHeader.MEMBERS : TraceHeader.ANY_RAFT,
