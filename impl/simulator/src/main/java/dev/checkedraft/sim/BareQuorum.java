@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Ends the faults for as few nodes as are a quorum by the voters of each, and checks that they commit a proposal. With
- * all nodes up, a server that is never elected or never heard may go unnoticed.
+ * Checks that a minimal quorum can elect a leader and commit a proposal while all other nodes are down. With all nodes up, a
+ * server that is never elected or never heard may go unnoticed. The nodes left up form a quorum in each one's configuration.
  */
 final class BareQuorum {
-    /** The further time, in election timeouts: a single split vote ends an election, and a learner may have to win. */
+    /** The extra time allowed, in election timeouts: one split vote fails a whole election, and a learner may have to win. */
     private static final int TIMEOUTS = 50;
 
     private final Simulation cluster;
@@ -38,7 +38,10 @@ final class BareQuorum {
                 new ArrayList<>(IntStream.rangeClosed(1, setup.nodes()).boxed().toList());
     }
 
-    /** The check takes a second run. With fixed voters, one seed in four is enough, including that of minimized schedules. */
+    /**
+     * Whether to run the check, which costs a second run. With fixed voters, one seed in four is checked, including seed 0 of
+     * minimized schedules.
+     */
     static boolean appliesTo(Setup setup) {
         boolean isOfCore = ServerProvider.of(setup) == null;
         return isOfCore
@@ -47,7 +50,7 @@ final class BareQuorum {
     }
 
     /**
-     * @param ticks the time in which all nodes had to recover
+     * @param ticks the recovery time that the full cluster was allowed
      * @param step the number of the decision to blame
      * @throws SafetyViolation if nothing is committed, or any other property is violated
      */
@@ -56,7 +59,7 @@ final class BareQuorum {
         String only = "with only " + String.join(", ", names(up)) + " up, which form a quorum: ";
         long most = ticks + (long) TIMEOUTS * setup.maxElectionTimeout();
         try {
-            // A change of the voters that was under way may have made them too few.
+            // A pending membership change may have taken effect, so that the running nodes are no longer a quorum.
             if (commits(most) || !isQuorum(up)) {
                 return;
             }
@@ -68,7 +71,7 @@ final class BareQuorum {
                 Property.PROGRESS, step, only + missing + ", " + most + " ticks after the last fault", null);
     }
 
-    /** Nodes that are down stay so, if they can be spared. Leaders go next, so that an election is needed. */
+    /** Crashes nodes until a minimal quorum remains. Prefers nodes that were down, then leaders, to force an election. */
     private void stopAllButQuorum() {
         List<Integer> order = new ArrayList<>(up);
         order.sort(Comparator.comparing(cluster::isUp).thenComparing(node -> !cluster.leads(node)));

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The disk of a node of the core. It has exactly what each {@link Ready} said to persist. */
+/** The simulated disk of a core node. It holds exactly what each {@link Ready} asked to persist. */
 final class CoreDisk implements Server.Disk {
     private final Config config;
     private final @Nullable DeterminismChecker determinism;

@@ -20,7 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * effect.
  */
 final class DeterminismChecker {
-    /** One input in this many may start a copy; the next one is preceded by invalid inputs. */
+    /** Every {@code EVERY}-th input creates a copy if there is none; the following input is preceded by invalid inputs. */
     private static final int EVERY = 4;
 
     private @Nullable RaftNode currentCopy = null;
@@ -34,7 +34,7 @@ final class DeterminismChecker {
         currentCopy = null;
     }
 
-    /** Has a node handle an input, and its copy too. */
+    /** Gives an input to the node and to its copy, if there is one, and compares the results. */
     Ready handle(RaftNode node, Input input, long step, Function<RaftNode, Ready> handler) {
         count++;
         RaftNode copy = currentCopy;
@@ -45,7 +45,7 @@ final class DeterminismChecker {
             copy = node.copy();
             copiedAt = step;
         }
-        // Not at the start of a copy: a reset of the clock shows only once the clock has advanced.
+        // Not when the copy is new: a wrong timer reset is visible only after the timer has advanced.
         boolean givesInvalid = count % EVERY == 1;
         String accepted = givesInvalid ? InvalidInputs.accepted(node) : null;
         if (accepted != null) {
@@ -71,7 +71,9 @@ final class DeterminismChecker {
         return ready;
     }
 
-    /** Whether two nodes are in the same state, if they were before an input that had the same outcome. */
+    /**
+     * Whether a node and its copy are still in the same state. Of their logs, only the length and the last entry are compared.
+     */
     private static boolean isSameState(RaftNode node, RaftNode copy) {
         int last = node.log().size();
         boolean same = node.lastIndex() == copy.lastIndex()

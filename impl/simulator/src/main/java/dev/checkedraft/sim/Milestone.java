@@ -18,7 +18,7 @@ public enum Milestone {
     VOTE_REFUSED("votes rejected"),
     /** A leader accepted a client's value. */
     PROPOSAL("values proposed"),
-    /** An AppendEntries failed the consistency check or was of an old term (section 5.3). */
+    /** An AppendEntries failed the consistency check or came from an old term (section 5.3). */
     APPEND_REFUSED("appends rejected"),
     /** A follower removed entries that conflicted with the leader's (section 5.3). */
     TRUNCATION("conflicts truncated"),
@@ -72,7 +72,7 @@ public enum Milestone {
     INSTALLED("snapshots installed"),
     /** A server whose disk was replaced received the cluster's state. */
     DISK_REPLACED("replaced disks restored from a snapshot"),
-    /** A server whose state machine was changed got that of a majority. */
+    /** A server's corrupted state machine was replaced by the state that a majority has. */
     MACHINE_REPAIRED("state machines repaired"),
     /** After the faults ended, the cluster settled and kept its leader. */
     RECOVERY("recoveries after all faults"),
@@ -80,7 +80,7 @@ public enum Milestone {
     RESTORED("clusters restored from a backup"),
     /** A server's term was lower after its disk was replaced than before. */
     TERM_WENT_BACK("term regressions after disk replacement"),
-    /** A server with an empty disk found out that all others are empty, too. */
+    /** A server with an empty disk found that all other servers are empty too, and bootstrapped a cluster. */
     NEW_CLUSTER("empty servers that bootstrapped a cluster"),
     /** A write that a client gave to a follower was carried out. */
     WRITE_FORWARDED("writes answered through followers"),
@@ -88,11 +88,11 @@ public enum Milestone {
     READ_FORWARDED("reads answered through followers"),
     /** A server forwarded a write that it had given to the leader of an earlier term. */
     WRITE_FORWARDED_AGAIN("writes forwarded again in a later term"),
-    /** A write was refused, so that it must never be applied. */
+    /** A write was rejected, and so must never be applied. */
     WRITE_REFUSED("writes rejected before applying"),
     /** A state machine rejected a command after it had changed rows. */
     WRITE_UNDONE("writes rejected and rolled back"),
-    /** A server's turn ended before it had applied all committed entries. */
+    /** A server's event-loop turn ended before it had applied all committed entries. */
     PARTIAL_TURN("event-loop turns with an apply backlog");
 
     private final String label;

@@ -29,9 +29,9 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks that a server's options keep their guarantees: when the server may start an election, grants a PreVote, gives
- * up its term as a leader, sends TimeoutNow, or changes the voters. The check counts ticks itself, and knows only
- * which messages arrived and when.
+ * Checks one server's use of PreVote, CheckQuorum, leadership transfer and membership changes: when it may campaign, grant a
+ * PreVote, step down, send TimeoutNow or change the voters. The checker counts ticks itself, and records which messages arrived
+ * and when.
  */
 final class OptionChecker {
     private static final long NEVER = -1_000_000;
@@ -39,13 +39,13 @@ final class OptionChecker {
     private final Setup setup;
     private final String name;
 
-    /** The number of the decision. */
+    /** The number of the current decision. */
     private long step = 0;
 
     /** The number of ticks since the server started. */
     private long clock = 0;
 
-    /** The last leader from which a message arrived since the start, or null; its term, and the time. */
+    /** The leader last heard from since the server started (null if none), that leader's term, and the tick when it was heard. */
     private @Nullable String leader = null;
 
     private long leaderTerm = 0;
@@ -78,10 +78,10 @@ final class OptionChecker {
     /** The sets of voters requested while the server leads its current term. */
     private final Set<Set<String>> requested = new HashSet<>();
 
-    /** The last index that each server has acknowledged in the term that this one leads, or has just led. */
+    /** The highest index that each peer has acknowledged in this server's current or most recent term as leader. */
     private final Map<String, Long> acknowledged = new HashMap<>();
 
-    /** Those that the server has sent since it started. */
+    /** The TimeoutNow messages that the server has sent since it started. */
     private final Set<TimeoutNow> timeoutsNow = new HashSet<>();
 
     /** The servers that have asked for a PreVote since a leader was heard, with the time of their first request. */
@@ -101,7 +101,7 @@ final class OptionChecker {
         timeoutsNow.clear();
     }
 
-    /** A leader that gives up its term still knows whom it has asked to stand. */
+    /** Resets the state, except for {@code timeoutsNow}: a leader that steps down still knows whom it told to campaign. */
     void steppedDown() {
         clock = 0;
         leader = null;
@@ -175,7 +175,7 @@ final class OptionChecker {
         }
     }
 
-    /** Whether a TimeoutNow of this server has caused that election, and it is still open. */
+    /** Whether a TimeoutNow from this server caused the RequestVote, and the server knows of no later term or winner. */
     private boolean isOfOwnSuccessor(RequestVote m, RaftState before) {
         return timeoutsNow.contains(new TimeoutNow(m.term() - 1, name, m.from()))
                 && before.currentTerm() <= m.term()
@@ -205,7 +205,7 @@ final class OptionChecker {
         }
     }
 
-    /** Checks a message that the spec does not have. */
+    /** Checks an outgoing PreVoteResponse or TimeoutNow, which the spec does not model. */
     void checkSent(@Nullable Object message, @Nullable Object handled, RaftState now) {
         if (message instanceof PreVoteResponse m && handled instanceof PreVote request) {
             boolean knowsLeader = leader != null && leaderTerm == now.currentTerm();
@@ -264,7 +264,9 @@ final class OptionChecker {
         }
     }
 
-    /** A server must use the last voters in its log, also if their entry was compacted or came with a snapshot. */
+    /**
+     * Checks that the server uses the latest configuration in its log, even if that entry was compacted or came in a snapshot.
+     */
     private void checkVoters(RaftState after) {
         List<Voters> last = lastVoters(after.log());
         Voters now = last.get(0);

@@ -29,12 +29,12 @@ public final class Packets {
 
     private Packets() {}
 
-    /** What a packet says, for checks and transcripts: see {@link ServerInternals#message}. */
+    /** The message in a packet, for checks and transcripts: see {@link ServerInternals#message}. */
     public static Object content(Packet packet) {
         return ServerInternals.message(packet, ELECTION_MESSAGES);
     }
 
-    /** The kind by which schedules refer to a packet with this content, which the spec does not have. */
+    /** The message kind that schedules use for a packet whose content has no equivalent in the spec. */
     public static MessageKind kind(Object content) {
         if (content instanceof Guard.Confirm) {
             return MessageKind.APPEND_ENTRIES;

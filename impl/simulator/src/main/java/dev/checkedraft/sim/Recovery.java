@@ -83,7 +83,7 @@ final class Recovery {
         traffic.entries = 0;
         long term = cluster.currentTerm(leader);
         steps.accept(new Propose(leader, "recovered"));
-        // The next heartbeat carries the entry at the latest, the response takes a round, and another heartbeat has the
+        // Allows one heartbeat to carry the entry, one round for the response, and another heartbeat to carry the
         // commit index.
         settle(2 * setup.heartbeatInterval() + 3, "after a proposal");
         progress.rounds(2);
@@ -133,7 +133,7 @@ final class Recovery {
             throw failed(NodeIds.name(leader) + " is leader, but does not answer a read, although no message is lost");
         }
         if (setup.voters() > 0 || others == 0) {
-            // A pending change of voters may remove the leader.
+            // A pending membership change may remove the leader.
             return;
         }
         int next = leader % setup.nodes() + 1;
@@ -172,7 +172,8 @@ final class Recovery {
     private void checkCatchUp() {
         int first = progress.leader();
         int behind = first % setup.nodes() + 1;
-        // Back one entry at a time, then one entry in each message, in two ticks each.
+        // Worst case: the leader backs up one entry per round trip, then sends one entry per round trip. A round trip
+        // is two ticks.
         int enough = 2 * (MISSED + cluster.lastIndex(first) + MISSED + setup.heartbeatInterval());
         steps.accept(new Crash(behind));
         steps.accept(new Append(first, "missed", MISSED));

@@ -11,8 +11,8 @@ import java.util.zip.CheckedOutputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Tells whether a saved schedule still gives the run that it was saved for. A schedule names messages by their order.
- * So if the servers of a later version send other messages, it tests something else.
+ * Detects whether a saved schedule still produces the run that it was saved for. A schedule refers to messages by ordinal, so it
+ * tests something else if the servers of a later version send different messages.
  */
 public final class RunChecksum {
     private RunChecksum() {}
@@ -35,13 +35,16 @@ public final class RunChecksum {
             skipped = RunOutcome.of(schedule, events).skipped();
         }
         if (ServerProvider.of(schedule.setup()) != null) {
-            // Such servers write their own events, or none.
+            // The servers of a ServerProvider write their own events or none, so hash the transcript too.
             checksum.update(Transcript.forChecksum(schedule, hasErrorMessages).getBytes(StandardCharsets.UTF_8));
         }
         return String.format(Locale.ROOT, "%08x", (int) (checksum.getValue() + skipped));
     }
 
-    /** Without features, the servers are the bare core. Its versions differ only in when a server without a vote stands. */
+    /**
+     * Whether the schedule produces the same run in every released version. That holds for the core without options, unless the
+     * learner delay matters: the versions differ only in when a non-voter campaigns.
+     */
     private static boolean isSameInAllVersions(Schedule schedule) {
         if (!schedule.setup().options().isEmpty()) {
             return false;

@@ -29,19 +29,19 @@ public interface Server {
     void handle(Input input, @Nullable Object message, Effects reporter);
 
     /**
-     * Whether this message may never reach the server's core, like a part of a snapshot that is repeated, or whose other
-     * parts are missing. The checks then do not assume that it has reset the election timer.
+     * Whether the server may drop this message before it reaches the core, as with a duplicate snapshot part or an incomplete
+     * snapshot. The checks then do not assume that the message reset the election timer.
      */
     default boolean mayDrop(@Nullable Object message) {
         return false;
     }
 
-    /** Whether the server takes writes and reads also while it does not lead, and passes them on to its leader. */
+    /** Whether the server accepts writes and reads as a follower, and forwards them to its leader. */
     default boolean forwards() {
         return false;
     }
 
-    /** Whether the server has started on a new disk, and has neither the state of the lost one nor that of a leader. */
+    /** Whether the server started on an empty replacement disk, and has not yet recovered its state or received a leader's. */
     default boolean hasLostDisk() {
         return false;
     }
@@ -55,11 +55,11 @@ public interface Server {
      */
     RaftState state();
 
-    /** A message that says something which the checks know, in another form. */
+    /** A wrapper, such as a packet, around a message that the checks understand. */
     interface Carrier {
         Object content();
 
-        /** Describes the message for a run's checksum, without any text that is meant for people. */
+        /** Describes the message for a run's checksum, without human-readable text, whose wording may change. */
         default String withoutProse() {
             return toString();
         }
@@ -99,8 +99,9 @@ public interface Server {
         void stepped(Object record, Ready ready);
 
         /**
-         * Reports a step of a server that saves once for several steps. It must report that write as
-         * {@link #saved} before it sends anything more. The messages of {@code ready} are only traced: it reports each as {@link #sent}.
+         * Reports a step of a server that persists several steps in one write. The server must report that write with
+         * {@link #saved} before it sends anything more. The messages in {@code ready} are only traced; the server reports each
+         * with {@link #sent}.
          */
         void decided(Ready ready);
 

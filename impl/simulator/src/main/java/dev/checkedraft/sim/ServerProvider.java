@@ -8,11 +8,11 @@ import java.util.function.IntFunction;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Provides servers of another kind for a {@link Simulation}. Providers are services on the class path. A schedule
- * requests one by its option.
+ * A service provider of other {@link Server} implementations for a {@link Simulation}, such as the nodes of the {@code cluster}
+ * module. A schedule selects a provider by listing its {@link #option}.
  */
 public interface ServerProvider {
-    /** The optional features of the core's nodes. A schedule that lists any of them gets nodes with all. */
+    /** The optional features that need no provider. A schedule that lists any of them enables all of them. */
     List<String> OF_CORE = List.of("prevote", "checkquorum", "transfer", "reads", "snapshots");
 
     /** All providers on the class path. */

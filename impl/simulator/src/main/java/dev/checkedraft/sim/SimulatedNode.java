@@ -54,7 +54,7 @@ final class SimulatedNode implements Server.Effects {
     /** The number of messages that the server can still send before it crashes. */
     private int sendsLeft = 0;
 
-    // The state after the last step, before which the next step starts.
+    // The server's state after its last step, to compare with the state after the next.
     private long term = 0;
     private long last = 0;
     private long commit = 0;
@@ -217,7 +217,7 @@ final class SimulatedNode implements Server.Effects {
 
     private @Nullable String proposed(Ready ready) {
         if (server instanceof SimulatedRaftServer) {
-            // Its commands are bytes, which the core holds as one character each.
+            // A RaftServer's commands are bytes, which the core stores as one character each.
             LogChange log = ready.log();
             return ready.action() == Action.PROPOSE && log != null
                     ? log.entries().get(0).value()
@@ -243,8 +243,8 @@ final class SimulatedNode implements Server.Effects {
             optionChecker.checkSent(content(sent), content(message), server.state());
         }
         if (crash != null) {
-            // The server may crash before it reports the step that this message reveals. What it has
-            // committed in that step need not be on its disk yet.
+            // The server may crash before it reports the step that this message reveals, so check its state now. Keep
+            // the old commit index: the entries committed in that step may not be on its disk yet.
             context.checker.check(
                     context.step, Observation.heard(node, nodes, server.state()).withCommitIndex(commit));
         }
@@ -254,7 +254,7 @@ final class SimulatedNode implements Server.Effects {
         context.send(new OpaqueMessage(sent, node, NodeIds.number(to), kind, context.step, inSpec));
     }
 
-    /** What a message says, for the check of the options. */
+    /** Unwraps a {@link Server.Carrier} for the {@link OptionChecker}. */
     private static @Nullable Object content(@Nullable Object message) {
         return message instanceof Server.Carrier carrier ? carrier.content() : message;
     }

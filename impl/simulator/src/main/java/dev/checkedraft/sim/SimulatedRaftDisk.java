@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The disk of a {@link SimulatedRaftServer}: the bytes of its records, and its snapshots by name. */
 final class SimulatedRaftDisk implements Server.Disk {
-    /** The least that an entry counts for in the server's limits. */
+    /** The minimum size of an entry in the server's byte limits. */
     private static final int ENTRY_BYTES = 16;
 
     private final Config config;
@@ -29,7 +29,10 @@ final class SimulatedRaftDisk implements Server.Disk {
         }
     }
 
-    /** A server that compacts at once, and sends at most {@code maxEntries} in a packet. With odd seeds, few in flight. */
+    /**
+     * Configures a server that compacts at once and sends at most {@code maxEntries} per packet. Odd seeds also limit the bytes
+     * in flight.
+     */
     ServerBuilder builder() {
         int packetBytes = ENTRY_BYTES * (Math.min(config.maxEntries(), 1 << 16) + 1) - 1;
         ServerBuilder builder =
@@ -58,7 +61,7 @@ final class SimulatedRaftDisk implements Server.Disk {
         }
     }
 
-    /** Returns the snapshot's new name. */
+    /** Stores a snapshot under a new name, and returns the name. */
     String saveSnapshot(List<Entry> data) {
         String name = "snapshot-" + ++names;
         snapshots.put(name, List.copyOf(data));

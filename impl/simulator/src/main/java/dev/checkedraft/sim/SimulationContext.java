@@ -25,7 +25,7 @@ final class SimulationContext {
 
     final Milestones reached;
 
-    /** The number of the decision. */
+    /** The number of the current decision. */
     long step = 0;
 
     StepEffects effects = new StepEffects();
@@ -51,7 +51,6 @@ final class SimulationContext {
         effects = new StepEffects();
     }
 
-    /** Sends a message. */
     void send(Envelope<?> message) {
         network.send(message);
         effects.sent.add(message);

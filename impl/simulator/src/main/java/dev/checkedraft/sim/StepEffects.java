@@ -10,7 +10,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The effects of a decision, which the simulation records while it carries the decision out. */
 public final class StepEffects {
-    /** The message that it referred to; null if none. */
+    /** The message that the decision referred to; null if none. */
     public @Nullable Envelope<?> packet = null;
 
     /** The last output of the node; null if the decision was not an input, or the handler failed. */

@@ -56,7 +56,7 @@ public final class Transcript {
 
     private static final Transcript FOR_USERS = new Transcript(false, true);
 
-    /** Saved schedules contain a checksum of their transcript, so that version of the text must never change. */
+    /** Whether to use the frozen wording. Saved schedules contain a checksum of that text, so it must never change. */
     private final boolean isForChecksum;
 
     private final boolean hasErrorMessages;
@@ -227,7 +227,7 @@ public final class Transcript {
         return Objects.requireNonNullElse(state.votedFor(), "nobody");
     }
 
-    /** Formats entries; of many only the last ones. */
+    /** Formats the last {@link #MAX_ENTRIES} entries, and the number of any earlier ones. */
     private String log(List<Entry> entries) {
         int omitted = Math.max(0, entries.size() - MAX_ENTRIES);
         return (omitted == 0 ? "" : omitted + " more and ")
@@ -241,7 +241,7 @@ public final class Transcript {
         return voters != null ? voters.toString() : entry.isNoOp() ? "no-op" : entry.value();
     }
 
-    /** Describes a message in terms of the spec or, if the spec has none like it, as it prints itself. */
+    /** Describes a message in the spec's terms, or by its own text if the spec has no equivalent. */
     private String describe(Envelope<?> packet) {
         Message message = OpaqueMessage.inSpec(packet);
         if (message == null && !hasErrorMessages && packet.message() instanceof Server.Carrier carrier) {
