@@ -18,7 +18,7 @@ final class BugSeekingMoves {
     private final Rng rng;
     private final int nodes;
 
-    /** Each move as many times as its relative frequency, which is drawn for each run and may be 0. */
+    /** The moves to draw from, each repeated according to its weight. Weights are drawn for each run and may be 0. */
     private final List<Runnable> moves = new ArrayList<>();
 
     /** Whether nodes may crash, which they do only if they can restart. */

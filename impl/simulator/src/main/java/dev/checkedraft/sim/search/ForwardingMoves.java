@@ -14,11 +14,11 @@ import dev.checkedraft.schedule.MessageRef;
 import java.util.List;
 
 /**
- * Short sequences of decisions for the cluster's nodes: requests that followers forward, while messages are lost or repeated
- * and leaders change, and restarts at which a disk may be replaced.
+ * Short decision sequences for the nodes of the {@code cluster} module. Followers forward requests while messages are lost or
+ * duplicated and leaders change, and nodes restart, possibly with a replaced disk.
  */
 final class ForwardingMoves {
-    /** The kind of a forwarded request. */
+    /** The message kind by which schedules refer to a forwarded request. */
     private static final MessageKind FORWARD = MessageKind.APPEND_ENTRIES_RESPONSE;
 
     private final RandomSchedules run;
@@ -31,7 +31,11 @@ final class ForwardingMoves {
         this.nodes = run.cluster.setup().nodes();
     }
 
-    /** @param leader 0 if there is none */
+    /**
+     * Makes a random move.
+     *
+     * @param leader the current leader; 0 if there is none
+     */
     void move(int leader) {
         if (leader == 0 || nodes == 1) {
             request(1 + rng.below(nodes));
@@ -67,7 +71,9 @@ final class ForwardingMoves {
         }
     }
 
-    /** So many writes arrive that some may be refused. Copies of them follow, before and after the others are applied. */
+    /**
+     * Forwards a burst of writes, so that some may be rejected, and delivers duplicates before and after the writes are applied.
+     */
     private void repeatRequests(int follower, int leader) {
         int before = run.cluster.links().count(follower, leader, FORWARD);
         run.step(new Append(follower, "many" + rng.below(8), 2 + rng.below(3)));
@@ -79,7 +85,8 @@ final class ForwardingMoves {
             exchange(rng.below(3));
         }
         if (sent > 0 && rng.chance(0.5)) {
-            // The next request tells the leader which it may forget.
+            // The follower's next request lets the leader forget the earlier requests. Then a duplicate of the first
+            // one arrives.
             exchange(3);
             run.propose(follower);
             run.deliverLast(follower, leader, FORWARD);
@@ -87,7 +94,10 @@ final class ForwardingMoves {
         }
     }
 
-    /** The leader is cut off while a request is under way. The follower may learn of its fate only from a snapshot. */
+    /**
+     * Forwards a request, partitions the leader or the follower, and starts an election. The follower may then learn the
+     * request's outcome only from a snapshot.
+     */
     private void changeLeaderDuringRequest(int follower, int leader) {
         request(follower);
         run.deliverLast(follower, leader, FORWARD);
@@ -110,8 +120,8 @@ final class ForwardingMoves {
     }
 
     /**
-     * A follower reaches a term that no other node knows, and restarts. If its disk is new then, the leader mostly lasts
-     * until it has a state.
+     * Isolates a follower, usually makes it campaign in a term that no other node sees, and restarts it. If the restart replaced
+     * its disk, the leader usually keeps sending heartbeats until the follower has a term again.
      */
     private void restartAfterStanding(int follower, int leader) {
         run.step(new Partition(List.of(follower)));

@@ -18,8 +18,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The parts into which {@code raft verify} divides its random runs. Each covers situations that the others do not, and
- * states which milestones its runs must reach together, so that none passes by doing nothing.
+ * The groups of random runs in {@code raft verify}. Each group covers different situations, and names milestones that its runs
+ * must reach in total, so that it cannot pass vacuously.
  */
 public enum RunPart {
     /** Every kind of fault, in short runs of small clusters. */
@@ -28,7 +28,7 @@ public enum RunPart {
     TICKS(200),
     /** Isolated nodes, whose timeouts are measured term after term. */
     ALONE(3),
-    /** Nodes that run for long, long logs, high terms. */
+    /** Long runs, with long logs and high terms. */
     LONG(20),
     /** Clusters of 8 and 9 nodes. */
     LARGE(80),
@@ -42,16 +42,16 @@ public enum RunPart {
     OPTIONS(200),
     /** Log compaction and the transfer of snapshots, while voters change. */
     SNAPSHOTS(300),
-    /** Nodes of the cluster, with their stores, state machines and clients. */
+    /** Nodes of the {@code cluster} module, with their stores, state machines and clients. */
     NODES(200);
 
     /** The maximum time to settle, in ticks of every clock. An election takes at most 20. */
     private static final int TICKS_TO_SETTLE = 400;
 
-    /** The option with which the first of the cluster's nodes loses its saved keys whenever it restarts. */
+    /** The option for runs in which n1's state machine loses its saved keys. */
     static final String LOST_KEYS = "lost-keys";
 
-    /** The option with which their disks are replaced at some restarts. */
+    /** The option with which a node's disk is replaced at some restarts. */
     static final String NEW_DISKS = "new-disks";
 
     private final int runs;
@@ -125,7 +125,7 @@ public enum RunPart {
         }
         Setup setup = setup(rng, nodes).voting(voters).doing(options);
         if (losesKeys) {
-            // A leader that has lost its keys gives up its term, which would not count as recovered.
+            // No recovery check: a leader that has lost its keys steps down, which would fail that check.
             return new Plan(setup, FaultProfile.steady(0, 0, 0.002, 0), rng.next(), 3_000);
         }
         FaultProfile profile = rng.chance(0.5) ? FaultProfile.seekingBugs(rng) : FaultProfile.ticking(rng, nodes);
@@ -175,14 +175,15 @@ public enum RunPart {
         List<Decision> beginning = oneLongLog(nodes, is16Bits ? (1 << 16) + 100 : rng.oneOf(1_010, 1_030));
         Plan plan =
                 new Plan(setup.with(nodes, 16), FaultProfile.sendingSlices(rng), rng.next(), 300, beginning, List.of());
-        // A leader may go back one entry at a time, and send one at a time, each in two ticks.
+        // Allows for a leader that backs up one entry per round trip and then sends one per round trip, at two ticks
+        // each.
         return is16Bits ? plan : plan.recovering(TICKS_TO_SETTLE + 5 * 1_030);
     }
 
     /**
-     * All nodes elect node 1, which then has thousands of entries that the others lack. This exposes a core that packs
-     * the term and the index of the last entry into one number: it considers this log the newest, whatever term others
-     * have.
+     * All nodes elect node 1, which then has thousands of entries that the others lack. This exposes a core that packs the term
+     * and the index of the last entry into one number: such a core considers the long log the most up to date, whatever the other
+     * logs' terms.
      */
     private static List<Decision> oneLongLog(int nodes, int entries) {
         List<Decision> decisions = new ArrayList<>(List.of(new Timeout(1)));
