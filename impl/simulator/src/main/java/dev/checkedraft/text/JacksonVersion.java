@@ -3,7 +3,7 @@ package dev.checkedraft.text;
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.core.json.PackageVersion;
 
-/** Checks the version of Jackson. In a user's build, Maven prefers the user's own version to ours. */
+/** Checks that Jackson is recent enough. In a user's build, Maven prefers the user's Jackson version to this project's. */
 public final class JacksonVersion {
     /** The first minor version of Jackson 2 with all limits on input that the readers set. */
     private static final int MINOR = 16;

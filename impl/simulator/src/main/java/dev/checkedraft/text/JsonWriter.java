@@ -27,7 +27,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class JsonWriter {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** A value that is written as another one, which exists only while it is written. */
+    /** A value that converts itself to a writable value on demand, so that the converted form is not kept in memory. */
     public interface Convertible {
         Object asJson();
     }

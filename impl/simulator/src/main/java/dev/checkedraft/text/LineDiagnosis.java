@@ -53,7 +53,7 @@ public final class LineDiagnosis {
         if (text.contains("\u001b[")) {
             return "terminal color codes (jq -M omits them)";
         }
-        // With a brace, it may be a part of an object.
+        // Suggest grep only for a line without braces: a line with a brace may be part of an object.
         return quoted(text) + (text.matches("[^{}]*") ? " (grep '^{' omits lines of text)" : "");
     }
 
@@ -122,8 +122,8 @@ public final class LineDiagnosis {
     }
 
     /**
-     * Describes an object that is no header of this format: a line of another log, an event, or a log record that
-     * contains the header. Returns null for a header with an unknown key.
+     * Describes an object that is not a header of this format: a line of another log, an event, or a log record that contains the
+     * header. Returns null for a header with an unknown key.
      */
     public static @Nullable String describeNonHeader(LineReader lines, JsonFactory json, String format)
             throws IOException {

@@ -15,7 +15,7 @@ public final class Plurals {
         return String.format(Locale.ROOT, "%,d %s", count, things(count, things));
     }
 
-    /** The things without the count, with the noun in singular if the count is 1. */
+    /** Returns the phrase {@code things}, with its noun in the singular if the count is 1. */
     public static String things(long count, String things) {
         if (count != 1) {
             return things;

@@ -3,9 +3,9 @@ package dev.checkedraft.text;
 import java.text.Normalizer;
 
 /**
- * Escapes untrusted text for terminals, reports and pages. Invisible characters and those that change the text
- * direction are written as Java escapes, such as {@code \}{@code u202e}; all others stay as they are. So are accents that
- * follow their letter, if Unicode also has both as one character: otherwise, two different texts would look the same.
+ * Escapes untrusted text for terminals, reports and pages. Invisible characters and those that change the text direction are
+ * written as Java escapes, such as {@code \}{@code u202e}. Combining accents are escaped too if the text is not in Unicode normal
+ * form C, because two different texts would otherwise look the same.
  */
 public final class PrintableText {
     private PrintableText() {}
@@ -62,8 +62,7 @@ public final class PrintableText {
     /**
      * A part of a text, with dots in place of what is omitted. Never splits a character.
      *
-     * @param from the index where the part begins; {@code to} is the one where it ends, exclusive. Both may lie outside
-     *     the text
+     * @param from the start index; {@code to} is the end index, exclusive. Both may lie outside the text
      */
     public static String part(String text, int from, int to) {
         int begin = Math.max(0, from);
