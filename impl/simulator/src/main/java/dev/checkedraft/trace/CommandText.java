@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Replaces the commands in a server's events by texts, and keeps each line within what a reader accepts. */
+/** A sink that converts the binary commands in a server's events to text, and keeps each line within the reader's size limit. */
 final class CommandText implements TraceSink {
-    /** The core's value for a command without bytes. No text of a trace may be empty. */
+    /** The text for an empty command, as in the core. A value in a trace must not be empty. */
     private static final String NO_BYTES = "\u0100";
 
-    /** A line has a list of entries at most twice: in the message, and in the log. */
+    /** The maximum size of a list of entries. A line may have two such lists: one in the message and one in the log. */
     private static final int MAX_LIST_BYTES = TraceLimits.DEFAULT.lineBytes() / 2 - 16_384;
 
     private static final int BYTES_PER_ENTRY = 32;
@@ -33,11 +33,14 @@ final class CommandText implements TraceSink {
         this.sink = sink;
     }
 
-    /** One character for each byte of a command; of one that has more than so many bytes, a digest. */
+    /**
+     * Returns a conversion that maps each byte of a command to one character, or uses a digest if the command exceeds
+     * {@code bytes}.
+     */
     static Function<byte[], String> upTo(int bytes) {
         return command -> {
             if (command.length > bytes) {
-                // The last character is no byte, so that no short command has this text.
+                // The ellipsis is outside ISO 8859-1, so a digest never equals the text of a short command.
                 return command.length + " bytes, SHA-256 " + HexFormat.of().formatHex(sha256(command), 0, 16) + "…";
             }
             return command.length == 0 ? NO_BYTES : new String(command, StandardCharsets.ISO_8859_1);
@@ -96,7 +99,7 @@ final class CommandText implements TraceSink {
                 before + entries.size(), entries.get(entries.size() - 1).term());
     }
 
-    /** Null if they are too many for a line. The trace then has only their number and their last term. */
+    /** The entries with their commands as text; null if they might not fit in a line. */
     private @Nullable List<Entry> texts(List<Entry> entries) {
         List<Entry> texts = new ArrayList<>();
         long bytes = 0;

@@ -5,7 +5,7 @@ import dev.checkedraft.core.MessageKind;
 import java.util.EnumSet;
 import java.util.List;
 
-/** Says what a fork of the Java core has added. See {@code docs/VARIANTS.md}. */
+/** Lists the actions and message kinds that a fork of the Java core has added. See {@code docs/VARIANTS.md}. */
 public final class Fork {
     /** The actions that the shipped spec lacks. */
     public static final List<Action> NEW_ACTIONS = List.copyOf(EnumSet.complementOf(EnumSet.of(
@@ -19,7 +19,7 @@ public final class Fork {
             Action.RESTART,
             Action.CHANGE_VOTERS)));
 
-    /** The kinds of message that it lacks. */
+    /** The message kinds that the shipped spec lacks. */
     public static final List<MessageKind> NEW_MESSAGES = List.copyOf(EnumSet.complementOf(EnumSet.of(
             MessageKind.REQUEST_VOTE,
             MessageKind.REQUEST_VOTE_RESPONSE,

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Holds the events of a started server until their Output is saved. See {@link ServerTracer#saved}. */
 final class HeldEvents extends ServerEvents {
-    /** A longer command might not fit into a line. */
+    /** The maximum command size, in bytes, that is traced in full. A longer command might not fit in a line. */
     private static final int LONGEST_WHOLE_COMMAND = 80_000;
 
     private final TraceSink sink;
@@ -37,8 +37,8 @@ final class HeldEvents extends ServerEvents {
         if (event.action() != TraceAction.LEASE_READ) {
             events.add(event);
         } else if (events.isEmpty() && unsaved.stream().allMatch(List::isEmpty)) {
-            // A read by lease takes effect when it arrives, and written later it could look stale. So it is written at
-            // once, or left out.
+            // A lease read takes effect on arrival, and could look stale if traced later. So trace it now if no events
+            // are waiting, and otherwise omit it.
             sink.accept(event);
         }
     }

@@ -10,9 +10,9 @@ import java.util.function.ToIntFunction;
 /**
  * The part of a trace header that describes how the cluster's voters change.
  *
- * @param voters the configuration of an empty log
- * @param onAppend whether a configuration takes effect when a server appends it, rather than when the server knows it
- *     to be committed
+ * @param voters the initial configuration
+ * @param onAppend whether a configuration takes effect when a server appends it, rather than when the server knows it to be
+ *     committed
  * @param quorums the quorum sizes of a set of voters, by the number of voters; majorities for the other numbers
  */
 public record Membership(Voters voters, boolean onAppend, Map<Integer, Quorums> quorums) {

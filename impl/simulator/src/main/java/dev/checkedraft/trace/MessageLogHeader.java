@@ -10,9 +10,9 @@ public record MessageLogHeader(List<String> servers, Quorums quorums, Completene
 
     /** Which messages the log is known to have. */
     public enum Completeness {
-        /** All since the servers first started. */
+        /** All messages since the servers first started. */
         RUN,
-        /** All of each server from some moment on, up to an end that is the same for all servers. */
+        /** A suffix of each server's messages. The suffixes may begin at different times, but all end at the same time. */
         TAIL,
         /** Any message may be missing. */
         UNKNOWN

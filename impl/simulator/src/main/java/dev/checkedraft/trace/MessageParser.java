@@ -110,7 +110,7 @@ final class MessageParser extends StateParser {
                 : super.unknownKey(key, format);
     }
 
-    /** Unlike a trace, a log of messages cannot leave them out. */
+    /** Reads a message's entries or their number, which a message log must give, although a trace need not. */
     private Object requiredEntries() throws IOException {
         if (is(JsonToken.VALUE_NULL)) {
             throw expected("a list of entries, [] if there are none, or their number as {\"length\":2}");

@@ -72,7 +72,7 @@ public record ReportedMessage(
                 all.size(), all.isEmpty() ? 0 : all.get(all.size() - 1).term());
     }
 
-    /** This message with a sender and a receiver, where it reports none. */
+    /** Returns this message with the given sender and receiver filled in where they are not reported. */
     public ReportedMessage between(String sender, String receiver) {
         return new ReportedMessage(
                 kind,
@@ -102,7 +102,7 @@ public record ReportedMessage(
         return !isResponse() && !isOfElection();
     }
 
-    /** Whether it has the receiver and the kind of a response to a request. */
+    /** Whether this message could answer the request: it is the matching kind of response, and goes to the request's sender. */
     public boolean isResponseTo(ReportedMessage request) {
         return isResponse()
                 && !request.isResponse()
@@ -128,18 +128,20 @@ public record ReportedMessage(
         return known == null || logIndex == UNKNOWN ? UNKNOWN : logIndex + known.length();
     }
 
-    /** The term of that entry. */
+    /** The term of the entry at {@link #lastIndex}, which may be {@link #UNKNOWN}. */
     public long lastTerm() {
         LogSize known = size;
         return known == null ? UNKNOWN : known.length() == 0 ? logTerm : known.lastTerm();
     }
 
-    /** Whether it is known to have entries, and where they belong. */
+    /** Whether the message is known to carry entries, at a known log position. */
     public boolean hasEntries() {
         return lastIndex() > Math.max(0, logIndex);
     }
 
-    /** Whether it may be a snapshot: it has only the size of a log from its beginning, and announces all as committed. */
+    /**
+     * Whether the message may be a snapshot: it starts at index 1, reports only its size, and marks all its entries committed.
+     */
     public boolean isSnapshot() {
         return hasEntries() && entries.isEmpty() && logIndex == 0 && leaderCommit >= lastIndex();
     }

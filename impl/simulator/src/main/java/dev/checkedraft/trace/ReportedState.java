@@ -65,7 +65,7 @@ public record ReportedState(
         return role.equals("Follower");
     }
 
-    /** Whether it reports that it has not voted. */
+    /** Whether the server reports that it has not voted; false if its vote is unknown. */
     public boolean hasNoVote() {
         return "".equals(votedFor);
     }

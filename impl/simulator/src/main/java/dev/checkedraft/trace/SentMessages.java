@@ -12,8 +12,8 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The {@code sent} of an event of a {@link Fork}, whose actions may send any messages. A trace lists them all, so that
- * the spec decides. As a map, it has the fields that they share.
+ * The {@code sent} field of an event in a {@link Fork}, whose actions may send any messages. The trace lists all the messages, so
+ * that validation can compare them with the spec. As a map, this object holds the fields that the messages share.
  */
 final class SentMessages extends AbstractMap<String, Object> {
     final List<Map<String, Object>> all = new ArrayList<>();
@@ -29,7 +29,7 @@ final class SentMessages extends AbstractMap<String, Object> {
         }
     }
 
-    /** Whether the action sends a message itself, and not in a SendAppendEntries after it. */
+    /** Whether a message belongs to the action's own event, rather than to a separate SendAppendEntries event after it. */
     static boolean isPartOf(@Nullable Action action, Message message) {
         return !(message instanceof Message.AppendEntries)
                 || (action != null

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Turns the steps of a server, from one start to the next, into events of {@code Raft.tla}. Each goes to the sink at once.
- * A subclass keeps those out of the trace that a crash undoes.
+ * Converts the steps of a server, from one start to the next, into events of {@code Raft.tla}, and passes each to {@link #write}
+ * at once. Each subclass has its own way to keep steps that a crash undoes out of the trace.
  */
 abstract class ServerEvents implements StepObserver {
     private record Traced(TracedState state, Tracer tracer) {}
@@ -54,7 +54,7 @@ abstract class ServerEvents implements StepObserver {
         tracer().handledRejoin(startName(server, rejoinId));
     }
 
-    /** Two servers may give their starts the same name. */
+    /** Qualifies a rejoin ID with the server's name, because two servers may use the same ID. */
     private static String startName(String server, String start) {
         return server + "." + start;
     }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes the trace of a {@link dev.checkedraft.server.RaftServer}. That changes nothing that the server sends or saves.
- * Use {@link #traceTo} for real processes. {@link #attach} is for a simulation, in which all servers write one trace.
+ * Writes the trace of a {@link dev.checkedraft.server.RaftServer}. Tracing does not change what the server sends or saves. Use
+ * {@link #traceTo} for real processes. {@link #attach} is for a simulation, in which all servers write one trace.
  */
 public final class ServerTracer {
     private final HeldEvents events;
@@ -19,7 +19,7 @@ public final class ServerTracer {
     }
 
     /**
-     * The header of such traces.
+     * Creates the header for traces of a {@code RaftServer}.
      *
      * @param servers all servers that will ever take part
      */
@@ -36,16 +36,16 @@ public final class ServerTracer {
     }
 
     /**
-     * Traces the server that this builder opens, starts or lets rejoin next. Call it before each start, from the first on,
-     * with the same header and file. The trace goes on wherever the process was killed. Validate the files of all servers
+     * Traces the next server that this builder opens, starts or rejoins. Call this before every start, including the first, with
+     * the same header and file. The trace continues correctly wherever the process was killed. Validate the files of all servers
      * together, with {@code raft validate --merge}.
      *
-     * <p>The start and {@code takeOutput} write the file, and one beside it whose name ends in {@code .marks}. Neither is
-     * synced, so a power cut may damage them. If they cannot be written, the server throws an {@link
-     * java.io.UncheckedIOException} from then on: stop it. A command of more than 64 bytes is written as a digest.
+     * <p>Starting the server and {@code takeOutput} write the trace file, and a file beside it whose name ends in {@code .marks}.
+     * Neither file is fsynced, so a power failure may damage them. After a failed write, the server keeps throwing
+     * {@link java.io.UncheckedIOException}, and you must stop it. A command of more than 64 bytes is written as a digest.
      *
-     * <p>The start throws an {@link IllegalArgumentException} if the file has another header, is another server's, or lacks
-     * the earlier starts.
+     * <p>Starting the server throws {@link IllegalArgumentException} if the file has another header, belongs to another server,
+     * or lacks the server's earlier runs.
      */
     public static void traceTo(ServerBuilder builder, TraceHeader header, Path file) {
         for (String server : header.servers()) {
@@ -58,8 +58,8 @@ public final class ServerTracer {
 
     /**
      * Traces the server that this builder starts next, with {@code start}. Attach a new tracer before each start, and call
-     * {@link #saved} for each Output, on the server's thread. Events wait until then. So a process that is killed between
-     * its sync and that call leaves a trace that is rejected.
+     * {@link #saved} for each Output, on the server's thread. Events are held until that call, so a process that is killed
+     * between its fsync and the call leaves a trace that fails validation.
      */
     public static ServerTracer attach(ServerBuilder builder, TraceHeader header, TraceSink sink) {
         HeldEvents events = new HeldEvents(header.servers(), sink);

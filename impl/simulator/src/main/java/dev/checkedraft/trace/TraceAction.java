@@ -8,7 +8,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The actions that an event can report: those of {@code spec/Raft.tla}, which the core has too, and those that only
- * {@code spec/AnyRaft.tla} has, for other Rafts.
+ * {@code spec/AnyRaft.tla} has, for other Raft implementations.
  */
 public enum TraceAction {
     START_ELECTION(Action.START_ELECTION),
@@ -45,7 +45,7 @@ public enum TraceAction {
     LEASE_READ("LeaseRead", null, null),
     /** A server started with an empty disk: an action of {@code spec/Rejoin.tla}. */
     LOSE_DISK("LoseDisk", null, null),
-    /** A leader heard of such a start, and noted its next index as the barrier. */
+    /** A leader learned that a server started with an empty disk, and recorded its own next log index as the rejoin barrier. */
     HANDLE_REJOIN("HandleRejoin", null, null);
 
     /** The actions of {@code Raft.tla}. */

@@ -11,14 +11,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * One server's trace, which goes on after the process was killed at any moment.
+ * One server's trace file, which can be continued after the process is killed at any moment.
  *
- * <p>Lines are written before their Save is, so a kill never leaves a Save without its lines. It may leave lines without their
- * Save. So a second file has <i>marks</i>: each says from which byte on the trace holds only if a certain Save is durable.
- * The next start cuts off what has not come true. No file is synced or kept open.
+ * <p>Events are written before their Save, so a kill can leave events whose Save never became durable, but not the reverse. A
+ * second file therefore holds <i>marks</i>. A mark says that the trace from some byte offset on is valid only if a certain Save
+ * is durable. The next start truncates the trace at the first mark whose Save was lost. Neither file is fsynced or kept open.
  */
 final class TraceFile implements TraceSink {
-    /** The number of a Save, and a position in the trace. */
+    /** The size of a mark: a Save number and a byte offset in the trace. */
     private static final int MARK_BYTES = 2 * Long.BYTES;
 
     private final Path trace;
@@ -34,7 +34,7 @@ final class TraceFile implements TraceSink {
     }
 
     /**
-     * Begins the trace, or cuts it back to what has come true. Returns whether it has events.
+     * Creates the trace, or truncates the events of lost Saves and any partial line. Returns whether any events remain.
      *
      * @param save the number of the last Save that counts as durable
      * @throws IllegalArgumentException if the file has another header
@@ -60,7 +60,10 @@ final class TraceFile implements TraceSink {
         return size > expected.length;
     }
 
-    /** The position of the first mark of a later Save. A kill may have torn the last mark, before its lines were written. */
+    /**
+     * The offset in the first mark of a Save after {@code save}; {@code Long.MAX_VALUE} if there is none. A torn last mark is
+     * ignored, because its events had not been written yet.
+     */
     private long firstMarkAfter(long save) throws IOException {
         ByteBuffer all = ByteBuffer.wrap(Files.exists(marks) ? Files.readAllBytes(marks) : new byte[0]);
         while (all.remaining() >= MARK_BYTES) {
@@ -88,7 +91,7 @@ final class TraceFile implements TraceSink {
         writer.accept(event);
     }
 
-    /** The events from now on hold only if this Save becomes durable. */
+    /** Records that the events from now on are valid only if this Save becomes durable. */
     void mark(long save) {
         writer.flush();
         newMarks.writeBytes(ByteBuffer.allocate(MARK_BYTES)
@@ -97,7 +100,10 @@ final class TraceFile implements TraceSink {
                 .array());
     }
 
-    /** All marked Saves are durable. If a start lacks one all the same, the trace then shows that. */
+    /**
+     * Deletes the marks, once all marked Saves are durable. If the disk loses such a Save anyway, its events stay in the trace
+     * and expose the loss.
+     */
     void removeMarks() throws IOException {
         newMarks.reset();
         Files.deleteIfExists(marks);

@@ -7,7 +7,7 @@ package dev.checkedraft.trace;
  * @param logEntries the maximum length of a log, in entries
  */
 public record TraceLimits(int lineBytes, int logEntries) {
-    /** Lines of up to 1 MiB, and logs that end at the highest index. */
+    /** Allows lines of up to 1 MiB, and logs of up to {@link TraceEvent#MAX_NUMBER} entries. */
     public static final TraceLimits DEFAULT = new TraceLimits(1 << 20, TraceEvent.MAX_NUMBER);
 
     public TraceLimits {

@@ -6,7 +6,7 @@ import dev.checkedraft.core.RaftState;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The state of a server's core, as a trace reports it. A trace also names servers that the core has not heard of. */
+/** A core's state for tracing. Reports a {@code matchIndex} of 0 for servers that the trace names but the core does not know. */
 record TracedState(RaftNode node) implements RaftState {
     @Override
     public long currentTerm() {

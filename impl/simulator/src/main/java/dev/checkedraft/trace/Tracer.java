@@ -122,12 +122,14 @@ public final class Tracer {
                 TraceAction.LOSE_DISK, node, null, null, start, changes(after, new LogChange(1, List.of()))));
     }
 
-    /** Traces that this leader has noted a barrier for a start. */
+    /** Traces that this leader has recorded a rejoin barrier for the named start of a server with an empty disk. */
     void handledRejoin(String start) {
         sink.accept(new TraceEvent(TraceAction.HANDLE_REJOIN, node, null, null, start, Map.of()));
     }
 
-    /** The name of a leader's round, in which all its reads count as one. It is unique, because a term has one leader. */
+    /**
+     * The trace name of a leader's read round, whose reads are traced as one read. It is unique because a term has one leader.
+     */
     public static String roundName(String leader, long term, long round) {
         return leader + "." + term + "." + round;
     }

@@ -8,13 +8,20 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Traces an opened server whose caller works in turns, and lets nothing leave before it is durable. Such a trace is one of
- * {@code Raft.tla}. Internal: programs use {@link ServerTracer}.
+ * Traces, as steps of {@code Raft.tla}, an opened server whose caller releases nothing until it is durable. Internal: programs
+ * use {@link ServerTracer}.
  *
- * <p>Each event goes to the sink at its step. In a turn, the caller gives any inputs. It then takes Outputs, saves their
- * Saves and reports them, until an Output has none. Then it writes the turn's events, and only then sends the {@link
- * #packets} of these Outputs, and answers clients. After a crash, the trace must have the events up to the last Output
- * whose Save is durable, and no later event that has changed the term, the vote or the log.
+ * <p>Each event goes to the sink as its step happens. The caller works in turns. In each turn, it must:
+ *
+ * <ol>
+ *   <li>give the server any inputs;
+ *   <li>take Outputs, persisting and reporting their Saves, until an Output has no Save;
+ *   <li>write the turn's events;
+ *   <li>send the {@link #packets} of those Outputs, and answer clients.
+ * </ol>
+ *
+ * <p>After a crash, the trace must have the events up to the last Output whose Save is durable, and no later event that changed
+ * the term, the vote or the log.
  */
 public final class TurnTracer extends ServerEvents {
     private final boolean isFirstStart;
@@ -30,8 +37,8 @@ public final class TurnTracer extends ServerEvents {
     /**
      * Traces the server that this builder starts next. Its first event has the whole state except the log.
      *
-     * @param servers those of the trace's header
-     * @param isFirstStart whether the server has no earlier events. Otherwise its first is a Restart. One that rejoins
+     * @param servers the servers in the trace's header
+     * @param isFirstStart whether the server has no earlier events. Otherwise its first event is a Restart. A server that rejoins
      *     always begins with a LoseDisk
      * @param text a command's value in the trace: not empty, and of at most 80,000 characters
      */
@@ -47,10 +54,10 @@ public final class TurnTracer extends ServerEvents {
     }
 
     /**
-     * The packets of an Output that the trace allows. Call it once for each Output.
+     * Returns the packets of an Output that may be sent. Call this once for each Output.
      *
-     * <p>It leaves out an acknowledgement that was lowered to what the disk had, since {@code Raft.tla} has no such message.
-     * The whole acknowledgement follows in the same turn.
+     * <p>A partial acknowledgement, which covers only the entries already on disk, is omitted because {@code Raft.tla} has no
+     * such message. The full acknowledgement follows in the same turn.
      */
     @SuppressWarnings("ReferenceEquality") // an earlier acknowledgement may be equal, and be in the trace
     public List<Packet> packets(Output output) {
