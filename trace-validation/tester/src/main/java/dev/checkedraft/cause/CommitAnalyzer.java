@@ -240,7 +240,10 @@ final class CommitAnalyzer {
         }
     }
 
-    /** A server applied {@code index} right after {@code last}. It may only omit no-ops and configuration entries. */
+    /**
+     * Reports a mistake if a server that applied {@code index} right after {@code last} skipped a client value. It may skip only
+     * no-ops and configuration entries.
+     */
     private void checkGap(Event event, long last, long index) {
         LongPredicate isSkipped = skipped -> last < skipped && skipped < index && event.log.hasValue(skipped);
         if (LongStream.range(last + 1, Math.min(index, event.log.lastIndex() + 1))

@@ -260,7 +260,7 @@ final class ElectionAnalyzer {
                 "A server adopts every higher term that it sees, and its term never decreases (5.1).");
     }
 
-    /** A server must not act on a request with a stale term. */
+    /** Reports a mistake if the server acts on a request with a stale term. */
     private void checkStaleRequest(Event event, ReportedMessage request) {
         SentTerm highest = highestSentByNode.get(event.node);
         long highestTerm =
@@ -286,7 +286,7 @@ final class ElectionAnalyzer {
         }
     }
 
-    /** A sole voter needs no messages to be elected, but must still start a new term. */
+    /** Reports a sole voter that becomes leader in a term that another server has won, instead of starting a new term. */
     private void checkSoleVoter(Event event, long term) {
         leaders.stream()
                 .filter(other -> other.term == term && !other.server.equals(event.name))

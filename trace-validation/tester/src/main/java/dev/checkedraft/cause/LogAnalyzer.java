@@ -72,7 +72,9 @@ final class LogAnalyzer {
         suspects.add(MistakeKind.LOG, suspect);
     }
 
-    /** A commit relies on the server's own disk unless a leader announced it, or the others form a quorum. */
+    /**
+     * Whether a commit relies on the server's own disk. It does unless a leader announced it, or the other servers form a quorum.
+     */
     private boolean countsOwnDisk(Event event, long index) {
         List<String> others = obligations.entrySet().stream()
                 .filter(entry -> entry.getKey() != event.node
@@ -177,7 +179,7 @@ final class LogAnalyzer {
         }
     }
 
-    /** Each new entry must come from the leader of its term, and terms must not decrease along the log. */
+    /** Checks that each new entry comes from the leader of its term, and that terms do not decrease along the log. */
     private void checkNewEntries(Event event) {
         ObservedLog log = event.log;
         for (long index = log.snapshotEnd() + 1; index <= log.lastIndex() && event.step() > 0; index++) {
@@ -220,7 +222,7 @@ final class LogAnalyzer {
         return index <= log.snapshotEnd() || (log.knows(index) && hasEntry(log, index, other.entryAt(index)));
     }
 
-    /** Acknowledged or committed entries may be removed only if the current leader lacks them. */
+    /** Checks that the server removes acknowledged or committed entries only if the current leader lacks them. */
     private void checkRemovedEntries(Event event) {
         ObservedLog before = event.logBefore;
         long first = Math.max(1, before.snapshotEnd());

@@ -17,7 +17,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param step the step in which that server applied it
  */
 public record Loss(Applied value, int node, int step) {
-    /** Finds the value that is lost in a step: one that it replaces, or else the last that it omits; null if none. */
+    /**
+     * Finds the value lost in a step: a value that the step replaces, or else the last value that it skips; null if there is
+     * none.
+     */
     public static @Nullable Loss find(RunHistory history, int step) {
         NavigableMap<Long, Loss> firstApplied = new TreeMap<>();
         Map<Integer, Long> lastIndexByNode = new HashMap<>();

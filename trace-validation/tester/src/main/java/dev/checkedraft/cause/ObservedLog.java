@@ -41,7 +41,7 @@ record ObservedLog(List<Entry> entries, long snapshotEnd) {
         return index >= Math.max(1, snapshotEnd) && index <= lastIndex();
     }
 
-    /** Returns 0 for an index outside the log. */
+    /** The term of the entry at an index; 0 for an index outside the log. */
     long termAt(long index) {
         return index < 1 || index > lastIndex() ? 0 : entryAt(index).term();
     }
