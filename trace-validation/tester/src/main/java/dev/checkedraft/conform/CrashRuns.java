@@ -28,7 +28,10 @@ final class CrashRuns {
     /** One run in this many is repeated, since each repetition costs about as much as the run. */
     private static final int SAMPLE_INTERVAL = 4;
 
-    /** More crashes if an adapter reports no states: only a crash reveals a wrong write order, and runs are cheap. */
+    /**
+     * The number of crash runs for an adapter that reports no states. Only a crash reveals its write order, and its runs are
+     * cheap.
+     */
     private static final int CRASHES_WITHOUT_STATES = 4;
 
     /** Enough message rounds for PreVote, the vote, and the first AppendEntries. */
@@ -75,7 +78,11 @@ final class CrashRuns {
         return new ArrayList<>(byKind.values());
     }
 
-    /** @param crashesAll whether the whole cluster loses power, so that no peer's memory can repair the node */
+    /**
+     * Replays the prefix, injects the crash, and checks recovery before and after a second crash.
+     *
+     * @param crashesAll whether the whole cluster loses power, so that no peer's memory can repair the node
+     */
     private static void crashAndRecover(ClusterRun run, List<Item> prefix, Item crash, boolean crashesAll) {
         prefix.forEach(run::execute);
         run.execute(crash);
@@ -88,7 +95,7 @@ final class CrashRuns {
         run.recover();
     }
 
-    /** The peers act on the crashed node's last messages and lose power. That node is then the first to campaign. */
+    /** Delivers the crashed node's last messages, restarts all nodes, and lets the crashed node campaign first. */
     private static void failOverTo(int crashed, ClusterRun run) {
         for (NetworkMessage message : List.copyOf(run.links().inFlight())) {
             run.step(message.from() == crashed ? new Deliver(message.ref()) : new Drop(message.ref()));

@@ -32,7 +32,7 @@ final class FailureLog {
     private int finalRun = Integer.MAX_VALUE;
 
     private final TimeoutStatistics timeouts = new TimeoutStatistics();
-    /** Set if the election timeouts of all runs together are not random. No single run shows such a finding. */
+    /** The finding that election timeouts are not randomized, which only the statistics of all runs can show; null if none. */
     private @Nullable Failure statisticalFinding = null;
 
     /**

@@ -19,14 +19,16 @@ final class RunPlanner {
     /** One crash in this many kills the process. The rest only stop the node within it, which is much faster. */
     private static final int KILL_EVERY = 20;
 
-    /** If this many setups do not fit a directed scenario, the implementation presumably lacks a feature. */
+    /**
+     * The number of random setups to try for a directed scenario. If none fits, the implementation presumably lacks a feature.
+     */
     private static final int MAX_SETUP_DRAWS = 100;
 
     /** A directed scenario and a setup that fits it. */
     record DirectedRun(Setup setup, Scheduler scenario) {}
 
     private final TestCluster cluster;
-    /** Null for a port. */
+    /** The features that the adapter offers; null for a port. */
     private final @Nullable PortCapabilities capabilities;
 
     RunPlanner(TestCluster cluster) {
