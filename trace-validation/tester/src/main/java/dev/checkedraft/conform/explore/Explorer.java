@@ -190,9 +190,9 @@ public final class Explorer {
     }
 
     /**
-     * A server's inputs for one position of the state array. A fact's position gives the messages that change the
-     * server's state. The position of the restart count gives the other inputs: timeouts, proposals and restarts.
-     * This also notifies the listener, and counts the messages that leave the state unchanged as transitions.
+     * The inputs to try on a server for one position of the state array. At a fact's position, they are the fact's messages that
+     * change the server's state. At the restart count's position, they are the timeouts, proposals and restarts. Also notifies
+     * the listener, and counts the messages that leave the state unchanged as transitions.
      */
     private int[] inputsAt(int[] state, int node, int position) {
         if (position > restartSlot) {
@@ -240,8 +240,8 @@ public final class Explorer {
     }
 
     /**
-     * A hash of a state, equal for states that differ only in the servers' names: the minimum over all renamings of a
-     * sum, in which the order of servers and facts does not matter.
+     * A hash that is equal for states that differ only in the servers' names. For each renaming, it sums the hashes of the
+     * state's parts, so that their order does not matter. The result is the minimum over all renamings.
      */
     private long fingerprint(int[] state) {
         long minimum = Long.MAX_VALUE;

@@ -38,10 +38,10 @@ final class LocalSteps {
     static final int PROPOSE = 1;
     static final int RESTART = 2;
 
-    /** A membership change's code is this plus a non-zero mask of the voters, with bit k for the server at index k. */
+    /** The input code of a membership change is this offset plus a nonzero voter mask, with bit k for the server at index k. */
     private static final int VOTER_MASK_OFFSET = RESTART;
 
-    /** A message's code is this plus its ID. The codes below it suffice for the voter masks of the largest cluster. */
+    /** The input code of a message is this offset plus the message's ID. All codes of membership changes are below it. */
     static final int FIRST_MESSAGE = VOTER_MASK_OFFSET + (1 << Bounds.MAX_NODES);
 
     static final String VALUE = "v";
@@ -91,7 +91,9 @@ final class LocalSteps {
         return checkedSteps;
     }
 
-    /** The initial state of the server with this index. A shifted server has seen that many terms without a leader. */
+    /**
+     * The ID of the initial state of the server at this index. Its term-shifted copies start in higher terms, with empty logs.
+     */
     int initial(int node) {
         Setup setup = bounds.setup();
         return internState(IntStream.of(TERM_SHIFTS)
@@ -100,7 +102,7 @@ final class LocalSteps {
                 .toList());
     }
 
-    /** The input in which a message arrives. */
+    /** The input code for delivering a message. */
     int input(Message message) {
         return FIRST_MESSAGE + messages.intern(message);
     }
@@ -111,7 +113,7 @@ final class LocalSteps {
         return input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE);
     }
 
-    /** The inputs that add or remove one voter, without those that this leader rejects, which is never an error. */
+    /** The input codes of the single-voter changes that a leader in this state accepts. Rejecting a change is never an error. */
     int[] membershipInputs(int state) {
         return membershipInputsByState.computeIfAbsent(
                 state,
@@ -184,7 +186,7 @@ final class LocalSteps {
         };
     }
 
-    /** Computes and caches a step under all renamings. If the results differ, it is wrong under all of them. */
+    /** Computes and caches a step under all renamings. If the results differ, the step is recorded as a failure under each. */
     private LocalStep computeForAllRenamings(int state, int input) {
         checkedSteps++;
         NodeState before = states.get(state);
@@ -340,7 +342,9 @@ final class LocalSteps {
         }
     }
 
-    /** Invalid inputs must be rejected without effect: until a timer fires, an untouched copy must behave alike. */
+    /**
+     * Checks that a node rejects invalid inputs without effect: it must then behave like an untouched copy until a timer fires.
+     */
     private static @Nullable String checkRejections(RaftNode node) {
         RaftNode tested = node.copy();
         tested.tick(); // so that a reset of its clock would show

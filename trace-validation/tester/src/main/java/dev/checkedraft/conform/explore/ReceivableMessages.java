@@ -110,7 +110,7 @@ final class ReceivableMessages {
         for (int fact : ownFactsByState.computeIfAbsent(state[changedNode], this::ownFacts)) {
             add(fact);
         }
-        // A server can only have new replies if its state or the request has changed.
+        // New replies are possible only from the server that changed, or to a request that changed.
         int requestCount = length;
         for (int k = 0; k < requestCount; k++) {
             int fact = buffer[k];
@@ -173,13 +173,13 @@ final class ReceivableMessages {
             return Stream.of(new Voted(node.currentTerm(), node.id(), vote, true));
         }
         if (node.isCandidate()) {
-            // A candidate's log does not change, so it is the one in the request.
+            // A candidate's log does not change, so its current log is the one that its RequestVote advertised.
             return Stream.of(requestedVotes(node, node.log().size()));
         }
         return node.isLeader() ? leaderFacts(node) : Stream.empty();
     }
 
-    /** Includes the vote requests, because a sole voter sends them but becomes leader in the same step. */
+    /** The facts of a leader. They include its vote requests, since a sole voter sends those and becomes leader in one step. */
     private static Stream<HistoryFact> leaderFacts(NodeState node) {
         HistoryFact leadership = new Leadership(node.currentTerm(), node.id(), node.log(), node.commitIndex());
         int lastIndex = 0;

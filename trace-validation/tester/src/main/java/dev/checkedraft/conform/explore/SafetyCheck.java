@@ -68,7 +68,10 @@ final class SafetyCheck {
                 run.stream().map(state -> observe(state, setup.names())).toList());
     }
 
-    /** Marks each step as a restart, which may lower the commit index. {@link #ofStep} checks that no other does. */
+    /**
+     * Converts a state for the checker, marked as a restart so that its commit index may decrease. {@link #ofStep} checks that
+     * only real restarts lower the commit index.
+     */
     private static Observation observe(NodeState state, List<String> servers) {
         return new Observation(
                 NodeIds.number(state.id()),
