@@ -38,7 +38,7 @@ public enum DirectedScenario {
     /** A deposed leader gets a read, and can reach only learners, or only a minority after removing itself. */
     DEPOSED_LEADER_READS,
 
-    /** Membership changes during a server's campaign, and a delayed leadership transfer reaches it. */
+    /** The membership changes during a server's campaign, and a delayed leadership transfer then reaches that server. */
     CHANGES_DURING_ELECTION;
 
     /** Whether the scenario can run in this setup, given the features that the adapter offers. */
@@ -61,13 +61,19 @@ public enum DirectedScenario {
         return setup.options().contains(feature.label());
     }
 
-    /** Needs an odd number of remaining voters, so that a minority plus the removed leader looks like a quorum. */
+    /**
+     * Whether the setup suits a leader that removes itself. An odd number of voters must remain, so that a minority plus the
+     * removed leader looks like a quorum.
+     */
     private static boolean mayRemoveLeader(Setup setup) {
         int minVoters = setup.options().contains(PortCapabilities.ONE_VOTER) ? 2 : 4;
         return setup.voters() >= minVoters && setup.voters() % 2 == 0;
     }
 
-    /** With three voters, the leader and a learner look like a quorum, while the other two voters really are one. */
+    /**
+     * Whether the setup can have three voters and a learner. The leader and the learner then look like a quorum, while the other
+     * two voters form a real one.
+     */
     private static boolean mayHaveLearner(Setup setup) {
         return setup.options().contains(PortCapabilities.LEARNERS) && setup.voters() >= 3 && setup.nodes() > 3;
     }
@@ -94,7 +100,10 @@ public enum DirectedScenario {
         return new Phase(servers, election, List.of(), Replication.NOTHING, CatchUp.NOTHING);
     }
 
-    /** The middle servers vote for the last one. They miss the leader's election, but receive its entries. */
+    /**
+     * The phases of {@link #INTERRUPTED_VOTE}. The middle servers vote for the last server. They miss the leader's election, but
+     * receive its entries.
+     */
     private static List<Phase> interruptedVote(List<Integer> servers) {
         int rival = servers.get(servers.size() - 1);
         return List.of(
@@ -122,7 +131,10 @@ public enum DirectedScenario {
                 new Phase(swapped, Election.RESUMED, secondChange, Replication.FULL_COMMIT, CatchUp.NOTHING));
     }
 
-    /** The leader removes itself, or demotes all but three voters. The others then commit without it. */
+    /**
+     * The phases of {@link #DEPOSED_LEADER_READS}. The leader removes itself, or demotes all but three voters. The other servers
+     * then commit without it.
+     */
     private static List<Phase> deposedLeaderReads(List<Integer> servers, Setup setup, Rng rng) {
         Phase change;
         if (mayRemoveLeader(setup) && (!mayHaveLearner(setup) || rng.chance(0.7))) {
@@ -144,7 +156,10 @@ public enum DirectedScenario {
                         .with(new Fault(Kind.ISOLATED_READ, Trigger.CATCH_UP, Target.FARTHEST)));
     }
 
-    /** A candidate learns of a new voter but not of its removal, and then asks that voter first. */
+    /**
+     * The phases of {@link #CHANGES_DURING_ELECTION}. A candidate learns of a new voter but not of its removal, and then asks
+     * that voter first.
+     */
     private static List<Phase> changesDuringElection(List<Integer> servers) {
         int candidate = servers.get(servers.size() - 1);
         List<Integer> newVoterLast = new ArrayList<>(servers);

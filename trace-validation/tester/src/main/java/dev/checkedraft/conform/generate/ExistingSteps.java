@@ -28,7 +28,7 @@ import dev.checkedraft.sim.search.Rng;
  * crashes between any two effects (writes, fsyncs and sends), proposals to followers, and inputs for optional features.
  */
 final class ExistingSteps implements Scheduler {
-    /** Few inputs have more effects than this. */
+    /** The exclusive bound on the number of effects before a random crash. Few inputs have more effects. */
     private static final int MAX_EFFECTS = 7;
 
     private final Plan plan;
@@ -81,7 +81,7 @@ final class ExistingSteps implements Scheduler {
         return decision;
     }
 
-    /** A crash after a random number of the input's effects, which up to two unsynced writes survive. */
+    /** Creates a crash after a random number of the input's effects. Up to two unsynced writes survive it. */
     private CrashWithin randomCrashWithin(Decision.Input input) {
         return new CrashWithin(input, rng.below(MAX_EFFECTS), rng.oneOf(0, 0, 1, 2));
     }
@@ -108,7 +108,9 @@ final class ExistingSteps implements Scheduler {
         }
     }
 
-    /** Whether a lagging server may catch up now. After lost messages, any heartbeat may start that. */
+    /**
+     * Whether a lagging server may start to catch up with this decision. After lost messages, any heartbeat can trigger catch-up.
+     */
     private boolean mayStartCatchUp(Decision decision) {
         return decision instanceof HealAll
                 || decision instanceof Restart

@@ -115,7 +115,7 @@ public final class OverlappingChangeSteps implements Scheduler {
         int allNodesMask = (1 << run.setup().nodes()) - 1;
         int oneOrTwoMask = (1 << (leader - 1)) | (1 << (randomNode(run) - 1));
         int votersMask = rng.chance(0.5) ? oneOrTwoMask : 1 + rng.below(allNodesMask);
-        run.step(new ChangeVoters(leader, NodeIds.members(votersMask << 1))); // which has bit k for node k
+        run.step(new ChangeVoters(leader, NodeIds.members(votersMask << 1))); // members() expects bit k for node k
     }
 
     private int randomNode(ClusterRun run) {

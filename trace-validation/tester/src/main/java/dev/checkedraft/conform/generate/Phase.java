@@ -90,7 +90,9 @@ record Phase(
 
     /** A fault that a correct implementation tolerates on any number of servers. */
     record Fault(Kind kind, Trigger after, Target target) {
-        /** {@link PhaseGenerator} draws only CRASH_WITHIN to DUPLICATE_EXCHANGE. Later kinds must be scripted. */
+        /**
+         * The kinds of fault. {@link PhaseGenerator} draws only CRASH_WITHIN to DUPLICATE_EXCHANGE; later kinds must be scripted.
+         */
         enum Kind {
             /** A server crashes between the writes and sends of one of its next inputs, and restarts. */
             CRASH_WITHIN,

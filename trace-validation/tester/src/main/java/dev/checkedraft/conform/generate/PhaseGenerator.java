@@ -38,7 +38,7 @@ final class PhaseGenerator {
     @SuppressWarnings("nullness:method.invocation") // randomChange reads only rng, which is set first
     PhaseGenerator(Rng rng, Setup setup, boolean hasSnapshots) {
         this.rng = rng;
-        // A leader can replicate old entries without one from its own term only if batches are small.
+        // A leader can replicate entries of earlier terms without an entry of its own term only if batches are small.
         this.isContended = rng.chance(setup.maxEntries() <= 2 ? 0.5 : 0.2);
         this.changesMembership = setup.voters() > 0;
         this.preferredChange = randomChange();
@@ -51,7 +51,11 @@ final class PhaseGenerator {
         }
     }
 
-    /** @param servers the leader, then its peers in contact order */
+    /**
+     * Generates a random phase.
+     *
+     * @param servers the leader, then its peers in contact order
+     */
     Phase phase(List<Integer> servers) {
         List<Fault> faults = new ArrayList<>();
         for (Kind kind : faultKinds) {
@@ -150,7 +154,7 @@ final class PhaseGenerator {
         };
     }
 
-    /** Before replication, stale messages mostly target the leader, and restarts mostly spare it. */
+    /** Draws the target of a fault. Early in a phase, stale messages mostly target the leader, and restarts mostly spare it. */
     private Fault fault(Kind kind, Trigger trigger) {
         boolean isEarly = trigger.compareTo(kind == Kind.RESTART ? Trigger.CATCH_UP : Trigger.REPLICATION) < 0;
         Target[] targets = Target.values();

@@ -18,9 +18,11 @@ import java.util.Set;
  * @param isForScenario whether this run only supplies the setup for a {@link Scenario}
  */
 public record RandomRun(GeneratorOptions options, int number, boolean isForScenario) {
-    /** This run of a port tests its timers, and so does one in 20 of the later ones. */
+    /** The number of the first run that tests a port's timers. About one later run in 20 does too. */
     private static final int FIRST_TIMER_RUN = 2;
-    /** The first runs cycle through the values of each choice, so that even a small test has all cluster sizes. */
+    /**
+     * The number of initial runs that cycle through the values of each choice, so that even a small test has all cluster sizes.
+     */
     private static final int ROUND_ROBIN_RUNS = 20;
 
     /** The sources of a run's random choices. Seeds depend on the order and number of these constants. */
@@ -40,11 +42,11 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
 
     private static final long HIGH_TERM = (1L << 32) - 2;
     private static final int HIGH_TERM_LOG_LENGTH = 5;
-    /** The high initial term for protocol version 1. No run has enough elections to reach the limit from here. */
+    /** The high initial term for protocol version 1, far enough below that version's maximum term that no run reaches it. */
     private static final long HIGH_TERM_V1 = Answer.GREATEST_IN_1 - 1_000_000;
 
     private static final List<List<String>> UNUSUAL_NAMES = List.of(
-            // The alphabetical order differs from that of the nodes.
+            // The alphabetical order of these names differs from the order of the nodes.
             List.of("n9", "n2", "n1", "n5", "n4", "n3", "n8", "n6", "n7"),
             List.of("1", "0", "10", "01", "-1", "2", "1.0", "1e1", "007"),
             List.of("N1", "db-1:2380", "x".repeat(64), "10.0.0.1:2380", "node.example.org", "_", ".", ":", "-"),
@@ -155,7 +157,8 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
             }
             // No synthetic messages, since an adapter cannot build a native configuration entry from a description.
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
-            // Real clusters often grow from one server. Without --nodes and --with, single voters are tested anyway.
+            // Real clusters often grow from one server. Start from one voter only if the user gave neither --nodes nor
+            // --with.
             boolean growsFromOne = allowsSingleNode
                     && draw(Aspect.VOTERS, 12) == 11
                     && options.nodes() == 0
@@ -222,7 +225,8 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
         boolean changesMembership = setup.voters() > 0;
         boolean hasOtherFeatures = !Set.of(Extra.MEMBERS).containsAll(options.extras());
         int kind = draw(Aspect.KIND, 40);
-        // An existing implementation's only node may report a commit before its fsync, so it gets no crashes.
+        // A single-node cluster of an existing implementation may report a commit before its fsync, so it gets no
+        // crashes.
         boolean isSingleNode = setup.nodes() == 1 && options.nodes() == 0;
         boolean testsPartitions =
                 isPort ? hasOtherFeatures && kind % 4 == 3 : !changesMembership && (kind % 10 == 4 || isSingleNode);

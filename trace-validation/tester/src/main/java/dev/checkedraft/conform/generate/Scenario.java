@@ -59,7 +59,7 @@ public final class Scenario {
     private boolean isDirected = false;
 
     private Phase phase;
-    /** The number of servers, including the leader, that the last election or replication stage needed. */
+    /** The number of servers, including the leader, that were contacted in the last election or replication stage. */
     private int contacted = 1;
     /** The last value proposed in this phase; empty if there is none or it has been applied. */
     private String pendingValue = "";
@@ -135,7 +135,7 @@ public final class Scenario {
         failOver();
     }
 
-    /** May commit further values before the final failover. Those with the fewest replicas are the easiest to lose. */
+    /** May commit further values before the final failover, since values with few replicas are the easiest to lose. */
     private void commitLastValues() {
         // Without described logs, a value at risk cannot be detected, and another commit might mask the bug.
         boolean commitsMore = knowsLogs() || rng.chance(phase.replication() == Replication.PARTIAL_COMMIT ? 0.3 : 0.75);
@@ -205,7 +205,7 @@ public final class Scenario {
         return true;
     }
 
-    /** The servers campaign in turn, the most outdated first. The winner commits a value. */
+    /** Lets the servers campaign in turn, the most outdated first, until one wins and commits a value. */
     private void failOver() {
         // If messages are not described, two leaders in one term show only once both have committed.
         List<Integer> order = Phase.shuffled(rng, nodes);
@@ -216,7 +216,7 @@ public final class Scenario {
                 electAndReplicate(Phase.commitOneValue(Phase.withFirst(rival, order), Election.RESUMED));
             }
         }
-        // Ranks each server by its last AppendEntries: 0 if it has none, and a recipient before the sender.
+        // Ranks the servers by their last AppendEntries: 0 if there was none, and its recipient just below its sender.
         long[] lastHeard = new long[nodes.size() + 1];
         for (NetworkMessage message : network.sent(sent -> sent.kind() == MessageKind.APPEND_ENTRIES)) {
             lastHeard[message.from()] = message.age() + 2;
@@ -231,7 +231,7 @@ public final class Scenario {
             Phase election = Phase.commitOneValue(Phase.withFirst(candidate, order), Election.NEW);
             boolean wins = electAndReplicate(election);
             if (!wins && candidate == order.get(0) && rng.chance(knowsLogs() ? 0.3 : 0.5)) {
-                // It may win once the servers have lost their unsynced writes.
+                // The candidate may win once the servers have lost their unsynced writes.
                 inject(new Fault(Fault.Kind.RESTART, Trigger.CATCH_UP, Fault.Target.ALL));
                 wins = electAndReplicate(election);
             }
@@ -270,7 +270,7 @@ public final class Scenario {
         }
     }
 
-    /** Returns whether the leader has accepted the change, or there is none to make. */
+    /** Requests a membership change. Returns whether the leader accepted it, or the request did not apply. */
     private boolean changeVoters(Request request) {
         List<Integer> current = nearestVoters();
         List<Integer> wanted = new ArrayList<>(phase.servers());
@@ -289,7 +289,7 @@ public final class Scenario {
         return !network.submit(new ChangeVoters(phase.leader(), wanted)) || run.lastIndex(phase.leader()) > oldLength;
     }
 
-    /** The leader's voters; in joint consensus, the set with the nearer servers. */
+    /** The leader's voters; in joint consensus, the voter set that comes earlier in the phase's contact order. */
     private List<Integer> nearestVoters() {
         List<Integer> voters = Collections.min(
                 run.voters(phase.leader()).stream().map(Scenario::nodeNumbers).toList(),
@@ -326,7 +326,11 @@ public final class Scenario {
 
     // Replication -----------------------------------------------------------------------------------------------------
 
-    /** @param initialCommit the leader's commit index at the beginning of the phase */
+    /**
+     * Replicates the leader's log as far as {@code replication} specifies.
+     *
+     * @param initialCommit the leader's commit index at the beginning of the phase
+     */
     private void replicate(Replication replication, long initialCommit) {
         int leader = phase.leader();
         BooleanSupplier hasCommitted = () -> run.commitIndex(leader) > initialCommit;
@@ -412,7 +416,7 @@ public final class Scenario {
         }
     }
 
-    /** Returns whether any message arrived within the group. */
+    /** Triggers a heartbeat, and delivers messages within the group. Returns whether any message arrived. */
     private boolean heartbeat(List<Integer> group, BooleanSupplier until) {
         if (!until.getAsBoolean()) {
             network.submit(new Heartbeat(phase.leader()));
@@ -507,7 +511,10 @@ public final class Scenario {
         network.exchange(firstNew, false, behind, NEVER);
     }
 
-    /** Whether the last proposal is yet to be applied; false if no server reports applies. Caches what it finds. */
+    /**
+     * Whether the last proposal is still unapplied; false if no server reports applied entries. Clears {@link #pendingValue} once
+     * it is applied.
+     */
     private boolean hasPendingValue() {
         if (run.counts.applied > lastAppliedCount && !pendingValue.isEmpty()) {
             lastAppliedCount = run.counts.applied;

@@ -152,7 +152,7 @@ final class ScenarioElections {
         return contacted;
     }
 
-    /** The candidate crashes between sending and fsyncing, campaigns again, and receives the earlier votes. */
+    /** Crashes the candidate between its send and its fsync, lets it campaign again, and delivers the earlier votes. */
     private int campaignAcrossCrash(Phase phase) {
         network.deliverRequests(phase.leader(), phase.followers());
         network.tickUnsynced(phase.followers());
@@ -173,7 +173,10 @@ final class ScenarioElections {
         return contacted;
     }
 
-    /** Brings the leader and the farthest server into one term as candidates. The leader's rejections spread it. */
+    /**
+     * Makes the phase's leader and its farthest server candidates in the same term. The other servers learn that term from the
+     * leader's rejections of their own vote requests.
+     */
     private void startContestedElection(Phase phase) {
         phase.followers().forEach(node -> network.submit(new Timeout(node)));
         long term = run.currentTerm(highestTermNode(phase)) + 1;

@@ -28,19 +28,19 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Controls message delivery and crashes for a {@link Scenario}. Messages from earlier phases are held back. */
 final class ScenarioNetwork {
-    /** An exchange ends after this many messages, since a faulty implementation may never stop sending. */
+    /** The maximum number of messages in one exchange, since a faulty implementation may never stop sending. */
     private static final int MAX_DELIVERIES = 60;
 
     private static final int MAX_LATE_MESSAGES = 24;
 
-    /** Three writes and their fsyncs: a server may store its term, the term of its vote, and its vote separately. */
+    /** The latest crash point in a vote: a server may write and fsync its term, its vote's term and its vote separately. */
     private static final int MAX_EFFECTS = 6;
 
     private final ClusterRun run;
     private final Rng rng;
     /** Whether each response is delivered twice, to expose double counting in quorums. */
     private final boolean duplicatesResponses;
-    /** The servers with a scheduled crash, and its probability per input. */
+    /** The crash probability per input, for each server with a scheduled crash. */
     private final Map<Integer, Double> crashChances = new HashMap<>();
     /** The servers that have handled a message without fsyncing their writes, and have sent nothing since. */
     private final Set<Integer> waitingForDisk = new TreeSet<>();
@@ -142,7 +142,11 @@ final class ScenarioNetwork {
         return exchange(firstDeliverable, onlyNewest, group, until);
     }
 
-    /** @param first the position in {@link ClusterRun#messages} of the first message that may arrive */
+    /**
+     * Like {@link #exchange(boolean, List, BooleanSupplier)}, for the messages from a given position on.
+     *
+     * @param first the position in {@link ClusterRun#messages} of the first message that may arrive
+     */
     boolean exchange(int first, boolean onlyNewest, List<Integer> group, BooleanSupplier until) {
         int deliveries = 0;
         for (; deliveries < MAX_DELIVERIES && !until.getAsBoolean(); deliveries++) {
@@ -167,7 +171,8 @@ final class ScenarioNetwork {
                     && group.contains(message.from())
                     && group.contains(message.to())
                     && !hasNewer[message.from()][message.to()];
-            // The scan runs backwards, so each message replaces a newer choice, unless only that one has priority.
+            // The scan runs backwards, so an older message replaces the current choice, unless only the current choice
+            // has priority.
             if (mayArrive && (next == null || next.to() != group.get(0) || message.to() == group.get(0))) {
                 next = message;
             }
@@ -176,7 +181,10 @@ final class ScenarioNetwork {
         return next;
     }
 
-    /** Delivers messages but not their responses. Stops once an applied value can be lost, as more could mask that. */
+    /**
+     * Delivers messages but not their responses. Stops once an applied value is at risk, since more deliveries could mask the
+     * bug.
+     */
     void deliver(List<NetworkMessage> messages) {
         boolean wasSafe = run.candidateWithoutLastValue() == 0;
         messages.stream()
@@ -220,8 +228,8 @@ final class ScenarioNetwork {
     }
 
     /**
-     * Delivers the sender's last message of each type from earlier phases to each recipient, and then the responses.
-     * Those look fresh, since they carry the recipient's current term.
+     * Delivers the sender's last message of each type from earlier phases to each recipient, and then the responses. The
+     * responses look fresh, since they carry the recipient's current term.
      */
     void deliverStale(int sender, List<Integer> receivers) {
         Map<List<Object>, NetworkMessage> lastByRecipientAndType = new LinkedHashMap<>();
