@@ -2,7 +2,9 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Failure;
 
-/** Thrown to end a run with a complete {@link Failure}. A {@link RunAborted} still lacks the node and the step. */
+/**
+ * Thrown to end a run with a complete {@link Failure}. In contrast, a {@link RunAborted} does not yet name the node and the step.
+ */
 public final class NonConformance extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -34,7 +34,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class RecoveryCheck {
     private static final String VALUE = "recovered";
 
-    /** A stall report lists message types that were sent at least this often on one link. */
+    /** The number of times that a message type must be sent on one link to be listed in a stall report. */
     private static final int MIN_REPEATS = 5;
 
     private static final int MAX_REPEATS_SHOWN = 4;
@@ -61,7 +61,7 @@ final class RecoveryCheck {
     private int sentBeforeFastPeriod = 0;
     private int proposals = 0;
 
-    // The term of the leader that got the last proposal, and its last index before that.
+    // The term of the leader that got the last proposal, and that leader's last index before the proposal.
     private long proposedTerm = 0;
     private int proposedAfter = 0;
 

@@ -35,7 +35,7 @@ public final class StepRecord {
         effects.add(descriptions);
     }
 
-    /** Registers a function that lists the step's crash points. Only its node's first input with effects counts. */
+    /** Registers a function that lists the step's crash points. Only the first registration for the step's own node counts. */
     public void offerCrashPoints(int node, Function<Decision.Input, List<CrashPoint>> points) {
         if (!hasCrashPoints && decision.node() == node) {
             hasCrashPoints = true;
