@@ -28,10 +28,10 @@ public final class CommittedLog {
 
     record Matches() implements Comparison {}
 
-    /** @param reason why the value could not be checked */
+    /** The applied value could not be checked, for this reason. */
     record Unknown(String reason) implements Comparison {}
 
-    /** @param committed the value of the committed entry */
+    /** The applied value differs from {@code committed}, the value of the committed entry. */
     record Differs(String committed) implements Comparison {}
 
     private static final Unknown NOT_DESCRIBED = new Unknown(UncheckedReasons.NO_LOG_WRITES);
@@ -46,7 +46,7 @@ public final class CommittedLog {
 
     private List<NodeView> nodes = List.of();
 
-    /** The clients' values, which must be applied. Other entries are internal, such as one that adds a learner. */
+    /** The values that clients proposed, which must be applied. Any other entry is internal, such as one that adds a learner. */
     private final Set<String> proposed = new HashSet<>();
 
     /** The values that have matched, by applied index. Their entries may since have been replaced by snapshots. */
@@ -87,7 +87,8 @@ public final class CommittedLog {
             if (hidesValues && result instanceof Matches) {
                 return NOT_PROPOSED;
             }
-            // A no-op's index may not be a log index. A skipped index is: adapters that number values leave no gaps.
+            // If the adapter numbers values itself, an applied no-op's index may not be a log index. A skipped index
+            // always is a log index, because such adapters leave no gaps.
             return (result instanceof Differs && applied != null && !encoding.isAligned()) ? ENCODED : result;
         } else if (proposed.contains(value)) {
             if (result instanceof Matches) {
@@ -161,8 +162,8 @@ public final class CommittedLog {
         if (!isInternal(committed)) {
             return true;
         }
-        // An adapter may describe only the terms of entries, or encode their values. All of them then look internal.
-        // It may also label an internal entry, except for a no-op.
+        // An adapter may report only the terms of entries, or encode their values, so that every entry looks internal.
+        // It may also give a label to any internal entry other than a no-op.
         return committed.isNoOp()
                 && !hidesValues
                 && (proposed.contains(value) ? encoding.isVerbatim() : committed.voters() == null);
@@ -213,7 +214,7 @@ public final class CommittedLog {
         return node;
     }
 
-    /** Null if the node's log does not show the value at this index. */
+    /** The entry at an index; null if the node's log does not show its value. */
     private static @Nullable Entry entry(NodeView node, long index) {
         return hasEntry(node, index) && !node.isWitness() ? node.log().get((int) index - 1) : null;
     }

@@ -27,7 +27,7 @@ public interface NodeView {
         return 0;
     }
 
-    /** Whether a message to this candidate that the adapter has not described could carry the node's vote. */
+    /** Whether the node may have voted for this candidate, in a message that the adapter did not describe. */
     default boolean mayHaveVotedFor(String candidate) {
         return false;
     }

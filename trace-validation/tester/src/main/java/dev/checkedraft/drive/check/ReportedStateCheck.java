@@ -45,7 +45,8 @@ public final class ReportedStateCheck {
         /** Received AppendEntries whose entries may be in memory but not yet in a reported write. */
         final Set<ReportedMessage> unwrittenRequests = new HashSet<>();
 
-        // Whether it may have sent a request, and whether it has answered a leader, since its last reported state.
+        // Since the server's last reported state: whether it may have sent a request, and whether it has answered a
+        // leader.
         boolean hasRequested = false;
         boolean hasAnswered = false;
     }
@@ -106,7 +107,8 @@ public final class ReportedStateCheck {
         server.checkedUpTo = Math.min(server.checkedUpTo, Math.max(0, lastCommitted - 1));
         server.unwrittenRequests.removeIf(request -> request.lastIndex() <= node.snapshotEnd()
                 || RunRules.holds(log, new Position(request.lastTerm(), request.lastIndex())));
-        // The commit index may refer to an in-memory log that is ahead of the reported writes, except in two cases.
+        // The commit index may refer to an in-memory log that is ahead of the reported writes. Compare entries only in
+        // the two cases below, where the reported log must be current.
         boolean commitsAfterAllWrites =
                 server.hasAnswered && server.unwrittenRequests.isEmpty() && state.commitIndex() > server.commitIndex;
         boolean commitsCurrentTerm = Position.in(log, lastCommitted).term() == state.currentTerm()

@@ -12,18 +12,22 @@ import java.util.Map;
  * skip entries within these bounds. A snapshot is <i>offered</i> once it is delivered, whether or not it is installed.
  */
 public final class SnapshotBounds {
-    /** @param committed the commit index before the installation; entries up to there may still be applied first */
+    /**
+     * An installed snapshot, with its last index.
+     *
+     * @param committed the commit index before the installation; entries up to there may still be applied first
+     */
     private record Installed(long index, long committed) {}
 
     /** The last indexes of the snapshots that one node may have, by the kind of evidence for them. */
     static final class Node {
-        /** From the node's initial log and reported writes. */
+        /** The highest snapshot index in the node's initial log and reported writes. */
         long persisted = 0;
-        /** From messages that the adapter has not described, any of which could be a snapshot. */
+        /** The highest index of a snapshot that an undescribed message to the node could have carried. */
         long undescribed = 0;
-        /** From all messages, including rejected ones. */
+        /** The highest index of a snapshot that the node may have received, even if it rejected the snapshot. */
         private long received = 0;
-        /** From described snapshots, except those rejected for a stale term. */
+        /** The last index of each described snapshot delivered to the node, unless it was rejected for a stale term. */
         private final List<Long> offered = new ArrayList<>();
         /** Installed snapshots that the state machine may not have loaded yet. */
         private final Deque<Installed> pending = new ArrayDeque<>();
