@@ -23,13 +23,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that the optional features ("options") of a port work, for one node between two restarts. The spec does not
- * cover them, since it allows every step that they can lead to. Each check only needs what one node can see, so that it
- * holds in every schedule. Times are in ticks of the node's own clock.
+ * Checks that the optional features ("options") of a port work, for one node between two restarts. Trace validation cannot test
+ * these features, since the spec allows every step that they can lead to. Each check uses only what this node can observe, and so
+ * is valid in every schedule. Times are in ticks of the node's own clock.
  *
  * <ul>
- *   <li>PreVote: a node starts an election only once a quorum would vote for it, and no node grants a PreVote while it
- *       hears from a leader. So a node that was partitioned deposes no leader when it returns.
+ *   <li>PreVote: a node starts an election only once a quorum would vote for it, and no node grants a PreVote while it hears from
+ *       a leader. So a node that was partitioned deposes no leader when it returns.
  *   <li>CheckQuorum: a leader steps down if and only if it hears from no quorum.
  *   <li>Transfer: leadership goes to the given node, once it has all entries.
  *   <li>Reads: a read is answered once a quorum has confirmed, after it arrived, that there is no newer term.
@@ -87,7 +87,7 @@ final class OptionChecks {
         return new RunAborted(Failure.Kind.PROMISE, text);
     }
 
-    /** This node and all servers whose timestamp is at least {@code since}, sorted. */
+    /** The sorted names of {@code self} and of each server whose timestamp in {@code times} is at least {@code since}. */
     static Set<String> serversSince(String self, Map<String, Long> times, long since) {
         Set<String> servers = new TreeSet<>(Set.of(self));
         times.forEach((server, time) -> {
@@ -103,7 +103,11 @@ final class OptionChecks {
         isStopped = true;
     }
 
-    /** Checks an answer, given the node's spec states. Any leader may reject proposals during a leadership transfer. */
+    /**
+     * Checks an answer, given the node's spec states before and after it.
+     *
+     * @param mustAcceptProposals whether a leader must accept every proposal, except during a leadership transfer
+     */
     void check(Exchange exchange, ServerView before, ServerView after, boolean mustAcceptProposals) {
         if (isStopped) {
             return;

@@ -17,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class OptionMessageDelivery {
     private static final int MAX_DELAY_STEPS = 60;
 
-    // A message's outcome is a number from 0 to 15. All from DELIVER up mean immediate delivery.
+    // A message's fate is a random number from 0 to 15. Any number from DELIVER up means immediate delivery.
     private static final int DROP = 0;
     private static final int DELAY = 1;
     private static final int DELIVER = 2;

@@ -40,7 +40,7 @@ final class PortState {
     private StateReport report = new StateReport(Map.of());
 
     private ReportedState reported = ReportedState.of(report.fields());
-    /** Whether the node has reported a commit index since its answer to {@code start}, whose own may be stale. */
+    /** Whether the node has reported a commit index since its answer to {@code start}. The index in that answer may be stale. */
     private boolean hasReportedCommitIndex = false;
     /** The term of the last AppendEntries that the node has sent since it started; 0 if none. */
     private long lastLeaderTerm = 0;
@@ -188,18 +188,18 @@ final class PortState {
         lastLeaderTerm = term;
     }
 
-    /** The term that the node has reported, or else persisted. */
+    /** The term that the node has reported; its persisted term if it reports none. */
     long bestKnownTerm() {
         return reported.currentTerm() == ReportedMessage.UNKNOWN ? currentTerm : reported.currentTerm();
     }
 
-    /** The vote that the node has reported, or else persisted; empty for nobody. */
+    /** The vote that the node has reported, or its persisted vote if it reports none; empty for no vote. */
     String bestKnownVote() {
         String vote = reported.votedFor();
         return vote == null ? votedFor.orElse("") : vote;
     }
 
-    /** Whether the node has reported that it leads, or else has acted as leader in its term. */
+    /** Whether the node reports that it leads or, if it reports no role, has sent an AppendEntries in its current term. */
     boolean appearsToLead() {
         return reported.role().isEmpty() ? lastLeaderTerm > 0 && lastLeaderTerm >= currentTerm : reported.leads();
     }
