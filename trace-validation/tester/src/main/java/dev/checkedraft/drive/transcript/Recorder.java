@@ -27,7 +27,7 @@ public final class Recorder implements Pipe.Launcher {
     /** Process failures, keyed by the unanswered input. */
     private final Map<String, PortException> failures = new ConcurrentHashMap<>();
 
-    /** The last stderr lines of those processes, with the same keys. */
+    /** The last stderr lines of the failed processes, keyed by the unanswered input. */
     private final Map<String, List<String>> lastWords = new ConcurrentHashMap<>();
 
     public Recorder(Pipe.Launcher launcher) {
@@ -65,12 +65,12 @@ public final class Recorder implements Pipe.Launcher {
         return new RunTranscript(String.valueOf(handshake.get()), exchanges);
     }
 
-    /** The handshake has already succeeded, so a failure to start counts as a crash. */
+    /** The failure kind to record. The handshake has already succeeded, so a failure to start counts as a crash. */
     private static Failure.Kind kind(PortException failure) {
         return failure.kind() == Failure.Kind.NOT_STARTED ? Failure.Kind.DIED : failure.kind();
     }
 
-    /** An adapter may revise its handshake with the answer {@code {"again":...}}, which restarts the test. */
+    /** Records the new handshake if an adapter revises it with the answer {@code {"again":...}}, which restarts the test. */
     private void recordRevisedHandshake(String answer) {
         try {
             if (PortJson.read(answer) instanceof Map<?, ?> fields && fields.containsKey("again")) {
