@@ -14,7 +14,7 @@ final class AnswerBudget {
     private static final int INITIAL_EFFECTS = 10_000;
     private static final int EFFECTS_PER_INPUT = 32;
 
-    /** An input with many entries may lead to a write and a sync for each. */
+    /** Each input earns one more effect per this many bytes, since each of its entries may cause a write and an fsync. */
     private static final int INPUT_BYTES_PER_EFFECT = 8;
 
     private static final int INITIAL_BYTES = 16 << 20;

@@ -58,7 +58,7 @@ public final class Deeds {
         /** The adapter's display text for reports; may be empty. */
         String text = "";
 
-        /** For an RPC response, the request's term until {@link RpcResponses} has applied it; otherwise 0. */
+        /** For an RPC response whose term {@link RpcResponses} has yet to correct, the term of the request; otherwise 0. */
         long requestTerm = 0;
 
         /** Whether the sender has asked to be notified when the message arrives or is lost. */
@@ -145,16 +145,13 @@ public final class Deeds {
             return this;
         }
 
-        /** The record replaces the log from this index on by these entries. */
+        /** The record replaces the log from this index on with these entries. */
         public Written log(long from, List<Entry> entries) {
             log = new LogChange(from, entries);
             return this;
         }
 
-        /**
-         * The record replaces the log up to this index by a snapshot, whose last entry has this term. Later entries
-         * stay.
-         */
+        /** The record replaces the log up to this index with a snapshot, whose last entry has this term. Later entries stay. */
         public Written snapshot(long index, long lastTerm) {
             snapshotIndex = index;
             snapshotTerm = lastTerm;
@@ -263,7 +260,8 @@ public final class Deeds {
     /**
      * Ends a step of the spec. Needed only between steps, if one input leads to several.
      *
-     * @param state has {@code log} if the step changed the log in memory, and a later step writes that change
+     * @param state the state after the step. It includes {@code log} if the step changed the log in memory, and a later step
+     *     writes that change
      */
     public void stepped(StateFields state) {
         LogChange change = ReportedState.of(state).log();

@@ -33,7 +33,10 @@ final class RpcResponses {
         }
     }
 
-    /** A vote or acknowledgement counts in the request's term. A rejection has the server's current term. */
+    /**
+     * Returns the response with its effective term: the request's term for a vote or acknowledgement, and the server's current
+     * term for a rejection. A higher term in the response itself is kept.
+     */
     private static MessageFields withEffectiveTerm(
             ReportedMessage response, long requestTerm, StateFields before, StateFields after) {
         boolean accepts = response.accepts();

@@ -84,7 +84,7 @@ final class StateEstimate {
         }
     }
 
-    /** An undescribed message counts as a request, unless it may be the late response to an unanswered one. */
+    /** Whether a sent message is a request. An undescribed message counts as one, unless it may be a late response. */
     private boolean isRequest(Sent sent, boolean maySendResponse) {
         return sent.description != null
                 ? !sent.description.isResponse()

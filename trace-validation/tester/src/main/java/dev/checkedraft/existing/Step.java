@@ -77,7 +77,10 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
         return input != null && response.isResponseTo(input);
     }
 
-    /** Whether the input asked for all that a response grants or acknowledges, and the step completed that work. */
+    /**
+     * Whether this step justifies a response: its input requested all that the response grants or acknowledges, and the step
+     * completed that work. A rejection is always justified.
+     */
     private boolean justifies(ReportedMessage response) {
         if (!response.accepts()) {
             return true;

@@ -23,7 +23,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Converts a server's {@link Step}s to trace events for the {@link SpecChecker}, when {@link StepTracer} says so. */
+/**
+ * Converts a server's {@link Step}s to trace events for the {@link SpecChecker}. {@link StepTracer} decides when to trace each
+ * step.
+ */
 final class StepEvents {
     private final String name;
     private final Emitter emitter;
@@ -207,7 +210,7 @@ final class StepEvents {
                 message.term() != ReportedState.of(step.after()).currentTerm()
                         || (step.input() != null && !step.isAnsweredBy(message));
         if (!isNew && isForOtherInput && !specChecker.isStrict()) {
-            // Omit a resent response, which would be taken for the response to this step's input.
+            // Omit a resent response, which would be mistaken for the response to this step's input.
             return;
         } else if (message.isResponse() && isNew && message.term() < tracedTerm() && !step.isAnsweredBy(message)) {
             TraceAction handler =

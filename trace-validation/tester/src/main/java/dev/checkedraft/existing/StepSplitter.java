@@ -63,9 +63,9 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
     }
 
     /**
-     * Splits a leader's effects before each configuration entry that it appends. The state in between gets the lowest
-     * commit index that covers the leaderCommit of the messages so far and permits the change. For the latter, it never
-     * exceeds the leader's final commit index.
+     * Splits a leader's effects before each configuration entry that it appends. Each intermediate state gets the lowest commit
+     * index that covers the {@code leaderCommit} of the messages sent so far, and that permits the change. The index is raised to
+     * permit a change only as far as the leader's final commit index.
      */
     private List<Part> splitAtMembershipChanges(StateFields lastState, Part whole) {
         List<Deed> effects = whole.effects();
@@ -111,7 +111,10 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
         return appended(effects).stream().anyMatch(entry -> entry.voters() != null);
     }
 
-    /** What must be committed before a change: the last one and, if changes apply on append, an entry of this term. */
+    /**
+     * The index that must be committed before a membership change: that of the previous configuration entry or, if it is later
+     * and changes take effect on append, that of the first entry of this term. Returns 0 if there is neither.
+     */
     private long requiredCommitIndex(List<Entry> log, long term) {
         for (int index = log.size(); index > 0; index--) {
             Entry entry = log.get(index - 1);

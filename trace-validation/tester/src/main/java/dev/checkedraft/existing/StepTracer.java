@@ -92,7 +92,8 @@ final class StepTracer {
                 List<Deed> stepEffects = effects.subList(stepStart, k);
                 List<Deed> rest = effects.subList(k, effects.size());
                 continuesLater = rest.stream().anyMatch(Written.class::isInstance) || respondsAfterOtherMessage(rest);
-                // If the server only steps down here and responds in the next step, the message belongs there.
+                // If the server only steps down here and responds in the next step, the message belongs to that next
+                // step.
                 boolean belongsToNextStep = effect instanceof Stepped
                         && handled != null
                         && !isStrict
@@ -181,7 +182,10 @@ final class StepTracer {
         }
     }
 
-    /** While a term or vote is unsynced, traces what a message may depend on: idle steps and a durable term. */
+    /**
+     * Traces the buffered steps that a message may depend on while a term or vote is still unsynced: the idle steps before that
+     * write, and a new term that is already durable.
+     */
     private void traceUpToUnsyncedTermOrVote() {
         while (!untraced.isEmpty() && untraced.element().outcome().isIdle()) {
             traceNextStep();
@@ -350,7 +354,7 @@ final class StepTracer {
         traceInterruptedPart(parts.get(partIndex), completedLeft, survivingWrites);
     }
 
-    /** Traces what survives a crash within a part: of that part, and of the steps buffered before it. */
+    /** Traces what survives a crash within {@code part}, from both that part and the steps buffered before it. */
     private void traceInterruptedPart(StepSplitter.Part part, int completedEffects, int survivingWrites) {
         List<Deed> effects = part.effects();
         applyToDisk(effects.subList(0, completedEffects));
@@ -369,7 +373,8 @@ final class StepTracer {
         List<Deed> lastEffects = new ArrayList<>(completed);
         lastEffects.addAll(effects.subList(completedEffects, effects.size()));
         untraced.add(new Step(lastEffects, tracedAfter, part.input(), Step.Outcome.CHANGED));
-        // The last step survives if an effect has revealed it. Otherwise, the steps up to the last durable write do.
+        // If an effect has revealed the last step, all steps survive. Otherwise, only those up to the last durable
+        // write do.
         while (!untraced.isEmpty() && (isRevealed || hasUntracedDurableWrite())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();

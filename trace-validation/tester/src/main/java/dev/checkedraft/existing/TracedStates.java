@@ -95,9 +95,11 @@ final class TracedStates {
     }
 
     /**
-     * Converts a reported state to the state for the trace. Runs without membership changes omit the voters. Runs with
-     * them omit matchIndex, because the trace format cannot express that a leader drops the matchIndex of a removed
-     * server. The validator then derives it from acknowledgements, so it is only traced where a rejection raises it.
+     * Converts a reported state to the state for the trace.
+     *
+     * <p>Runs without membership changes omit the voters. Runs with membership changes omit matchIndex, because the trace format
+     * cannot express that a leader drops the matchIndex of a removed server. The validator then derives matchIndex from
+     * acknowledgements, so it is traced only when a rejection raises it.
      *
      * @param input the message that the server handled since {@code before}; null if none
      */
@@ -150,7 +152,7 @@ final class TracedStates {
         return votersWaitForCommit
                 && (!voters.include(name)
                         || Objects.equals(voters, initialVoters)
-                        || disk.snapshotEnd() > 0 // the voters before it are unknown
+                        || disk.snapshotEnd() > 0 // the voters before the snapshot are unknown
                         || Objects.equals(voters, ReportedState.of(before).voters())
                         || disk.log().stream()
                                 .limit(fields.commitIndex())

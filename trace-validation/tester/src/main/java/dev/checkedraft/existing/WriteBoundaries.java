@@ -15,9 +15,13 @@ final class WriteBoundaries {
     private WriteBoundaries() {}
 
     /**
-     * Lists the crash points among an input's effects. After each write, there is one at which all writes so far
-     * survive. At two other kinds of point, no unsynced write survives: after an fsync that leaves other files
-     * unsynced, and after the first message that is sent while the last write is unsynced.
+     * Lists the crash points among an input's effects:
+     *
+     * <ul>
+     *   <li>after each write, with all writes so far surviving;
+     *   <li>after an fsync that leaves other files unsynced, with no unsynced write surviving;
+     *   <li>after the first message sent while the last write is unsynced, with no unsynced write surviving.
+     * </ul>
      *
      * @param unsynced the number of unsynced writes after each effect
      */
