@@ -14,7 +14,10 @@ final class InputShrinker {
         List<String> failingPrefix(List<String> inputs);
     }
 
-    /** From this size down, chunks shrink by one, since inputs such as takeOutput and saved must go together. */
+    /**
+     * At or below this size, the chunk size decreases by one instead of halving, since short groups of inputs, such as takeOutput
+     * and saved, must be removed together.
+     */
     private static final int SMALL_CHUNK = 4;
 
     private InputShrinker() {}

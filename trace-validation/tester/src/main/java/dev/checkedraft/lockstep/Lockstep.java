@@ -14,7 +14,7 @@ public final class Lockstep {
     /** The default number of boundary and random inputs for a port with all features. */
     public static final long DEFAULT_INPUTS = 500_000;
 
-    /** The budget that pays for one round of {@link BoundaryCases}. The default budget pays for all rounds. */
+    /** The input budget needed for each round of {@link BoundaryCases}. The default budget allows all rounds. */
     private static final long INPUTS_PER_ROUND = DEFAULT_INPUTS / BoundaryCases.ROUNDS;
 
     /**
