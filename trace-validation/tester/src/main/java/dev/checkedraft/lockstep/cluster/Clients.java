@@ -18,7 +18,11 @@ import java.util.TreeMap;
 final class Clients {
     private record RequestId(String server, int incarnation, long number) {}
 
-    /** @param observedIndex the highest index that a client knew of when the request was made */
+    /**
+     * A pending client request.
+     *
+     * @param observedIndex the highest index that a client knew of when the request was made
+     */
     private record Request(Line input, long observedIndex) {}
 
     private final Map<RequestId, Request> pending = new HashMap<>();
@@ -64,7 +68,11 @@ final class Clients {
         }
     }
 
-    /** @param answer the four parts of an answer in an Output: request ID, outcome, index or reason, and leader */
+    /**
+     * Checks a server's answer to a client request.
+     *
+     * @param answer the four parts of an answer in an Output: request ID, outcome, index or reason, and leader
+     */
     void onAnswer(Host host, List<String> answer) {
         Request request = pending.remove(new RequestId(host.id, host.incarnation(), Tokens.number(answer.get(0))));
         if (request == null) {

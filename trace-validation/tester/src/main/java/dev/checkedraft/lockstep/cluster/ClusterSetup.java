@@ -15,7 +15,7 @@ public final class ClusterSetup {
     private static final int DEFAULT_MIN_TIMEOUT = 10;
     private static final List<String> PLAIN_NAMES = List.of("a", "b", "c", "d", "e", "f", "g");
 
-    /** These sort differently in UTF-16 and UTF-8, and their sets sort differently as strings and as lists. */
+    /** Server names that sort differently in UTF-16 and UTF-8, and whose sets sort differently as strings and as lists. */
     private static final List<String> UNUSUAL_NAMES =
             List.of("\uFF5E", "\uD83D\uDE00", "n1", "n10", "n1 x", "\u00E9", "N,1");
 

@@ -43,7 +43,7 @@ final class Host {
     private int incarnation = 0;
     private int snapshotCount = 0;
 
-    /** Null while the host is down. */
+    /** The server, as a function from input to answer; null while the host is down. */
     private @Nullable UnaryOperator<String> server = null;
 
     /** The Output whose record is being written; null if there is none. */

@@ -10,7 +10,7 @@ import java.util.Set;
 final class PacketNetwork {
     private record Delivery(PacketEnvelope envelope, long arrival, boolean isLost, boolean isDuplicate) {}
 
-    /** Only a tenth of these packets are kept for redelivery, so that they do not crowd out the rare kinds. */
+    /** The common packet kinds. Only a tenth of these packets are kept for redelivery, so that rare kinds are not crowded out. */
     private static final Set<String> FREQUENT_KINDS =
             Set.of("AppendEntries", "AppendEntriesResponse", "Confirm", "ConfirmResponse");
 
