@@ -30,7 +30,7 @@ public final class BoundaryCases {
     private static final int JOINT_CONSENSUS_SCRIPTS = 48;
     private static final int STATELESS_INPUTS = 300;
 
-    /** Long commands are slow, so only cases up to this size get them. For long names, the limit is twice this. */
+    /** The maximum size, in characters, of a case that gets very long commands, which are slow. For long names, it is doubled. */
     private static final int SHORT_CASE_CHARACTERS = 3_000;
 
     private final Feature focus;
@@ -63,7 +63,7 @@ public final class BoundaryCases {
             if (boundary() != Boundary.GAP || random.oneIn(2)) { // A gap ends many cases early.
                 ValueMapping mapping = randomMapping(profile);
                 cases.add(rewritten(profile, mapping));
-                // This may be the only test of some comparison, so every seed must run it near 2^58.
+                // This case may be the only test of some comparison, so every seed must run it near 2^58.
                 if (boundary() == Boundary.DOUBLE && raiseBeyondDoubles(mapping)) {
                     cases.add(rewritten(profile, mapping));
                 }

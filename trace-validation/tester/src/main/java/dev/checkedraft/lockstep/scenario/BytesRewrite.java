@@ -45,7 +45,11 @@ final class BytesRewrite {
         return crc.getValue();
     }
 
-    /** @param group the type of the value that contains the field; empty at the top level */
+    /**
+     * Writes one field with its values mapped.
+     *
+     * @param group the type of the value that contains the field; empty at the top level
+     */
     private void write(Field field, String group) {
         switch (field.type()) {
             case "number", "flag" -> writeNumber(mapNumber(field.name(), Tokens.number(field.token()), group));

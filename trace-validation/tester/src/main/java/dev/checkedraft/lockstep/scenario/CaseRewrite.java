@@ -17,7 +17,7 @@ final class CaseRewrite {
     private static final List<String> BYTE_LIMITS =
             List.of("maxPacketBytes", "maxBytesInFlight", "maxWaitingBytes", "maxKeptBytes", "tailBytes");
 
-    /** The size of a typical entry, as those limits count it. */
+    /** The size of a typical entry, as the {@link #BYTE_LIMITS} count it. */
     private static final int USUAL_ENTRY_BYTES = 18;
 
     private static final int MAX_SEEDS = 2_000;
@@ -32,7 +32,11 @@ final class CaseRewrite {
         this.timeoutTerms = timeoutTerms;
     }
 
-    /** @param timeoutTerms the terms in which the test case depends on the length of the election timeout */
+    /**
+     * Returns the rewritten inputs.
+     *
+     * @param timeoutTerms the terms in which the test case depends on the length of the election timeout
+     */
     static List<String> apply(List<String> inputs, Set<Long> timeoutTerms, ValueMapping mapping) {
         CaseRewrite rewrite = new CaseRewrite(mapping, timeoutTerms);
         List<String> rewritten = new ArrayList<>();

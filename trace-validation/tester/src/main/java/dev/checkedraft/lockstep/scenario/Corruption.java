@@ -13,7 +13,7 @@ public final class Corruption {
     /** Decoders accept only numbers below this. */
     private static final long NUMBER_LIMIT = 1L << 59;
 
-    /** Length-prefixed: empty, a stray byte, an overlong zero, a surrogate, U+FFFD, and two server names. */
+    /** Length-prefixed strings in hex: empty, a stray byte, an overlong zero, a surrogate, U+FFFD, and two server names. */
     private static final List<String> EDGE_CASE_STRINGS =
             List.of("00", "01ff", "02c080", "03eda080", "03efbfbd", "0161", "0162");
 

@@ -88,7 +88,7 @@ final class LeaderScript {
             tick(random.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_ELECTION_TIMEOUT + 1);
         }
         peers.submitAndFlush("changeVoters " + Tokens.list(newVoters));
-        List<String> nonVoters = servers.subList(oldVoters.size(), servers.size()); // These catch up first.
+        List<String> nonVoters = servers.subList(oldVoters.size(), servers.size()); // The new voters catch up first.
         for (int round = 0; round < 4 && !peers.hasEnteredJointConsensus(); round++) {
             peers.respond(round < 2 ? nonVoters : servers, Response.STAY_JOINT);
         }
@@ -140,7 +140,7 @@ final class LeaderScript {
             return;
         }
         expireLeases();
-        for (int reads = 0; reads < 2; reads++) { // The second may use the lease.
+        for (int reads = 0; reads < 2; reads++) { // The second read may use the lease.
             peers.submitAndFlush("readIndex");
             peers.respond(someServers(), Response.STAY_JOINT);
         }

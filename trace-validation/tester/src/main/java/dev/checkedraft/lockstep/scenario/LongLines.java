@@ -7,12 +7,14 @@ import java.util.stream.LongStream;
 
 /** Generates very long inputs, to detect a fixed-size line buffer in a port's I/O code. */
 public final class LongLines {
-    /** Each command is short, so that only the line length is tested. */
+    /** The size of each command. It is small, so that only the line length is tested. */
     private static final int COMMAND_BYTES = 125;
 
     private LongLines() {}
 
-    /** Two inputs of a little more than this length: an invalid packet, and a valid one that the answer repeats. */
+    /**
+     * A case with two inputs slightly longer than {@code length}: an invalid packet, and a valid packet that the answer echoes.
+     */
     public static TestCase testCase(int length) {
         int count = length / 2 / COMMAND_BYTES;
         LongStream.Builder fields = LongStream.builder();

@@ -55,7 +55,7 @@ final class NearMatches {
         return finish();
     }
 
-    /** A rejoined candidate must count only votes for its current log, and not those for the log that it lost. */
+    /** Tests that a rejoined candidate counts only votes for its current log, and not votes for the log that it lost. */
     private TestCase voteAfterRejoin(Position probe) {
         String rejoinId = new UUID(0, 1).toString();
         peers.submit("rejoin " + ScriptedPeers.ID + " " + Tokens.list(VOTERS) + " " + rejoinId + " " + TIMING);

@@ -22,15 +22,15 @@ final class Sweeps {
     private static final List<String> ONLY_B = List.of("b");
     private static final List<String> ONLY_C = List.of("c");
 
-    /** Insertion order, string order and numeric order all differ. */
+    /** Server names whose insertion order, string order and numeric order all differ. */
     private static final List<String> NUMERIC_NAMES = List.of("9", "x", "10", "2");
 
-    /** Around the size of two, three and four entries. A no-op or read counts as 16 bytes, and a command here as 17. */
+    /** Limits near the size of two, three and four entries. A no-op or read counts as 16 bytes, and a command here as 17. */
     private static final List<Integer> BYTE_LIMITS = List.of(32, 33, 34, 35, 47, 48, 50, 51, 52, 67, 68, 69);
 
     private static final List<Long> WIDE_LIMITS = List.of((1L << 31) - 1, (1L << 32) - 1, 1L << 33, 1L << 59);
 
-    /** All durations differ, so that using the wrong one is detected. */
+    /** The timing settings. All durations differ, so that a port that uses the wrong one is detected. */
     private static final String TIMING = "heartbeatInterval=2 electionTimeout=5:7 requestTimeout=9";
 
     private static final int TICKS_PAST_TIMEOUTS = 10;
@@ -210,7 +210,7 @@ final class Sweeps {
         acceptRounds(ONLY_B, 1);
     }
 
-    /** More than ten requests wait in several batches, until they expire or the leader is deposed. */
+    /** Queues more than ten requests in several batches, which wait until they expire or the leader is deposed. */
     private void queueRequests() {
         becomeLeader();
         for (int batch = 0; batch < 3; batch++) {
@@ -264,7 +264,7 @@ final class Sweeps {
         commit(1);
     }
 
-    /** The follower has a copy of the snapshot, but rejects Appends until the leader sends its own. */
+    /** The follower has a copy of the snapshot, but rejects Appends until the leader sends its own copy. */
     private void reuseSnapshot() {
         compactPastFollower();
         peers.send("c", /* term= */ 1, "HasSnapshot", /* index */ 3);
@@ -303,7 +303,7 @@ final class Sweeps {
         acceptRounds(VOTERS, 2);
     }
 
-    /** The log ends at index 2 in term 2. After a TimeoutNow to b, these candidates ask for a vote. */
+    /** Transfers leadership to b, with a log that ends at index 2 in term 2. The given candidates then ask for a vote. */
     private void voteAfterTransfer(int lastIndex, int lastTerm, List<String> candidates) {
         peers.appendInNextTerm("b", /* after= */ 0, /* count= */ 1);
         IntStream.range(0, TICKS_PAST_TIMEOUTS).forEach(tick -> peers.submit("tick"));

@@ -35,7 +35,7 @@ final class ValueMapping {
             return number >= from ? number + distance : number;
         }
 
-        /** For a field in which 0 stands for none. */
+        /** Like {@link #apply}, but leaves 0 unchanged, for a field in which 0 means none. */
         long applyIfNonzero(long number) {
             return number == 0 ? 0 : apply(number);
         }
