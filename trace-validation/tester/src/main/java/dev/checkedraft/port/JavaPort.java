@@ -83,7 +83,8 @@ public final class JavaPort implements FullPort {
                 answer = answer.applying(new LogChange(ready.committedFrom(), ready.committed()));
             }
             long applied = Math.max(node.commitIndex(), node.snapshot().index());
-            // A peer that needs compacted entries gets the snapshot with every message, since a snapshot may be lost.
+            // Send the snapshot with every message to a peer that needs compacted entries, since a snapshot may be
+            // lost.
             for (Message message : ready.messages()) {
                 InstallSnapshot install = Compaction.snapshotFor(node, message.to(), applied);
                 if (install != null) {

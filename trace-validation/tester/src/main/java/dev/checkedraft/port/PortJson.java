@@ -156,7 +156,7 @@ public final class PortJson {
         return new SerializedString(parser.getText());
     }
 
-    /** Returns what {@link #read} would make of a value's text. For the common types, it skips the text. */
+    /** Returns the equivalent of {@code read(write(value))}, without formatting and parsing text for the common types. */
     public static @Nullable Object copy(@Nullable Object value) throws ProtocolException {
         if (value == null || value instanceof String || value instanceof Long || value instanceof Boolean) {
             return value;

@@ -64,7 +64,7 @@ public record PortMessage(Map<String, Object> fields) {
         return Boolean.TRUE.equals(fields.get("voteGranted"));
     }
 
-    /** Null if the message is not an InstallSnapshot. */
+    /** The snapshot in an InstallSnapshot; null for other messages. */
     public @Nullable Snapshot snapshot() {
         return fields.get("snapshot") instanceof Snapshot snapshot ? snapshot : null;
     }

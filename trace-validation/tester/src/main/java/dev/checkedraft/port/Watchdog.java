@@ -20,7 +20,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * to fail it is to print the failure and exit.
  */
 public final class Watchdog {
-    /** Added to the response timeout. A call that is merely slow must pass, since it cannot be resumed. */
+    /**
+     * The seconds added to the response timeout. A slow call must be allowed to finish, since an interrupted one cannot resume.
+     */
     static final int GRACE_SECONDS = 40;
 
     static final int SECONDS_UNTIL_STOP = 2;
@@ -29,11 +31,11 @@ public final class Watchdog {
     private static final Set<Watchdog> OPEN = ConcurrentHashMap.newKeySet();
     private static final ThreadLocal<@Nullable Watchdog> CURRENT = new ThreadLocal<>();
 
-    /** What the test's own thread is waiting for, if other threads do its work. */
+    /** The result that the test's own thread is waiting for, if the test runs on other threads; otherwise null. */
     private static final ThreadLocal<@Nullable CompletableFuture<?>> AWAITED = new InheritableThreadLocal<>();
 
     static {
-        // Counting ticks leaves out the time in which the whole JVM is paused.
+        // Count ticks instead of reading a clock, so that a pause of the whole JVM does not count.
         var unused = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "conform-watchdog"))
                 .scheduleWithFixedDelay(Watchdog::tickAll, 1, 1, TimeUnit.SECONDS);
     }
@@ -71,7 +73,8 @@ public final class Watchdog {
         try {
             return task.run();
         } catch (OutOfMemoryError e) {
-            // The JVM's own instances accept neither a cause nor a suppressed exception.
+            // An OutOfMemoryError thrown by the JVM accepts neither a cause nor a suppressed exception, so create a new
+            // one.
             OutOfMemoryError located = new OutOfMemoryError(e.getMessage());
             located.initCause(e);
             located.addSuppressed(new AssertionError(situation.get()));
@@ -145,7 +148,7 @@ public final class Watchdog {
         }
     }
 
-    /** Lets one second pass. */
+    /** Advances all open watchdogs by one second. */
     static void tickAll() {
         OPEN.forEach(Watchdog::tick);
     }
