@@ -15,7 +15,9 @@ final class ClientHistory {
     private final StateMachineCheck machines;
     private final List<String> violations = new ArrayList<>();
 
-    /** For each proposed value, the number of writes acknowledged before its proposal. They precede it in the log. */
+    /**
+     * For each proposed value, the number of writes acknowledged before its proposal. Those writes must precede it in the log.
+     */
     private final Map<String, Integer> proposed = new HashMap<>();
 
     private final List<String> acknowledged = new ArrayList<>();
@@ -23,7 +25,11 @@ final class ClientHistory {
     /** The log index at which each value was applied. */
     private final Map<String, Long> indexes = new HashMap<>();
 
-    /** @param writesBefore the number of acknowledged writes when the read started */
+    /**
+     * A completed read, which saw the values up to {@code lastIndex}.
+     *
+     * @param writesBefore the number of acknowledged writes when the read started
+     */
     private record Read(String server, int writesBefore, long lastIndex) {}
 
     private final List<Read> reads = new ArrayList<>();
@@ -62,12 +68,16 @@ final class ClientHistory {
         acknowledged.add(value);
     }
 
-    /** @param writesBefore the value of {@link #acknowledgedCount} when the read started */
+    /**
+     * Records a completed read, which saw the values up to {@code lastIndex}.
+     *
+     * @param writesBefore the value of {@link #acknowledgedCount} when the read started
+     */
     synchronized void read(String server, int writesBefore, long lastIndex) {
         reads.add(new Read(server, writesBefore, lastIndex));
     }
 
-    /** Finds stale reads. This waits for the end of the run, since a write's index is unknown until it is applied. */
+    /** Finds stale reads. Call this at the end of the run, since a write's index is unknown until the write is applied. */
     private List<String> staleReads() {
         // An acknowledged write that was never applied makes every later read stale. But if the state machines apply
         // values in an encoded form, no write is recognized, so unknown writes are ignored.
@@ -128,7 +138,7 @@ final class ClientHistory {
         return reads.size();
     }
 
-    /** Call this at the end of the run. */
+    /** All violations found, including stale reads. Call this at the end of the run. */
     synchronized List<String> violations() {
         List<String> all = new ArrayList<>(violations);
         all.addAll(staleReads());

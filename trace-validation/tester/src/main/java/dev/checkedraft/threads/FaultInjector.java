@@ -15,7 +15,7 @@ final class FaultInjector {
     /** With {@link Faults#FIRST_ENTRY}, the round in which the first leader is reconnected. */
     private static final int FIRST_LEADER_ROUNDS = 20;
 
-    /** The number of extra rounds that {@link #leaveUncommittedTail} counts as. */
+    /** The number of extra rounds that a call of {@link #leaveUncommittedTail} adds to the round count. */
     private static final int TAIL_ROUNDS = 10;
 
     // The modes of a network fault.
@@ -39,7 +39,7 @@ final class FaultInjector {
         }
     }
 
-    /** Runs one round of client load and faults. Returns the number of extra rounds that it counts as. */
+    /** Runs one round of client load and faults. Returns how many extra rounds to add to the round count, for a long fault. */
     int runRound(int round) throws IOException {
         Faults faults = run.faults;
         if (faults == Faults.TAILS || faults == Faults.LOST_WRITES) {

@@ -180,7 +180,7 @@ public final class Surroundings {
         }
     }
 
-    /** Traces the current state, the handled message (null for none) and the outgoing messages. Then sends those. */
+    /** Traces the current state, the handled message (null for none) and the outgoing messages, and then sends the messages. */
     private void trace(@Nullable MessageFields handled, List<PendingMessage> sent) throws IOException {
         if (isStopped) {
             throw new IOException(name + " is down");

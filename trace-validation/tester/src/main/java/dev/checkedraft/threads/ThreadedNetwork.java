@@ -51,6 +51,8 @@ final class ThreadedNetwork implements AutoCloseable {
     }
 
     /**
+     * Sends a message, which the link may delay or drop.
+     *
      * @param deliver handles the message at the recipient
      * @param onLoss notifies the sender's transport if the message is lost
      */

@@ -118,8 +118,8 @@ public final class ThreadedRun {
     }
 
     /**
-     * Heals partitions, restarts crashed servers, and waits until all servers have applied a new write. Returns those
-     * that time out. Random message loss continues, and a crash that is scheduled for a write may still happen.
+     * Heals partitions, restarts crashed servers, and waits until all servers have applied a new write. Returns the servers that
+     * do not do so in time. Random message loss continues, and a crash that is scheduled for a write may still happen.
      */
     private List<String> awaitCatchUp() throws IOException {
         network.heal();
