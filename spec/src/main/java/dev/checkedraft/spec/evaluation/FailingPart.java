@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The part of a formula because of which it does not hold.
+ * The subformula that makes a formula false or undefined.
  *
  * @param text the part, as written
- * @param bound the values of the names that the quantifiers around it bind, from the outermost
+ * @param bound the values of the variables that the enclosing quantifiers bind, outermost first
  * @param operands if the part is a comparison, the values of its sides, by their text
  * @param error why the part has no truth value, in TLC's words; null if it is false
  */
@@ -31,7 +31,7 @@ public record FailingPart(
         return error == null;
     }
 
-    /** Whether it may have a value, which TLC cannot compute because it cannot list the elements of an infinite set. */
+    /** Whether TLC failed only because it cannot enumerate an infinite set such as Nat, so the formula may still be true. */
     public boolean isOfInfiniteSet() {
         return error != null && INFINITE.matcher(error).find();
     }

@@ -15,7 +15,10 @@ import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SubstInNode;
 
-/** Finds the quantifiers over Nat that act as a {@code \A} in all their uses; see {@link Evaluator#boundQuantifiers}. */
+/**
+ * Makes formulas that quantify over Nat checkable by TLC, by replacing Nat with a finite set. It replaces only quantifiers
+ * that act as a {@code \A} in all their uses, so a counterexample remains real. See {@link Evaluator#boundQuantifiers}.
+ */
 public final class TlcBounds {
     /** Whether making a subformula weaker makes the whole formula weaker, stronger, or either. */
     private enum Polarity {
@@ -33,7 +36,7 @@ public final class TlcBounds {
 
     private TlcBounds() {}
 
-    /** Leaves alone the definitions that the formulas share with {@code spec}. */
+    /** Replaces Nat with {@code numbers} in the formulas, in place. Skips the definitions that they share with {@code spec}. */
     public static void replaceNat(List<ExprNode> formulas, List<ExprNode> spec, ExprNode numbers) {
         TlcBounds found = new TlcBounds();
         spec.forEach(part -> found.visit(part, Polarity.MIXED));

@@ -22,7 +22,7 @@ import util.UniqueString;
 
 /** Converts between {@link TlaValue} and TLC's values. */
 public final class TlcConversion {
-    /** Before the name of each model value. Without it, TLC would take "a_1" for a value of the type "a". */
+    /** The prefix of every model value's name. Without it, TLC would take "a_1" for a typed model value of type "a". */
     private static final String UNTYPED = "''";
 
     private TlcConversion() {}
@@ -78,7 +78,7 @@ public final class TlcConversion {
         return new SetEnumValue(new ValueVec(more), true);
     }
 
-    /** A value of TLC; one that TLC keeps unevaluated, such as {@code Nat}, as text. */
+    /** Converts a TLC value. A value that TLC keeps unevaluated, such as {@code Nat}, is parsed from its text. */
     public static TlaValue from(Value value) {
         if (value instanceof IntValue number) {
             return new TlaValue.Int(number.val);
@@ -115,7 +115,7 @@ public final class TlcConversion {
         return Arrays.stream(values).map(TlcConversion::from).toList();
     }
 
-    /** A text of TLC's, with the names of model values as they were given. */
+    /** Removes the internal prefix of model value names from a text that TLC has printed. */
     public static String plain(String text) {
         return text.replace(UNTYPED, "");
     }
