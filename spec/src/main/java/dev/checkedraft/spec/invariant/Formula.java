@@ -16,10 +16,10 @@ import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * One of a user's formulas. It is about each state, or about each step that changes certain variables.
+ * One of a user's formulas: a state predicate, or an action property {@code [][A]_v}.
  *
  * @param reads the variables and constants on which it depends, apart from its subscript
- * @param subscript the variables v of {@code [][A]_v}; all for an action alone, and none for a formula about states
+ * @param subscript the variables v of {@code [][A]_v}; all variables for a bare action, and none for a state predicate
  * @param isTemporal whether it is written with {@code []}
  */
 public record Formula(String name, Set<String> reads, Set<String> subscript, boolean isTemporal) {
@@ -30,7 +30,7 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
         return !subscript.isEmpty();
     }
 
-    /** The formula as an invariant or as a property of runs, in a module with this instance of the user's. */
+    /** The TLA+ text that claims this formula. {@code instance} is the prefix of the user's module, such as {@code User!}. */
     String claim(String instance) {
         return isOfSteps() && !isTemporal
                 ? "[][" + instance + name + "]_<<" + String.join(", ", subscript) + ">>"
@@ -38,10 +38,10 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
     }
 
     /**
-     * The formula that a definition is.
+     * Classifies a definition as a state predicate or an action property.
      *
-     * @param variables those of the spec
-     * @throws IllegalArgumentException if it is about more than a state or a step; the message has its place
+     * @param variables the spec's variables
+     * @throws IllegalArgumentException if it is another kind of temporal formula; the message has its location
      */
     public static Formula of(OpDefNode definition, List<String> variables) {
         String name = definition.getName().toString();
@@ -72,7 +72,7 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
             throw wrong(definition, "must have exactly one subscript, which lists variables: " + FORMS);
         }
         if (reads.contains("Value")) {
-            // With changing members, it stands for both within an operator of Raft.tla.
+            // With membership changes, Value in an operator of Raft.tla stands for Value and Configurations together.
             reads.addAll(reads(definition.getBody()).stream()
                     .filter("Configurations"::equals)
                     .toList());

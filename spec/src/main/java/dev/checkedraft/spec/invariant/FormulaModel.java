@@ -16,23 +16,23 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The model in which TLC looks for a run that breaks a user's formula. It has a reduced network only if the formula is
- * about the states of the servers alone.
+ * The model in which TLC searches for a counterexample to a user's formula. It uses a reduced network (see
+ * {@link ReducedNetworks}) only for a state predicate that reads neither messages nor history variables.
  *
- * @param module the module of the project that it extends
+ * @param module the built-in module that the model extends
  * @param with the changes to the configuration
- * @param bounds its bounds, in words
+ * @param bounds the model's bounds, in words
  */
 public record FormulaModel(String module, String config, List<String> with, String bounds) {
     private static final String MODULE = "MCUser";
 
-    /** Far more than the models need. It ends the search for a formula that is slow to evaluate. */
+    /** Far more than the models need. It stops the search if a formula is slow to evaluate. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final FormulaModel OF_SERVERS =
             new FormulaModel("MCRaft", "small.cfg", List.of(), "3 servers, 2 terms and 2 entries");
 
-    /** With nothing early, `messages` has exactly what was sent. */
+    /** The model with Raft's own network: with {@code Early = {}}, {@code messages} holds exactly the messages sent. */
     private static final FormulaModel OF_MESSAGES = new FormulaModel(
             "MCHunt", "MCHunt.cfg", List.of("Early = {}", "MaxInputs = 3", "MaxSteps = 7"), "3 servers and 7 steps");
 
@@ -40,9 +40,9 @@ public record FormulaModel(String module, String config, List<String> with, Stri
             new FormulaModel("MCMembership", "MCMembership.cfg", List.of(), "2 servers, 2 terms and 3 entries");
 
     /**
-     * The model for a formula; null if there is none, because all models of changing members have reduced networks. These
-     * have other messages and steps than the spec, and not all of its history. After an edit, a model is used only if it
-     * still describes the spec.
+     * The model for a formula; null if none fits. A reduced network has other messages and steps than the spec, and lacks
+     * some history, and the only model with membership changes has such a network. After an edit of the spec, a model is
+     * used only if it still describes the spec.
      */
     public static @Nullable FormulaModel of(Formulas formulas, String name, Substitutes substitutes) {
         Formula formula = formulas.formula(name);
@@ -56,7 +56,7 @@ public record FormulaModel(String module, String config, List<String> with, Stri
                 .orElse(null);
     }
 
-    /** Checks formulas, until one is violated. The run that violates it is a shortest one. */
+    /** Checks the named formulas until one is violated. The counterexample is as short as possible. */
     public CheckResult check(Formulas formulas, List<String> names) throws IOException, InterruptedException {
         StringBuilder text = new StringBuilder("---- MODULE " + MODULE + " ----\nEXTENDS " + module
                 + "\nUser == INSTANCE " + Formulas.MODULE + withoutHistory(formulas) + "\n");
@@ -77,7 +77,10 @@ public record FormulaModel(String module, String config, List<String> with, Stri
                 .check(Model.of(MODULE, config, changes, Model.Expectation.ok()));
     }
 
-    /** A reduced model lacks history variables. Only other formulas of the file read them, so any value will do. */
+    /**
+     * The WITH clause that supplies the history variables in a reduced model, which lacks them. The formulas checked there
+     * do not read them, so any value will do.
+     */
     private String withoutHistory(Formulas formulas) {
         return equals(OF_MESSAGES) || formulas.history().isEmpty()
                 ? ""
@@ -86,7 +89,7 @@ public record FormulaModel(String module, String config, List<String> with, Stri
                         .collect(Collectors.joining(", ", " WITH ", ""));
     }
 
-    /** What TLC calls a formula. */
+    /** The name under which TLC checks and reports a formula. */
     public static String invariant(String name) {
         return "User_" + name;
     }

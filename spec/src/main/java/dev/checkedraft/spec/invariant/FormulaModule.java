@@ -17,8 +17,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The module that has a user's text. It extends Raft.tla, RaftMembership.tla or Cluster.tla. Any other name, such as one of the proof,
- * is defined only if the text uses it without defining it. So none is in the user's way.
+ * Wraps a user's text in a TLA+ module that extends Raft.tla, RaftMembership.tla or Cluster.tla. Names from other modules,
+ * such as the proof's, are added only if the text uses them without defining them. So they never clash with the user's own
+ * names.
  */
 final class FormulaModule {
     /** The name of a formula that is given without one. */
@@ -29,10 +30,10 @@ final class FormulaModule {
     static final String CLUSTER = "Cluster";
     private static final String CLUSTER_PROPERTIES = "ClusterProperties";
 
-    /** The module with the history variables, and the words of the proof. */
+    /** The module with the history variables and the proof's operators. */
     private static final String PROOF = "RaftInduction";
 
-    /** The modules whose names a formula has anyway, when it uses them. */
+    /** The built-in modules that the text may extend. Their names are available even if it does not. */
     private static final List<String> OFFERED =
             List.of(RAFT, MEMBERS, "RaftProperties", PROOF, CLUSTER, CLUSTER_PROPERTIES);
 
@@ -55,7 +56,7 @@ final class FormulaModule {
     private final ParsedModules modules;
 
     /**
-     * @param isOfMembers whether it is about RaftMembership.tla even if the text does not extend that
+     * @param isOfMembers whether to extend RaftMembership.tla even if the text does not
      * @throws IllegalArgumentException if the text extends a module that would not be used
      */
     FormulaModule(FormulaText text, Path folder, boolean isOfMembers) {
@@ -78,7 +79,7 @@ final class FormulaModule {
         }
     }
 
-    /** The module that the text is about. {@link #read} may find that it is Cluster. */
+    /** The spec module that the formulas are about. {@link #read} may change it to Cluster. */
     String spec() {
         return spec;
     }
@@ -110,7 +111,7 @@ final class FormulaModule {
         }
     }
 
-    /** Whether a text that extends no spec uses a name that only the cluster has. */
+    /** Whether a text that extends no spec uses a name that only the cluster spec defines. */
     private boolean usesCluster(Set<String> unknown) throws IOException {
         if (!STANDARD.containsAll(text.extended()) || !Files.exists(folder.resolve(CLUSTER_PROPERTIES + ".tla"))) {
             return false;
@@ -121,7 +122,7 @@ final class FormulaModule {
         return !others.isEmpty() && others.stream().anyMatch(modules.tree(CLUSTER_PROPERTIES)::knows);
     }
 
-    /** All that is added is in the first line, so that the user's lines and columns are easy to tell. */
+    /** Writes and parses the module. All generated text is on line 1, so the user's lines shift by one and columns not at all. */
     private SpecTree parse() throws IOException {
         String head = "---- MODULE " + Formulas.MODULE + " ---- EXTENDS "
                 + String.join(", ", Lists.join(List.of(spec), List.copyOf(extended))) + " " + String.join(" ", added)
@@ -130,7 +131,7 @@ final class FormulaModule {
         return SpecTree.read(folder, Formulas.MODULE);
     }
 
-    /** The user's text. An edited spec may have its own Min of a set. */
+    /** The user's text, with Min and Max of a set renamed ({@link SetExtrema}) unless an edited spec defines them itself. */
     private String body() throws IOException {
         String renamed = SetExtrema.renamed(text.body());
         if (renamed.equals(text.body())) {
@@ -144,11 +145,11 @@ final class FormulaModule {
                 : renamed;
     }
 
-    /** Defines those of the names that a module on offer has. */
+    /** Generates a definition for each of these unknown names that a built-in module or this class can supply. */
     private void define(Set<String> names) throws IOException {
         added.clear();
         if (spec.equals(MEMBERS)) {
-            // TLC loads no module without it.
+            // TLC cannot load a module without an Init.
             added.add("Init == Raft!Init");
         }
         if (names.isEmpty()) {
@@ -170,7 +171,7 @@ final class FormulaModule {
         }
     }
 
-    /** Offers the operators of ClusterProperties, and those of the cluster's instances without their prefix. */
+    /** Defines the used operators of ClusterProperties, and those of its instances Core and Raft without their prefix. */
     private void defineForCluster(Set<String> names) throws IOException {
         SpecTree cluster = modules.tree(CLUSTER_PROPERTIES);
         if (names.stream().anyMatch(cluster::defines)) {
@@ -201,7 +202,7 @@ final class FormulaModule {
         if (usesHistory) {
             added.add("VARIABLES " + String.join(", ", history));
         }
-        // With changing members, an entry may have a configuration.
+        // With membership changes, an entry's value may be a configuration.
         added.add("Offered_ == INSTANCE " + (usesHistory ? PROOF : RAFT)
                 + (spec.equals(MEMBERS) ? " WITH Value <- Value \\cup Configurations" : ""));
         if (usesHistory) {

@@ -10,17 +10,17 @@ import tla2sany.semantic.StringNode;
 import tla2sany.st.Location;
 
 /**
- * A user's text, without the lines that make it a module. It has nothing that the parser would accept and no check would
- * look at, such as an assumption.
+ * A user's formula text, with the module header, EXTENDS and closing line removed. It rejects statements that the parser
+ * would accept but no check would use, such as ASSUME.
  */
 final class FormulaText {
-    /** With this, and a line of = at its end, a file opens in an editor. */
+    /** The optional module header and EXTENDS. They are allowed so that a TLA+ editor can open the file. */
     private static final Pattern HEAD = Pattern.compile(
             "\\s*+(?:-{4,}\\s*MODULE\\s+\\w+\\s*-{4,})?\\s*+(?:EXTENDS\\b((?:\\s*\\w+\\s*,){0,50}\\s*\\w+))?");
 
     private static final Pattern END = Pattern.compile("={4}[=\\s]*");
 
-    /** The head of an operator, a function or an infix operator. */
+    /** Matches the start of a definition or a theorem, as opposed to a bare formula. */
     private static final Pattern DEFINITIONS =
             Pattern.compile("[\\s-]*+((?:RECURSIVE|THEOREM|LEMMA|PROPOSITION|COROLLARY)\\b"
                     + "|\\w+\\s*(\\([\\w\\s,()]*\\)|\\[[^=]*])?\\s*=="
@@ -29,7 +29,7 @@ final class FormulaText {
     private static final Pattern STATEMENT =
             Pattern.compile("\\b(AXIOM|ASSUME|ASSUMPTION|USE|HIDE|VARIABLES?|CONSTANTS?|INSTANCE|MODULE|EXTENDS)\\b");
 
-    /** No other module uses this one, so LOCAL has no effect, and an instance of a standard module is like EXTENDS. */
+    /** Matches LOCAL, which has no effect here, and an INSTANCE of a standard module, which is treated like EXTENDS. */
     private static final Pattern LOCAL = Pattern.compile(
             "\\bLOCAL\\b|(?<!==\\s{0,80})\\bINSTANCE\\s+(" + String.join("|", FormulaModule.STANDARD) + ")\\b");
 
@@ -37,7 +37,7 @@ final class FormulaText {
     private static final Pattern STRING = Pattern.compile("\" *\"");
     private static final Pattern PLACE = Pattern.compile(Formulas.MODULE + "\\.tla:(\\d+)(?::(\\d+))?");
 
-    /** What a reader of text puts for bytes that it cannot decode. */
+    /** The Unicode replacement character, which a decoder substitutes for invalid bytes. */
     private static final char UNDECODED = '\uFFFD';
 
     private final String source;
@@ -51,8 +51,8 @@ final class FormulaText {
     /**
      * Reads a text.
      *
-     * @param source its name in messages
-     * @throws IllegalArgumentException if a part of it would be ignored; the message has its place
+     * @param source the text's name in error messages
+     * @throws IllegalArgumentException if part of the text would be ignored; the message has the location
      */
     FormulaText(String given, String source) {
         this.source = source;
@@ -115,7 +115,7 @@ final class FormulaText {
                         Character.getName(character.codePointAt(0)));
     }
 
-    /** SANY reads only ASCII in strings. It gets a ? for each other character, and {@link #string} has the original. */
+    /** Replaces each non-ASCII character with ?, since SANY accepts only ASCII strings. {@link #string} recovers the original. */
     private static String ascii(String text, String code, String source) {
         STRING.matcher(code).results().forEach(string -> {
             if (text.substring(string.start(), string.end()).indexOf(UNDECODED) >= 0) {
@@ -136,12 +136,12 @@ final class FormulaText {
         return source;
     }
 
-    /** The text for SANY, to be put from the second line of a module on. */
+    /** The text to give to SANY, starting at line 2 of the generated module. */
     String body() {
         return body;
     }
 
-    /** Whether it begins with a definition, and not with a formula. */
+    /** Whether the text begins with a definition, as opposed to a bare formula. */
     boolean hasNames() {
         return hasNames;
     }
@@ -151,12 +151,12 @@ final class FormulaText {
         return List.copyOf(extended);
     }
 
-    /** The place of the EXTENDS. */
+    /** The location of the EXTENDS, for error messages; just the text's name if there is none. */
     String extension() {
         return extension;
     }
 
-    /** Lines of the module, as the user wrote them. */
+    /** The user's original lines for a location in the generated module. */
     List<String> lines(Location at) {
         return given.lines()
                 .limit(at.endLine() - 1L)
@@ -164,7 +164,7 @@ final class FormulaText {
                 .toList();
     }
 
-    /** A string of the body, as the user wrote it. */
+    /** The value of a string literal, with the non-ASCII characters that the user wrote. */
     String string(StringNode node) {
         Location at = node.getLocation();
         String line = plain.text().split("\n", -1)[at.beginLine() - 2];
@@ -181,7 +181,7 @@ final class FormulaText {
         return string.toString();
     }
 
-    /** A message in which places in the module are places in the user's text. */
+    /** Rewrites locations in a message from the generated module to the user's text. */
     String located(String message) {
         return PLACE.matcher(message).replaceAll(place -> {
             int line = Math.max(1, Integer.parseInt(String.valueOf(place.group(1))) - 1);

@@ -20,8 +20,8 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.st.Location;
 
 /**
- * A user's formulas about the states and steps of Raft, as a module beside the specs. Every way to check a formula begins here,
- * so each refuses the same texts.
+ * A user's parsed and type-checked formulas about the states and steps of Raft, in a generated module beside a copy of the
+ * specs. Every way to check a formula starts here, so all of them reject the same texts.
  */
 public final class Formulas {
     /** The module that has the formulas. */
@@ -30,7 +30,7 @@ public final class Formulas {
     /** The action that gives the history variables their next values. It is defined if a formula reads one. */
     public static final String HISTORY_NEXT = "Recorded_";
 
-    /** Far beyond any real file, and little enough for the parser. */
+    /** The size limit of a text: far above any real file, and small enough for the parser. */
     private static final int MOST_CHARACTERS = 100_000;
 
     private final SpecFiles files;
@@ -94,13 +94,14 @@ public final class Formulas {
     }
 
     /**
-     * Parses one formula, or definitions. Of these, the formulas are those without parameters that no other definition
-     * uses, except as a conjunct. The others are helpers, and some formula must use each.
+     * Parses a bare formula, or a list of definitions. A definition counts as a formula if it has no parameters, and no
+     * other definition uses it except as a conjunct. The other definitions are helpers, and each must be used by some
+     * formula.
      *
      * @param spec the specs, which are not changed
      * @param source the name of the text in messages
-     * @param isOfMembers whether the formulas are about RaftMembership.tla even if the text does not extend that
-     * @throws IllegalArgumentException if the text is no such thing; the message has the place, and says what to write
+     * @param isOfMembers whether the formulas are about RaftMembership.tla even if the text does not extend it
+     * @throws IllegalArgumentException if the text is invalid; the message has the location, and says what to write
      */
     public static Formulas parse(SpecFiles spec, String text, String source, boolean isOfMembers) throws IOException {
         checkSize(text, source);
@@ -150,8 +151,8 @@ public final class Formulas {
     }
 
     /**
-     * Adds the definitions that a node uses, also through others. It goes by the parser's numbers for them, since a LET or
-     * a quantifier may have the name of a later definition.
+     * Adds the user's definitions that a node uses, directly or not. They are identified by SANY's node IDs, since a LET or
+     * a quantifier may bind the name of a later definition.
      */
     private static void collectUsed(SemanticNode node, Set<Integer> used) {
         OpDefNode definition = Nodes.mentioned(node);
@@ -161,7 +162,7 @@ public final class Formulas {
         Nodes.children(node).forEach(part -> collectUsed(part, used));
     }
 
-    /** A message in which places in the module are places in the user's text. */
+    /** Rewrites locations in a message from the generated module to the user's text. */
     public String located(String message) {
         return text.located(message);
     }
@@ -184,7 +185,7 @@ public final class Formulas {
         return formula;
     }
 
-    /** The definitions without parameters that are not checked by themselves, because formulas use them as a part. */
+    /** The definitions without parameters that are only parts of formulas, and so are not checked on their own. */
     public List<String> helpers() {
         return List.copyOf(helpers);
     }

@@ -4,20 +4,20 @@ import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.spec.result.TlaValue;
 
 /**
- * A string in a formula that stands for a server or for the value of an entry, as a trace shows them. To TLC, these are model
- * values, since it cannot compare a string with a configuration.
+ * A string literal in a formula that names a server or an entry's value, as a trace writes it. TLC gets it as a model
+ * value, because TLC cannot compare a string with a configuration.
  */
 public record Literal(Place place, String string, boolean isServer) {
     public static final TlaValue NIL = new TlaValue.Atom("Nil");
     public static final TlaValue NO_OP = new TlaValue.Atom("NoOp");
 
-    /** The server with a name. */
+    /** The model value for the server with this name. */
     public static TlaValue server(String name) {
         boolean isPlain = name.matches("[\\w.:-]+") && !name.equals(NIL.toString());
         return isPlain ? new TlaValue.Atom(name) : quoted(name);
     }
 
-    /** The value of an entry. A trace shows that of a no-op as the empty string. */
+    /** The model value for an entry's value. A trace writes a no-op as the empty string. */
     public static TlaValue value(String value) {
         return value.isEmpty() ? NO_OP : quoted(value);
     }

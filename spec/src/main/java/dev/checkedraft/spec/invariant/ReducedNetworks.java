@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The networks that models put in the place of Raft's, as listed in {@code models/networks.json}. In them, the variable
- * {@code messages} does not hold the messages that were sent, so a property that reads it can hold although it is false
- * of Raft. Only the properties that were written for such a network may read it.
+ * The simplified networks that models use instead of Raft's to save states, as listed in {@code models/networks.json}. In a
+ * reduced network, {@code messages} does not hold the messages that were sent. A property that reads it can therefore pass
+ * although it is false for Raft, so only properties written for that network may read it.
  *
- * @param networks by the operator that replaces {@code Send}
+ * @param networks the networks, by the name of the operator that replaces {@code Send}
  */
 public record ReducedNetworks(Map<String, Network> networks) {
     private static final String FILE = "models/networks.json";
@@ -34,9 +34,9 @@ public record ReducedNetworks(Map<String, Network> networks) {
     public record Network(String holds, Set<String> readers) {}
 
     /**
-     * Refuses a model that checks a property of messages on a network that hides them.
+     * Rejects a model that checks a property of {@code messages} on a reduced network for which it was not written.
      *
-     * @throws IOException if it does; the message names the property, and says how to check it
+     * @throws IOException if the model does; the message names the property, and says how to check it
      */
     public static void check(SpecFiles files, Model model) throws IOException {
         Path file = files.root().resolve(FILE);

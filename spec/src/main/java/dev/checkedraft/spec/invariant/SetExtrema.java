@@ -6,11 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lets a formula use or define Min and Max of a set, as the original Raft spec does. TLA+ has no overloading, and Raft.tla's
- * operators take two numbers, so those with one argument are renamed. The new names are as long, which keeps all columns.
+ * Lets a formula use or define Min and Max of a set, as the original Raft spec does. TLA+ has no overloading, and
+ * Raft.tla's operators take two numbers, so uses with one argument are renamed to MIN and MAX. The names keep their length,
+ * so columns do not shift.
  */
 final class SetExtrema {
-    /** The definitions for a text that has none of its own, by their new names. */
+    /** The default definitions of MIN and MAX, for a text that uses them without defining them. */
     static final Map<String, String> DEFINITIONS = Map.of(
             "MIN", "MIN(s_) == CHOOSE x_ \\in s_ : \\A y_ \\in s_ : x_ <= y_",
             "MAX", "MAX(s_) == CHOOSE x_ \\in s_ : \\A y_ \\in s_ : x_ >= y_");

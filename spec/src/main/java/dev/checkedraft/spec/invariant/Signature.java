@@ -7,7 +7,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The types of the arguments and the result of an operator of TLA+, or of a standard module. */
 record Signature(List<Type> parameters, Type result) {
-    /** The signature for one use; null if the operator needs more than that, or is unknown. */
+    /** An operator's signature, with fresh type variables; null if the operator is unknown or needs a special typing rule. */
     static @Nullable Signature of(String operator, int arity) {
         Type truth = Type.of(Kind.BOOLEAN);
         Type number = Type.of(Kind.NUMBER);

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The type of an expression, as far as it is known. {@link #unify} makes two types one. */
+/** The inferred type of an expression, possibly with unknown parts. Types are merged by {@link #unify}, as in union-find. */
 final class Type {
     enum Kind {
         UNKNOWN,
@@ -19,11 +19,11 @@ final class Type {
         SERVER,
         /** The value of an entry. */
         VALUE,
-        /** A value of an entry, where that may be a set of sets of voters. */
+        /** The value of an entry with membership changes, where it may be a set of sets of voters. */
         VALUE_OR_CONFIGURATION,
-        /** Its part is the type of the elements. */
+        /** A set. Its only part is the element type. */
         SET,
-        /** Its parts are the types of argument and result. A sequence is a function of numbers. */
+        /** A function. Its parts are the argument type and the result type. A sequence is a function from numbers. */
         FUNCTION,
         TUPLE,
         RECORD
@@ -34,10 +34,10 @@ final class Type {
     private final Map<String, Type> fields = new TreeMap<>();
     private final Set<String> strings = new TreeSet<>();
 
-    /** Whether it is a type of the spec, whose strings or fields are all that it can have. */
+    /** Whether the type can have no further strings or record fields. The types of the spec's variables are closed. */
     private boolean isClosed;
 
-    /** The type that this one was found to be; null if it stands for itself. */
+    /** The type that this type was unified with; null if this type is the representative. */
     private @Nullable Type same;
 
     private Type(Kind kind, List<Type> parts) {
@@ -102,7 +102,7 @@ final class Type {
         return kind() == Kind.RECORD ? root().fields.keySet() : root().strings;
     }
 
-    /** Says that this type, and those within it, have no other strings and fields than they have now. */
+    /** Closes this type and the types nested in it: they accept no new strings or fields. Returns this type. */
     Type close() {
         root().isClosed = true;
         root().within().forEach(Type::close);
@@ -120,7 +120,7 @@ final class Type {
         return within().stream().map(Type::root).anyMatch(part -> part == other || part.contains(other));
     }
 
-    /** Makes this type and another one; returns whether they can be. */
+    /** Unifies this type with another. Returns false if they are incompatible. */
     @SuppressWarnings("ReferenceEquality") // a type has no equality but identity
     boolean unify(Type other) {
         Type a = root();
@@ -130,7 +130,7 @@ final class Type {
         } else if (a.contains(b) || b.contains(a)) {
             return false;
         }
-        // The one that says less is to become the other.
+        // Merge the less specific type into the more specific one.
         boolean saysLess = a.kind == b.kind ? !a.isClosed : a.kind.compareTo(b.kind) < 0;
         return saysLess ? a.become(b) : b.become(a);
     }
@@ -212,7 +212,7 @@ final class Type {
         };
     }
 
-    /** Some words and the plural of a type, such as " of servers"; nothing if the type is unknown. */
+    /** {@code words} followed by the plural of a type, such as " of servers"; empty if the type is unknown. */
     private static String ofWhat(String words, Type type) {
         return switch (type.kind()) {
             case UNKNOWN -> "";

@@ -28,30 +28,30 @@ import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
 /**
- * Infers the types in a user's formulas, and refuses one that compares what can never be equal. TLC finds a server unequal to
- * any string or number, so such a formula would hold, or fail, for no reason that its author has in mind.
+ * Infers the types in a user's formulas, and rejects a formula that compares values that can never be equal. TLC treats a
+ * server as unequal to every string or number, so such a formula would silently hold or fail for the wrong reason.
  *
  * <p>The types of the variables, with their strings and fields, are inferred from the spec's own actions. A definition is
- * followed at each use, so it may serve several types.
+ * checked again at each use, so it may be polymorphic.
  */
 final class TypeCheck {
     /** In a scope, the key for what {@code @} stands for. The other keys are the numbers of SANY's nodes. */
     private static final int AT = -1;
 
-    /** So many expressions take about a second. Definitions that each use the one before twice could take for ever. */
+    /** The limit on expressions visited, which takes about a second. Nested definitions can expand exponentially. */
     private static final int MOST_EXPRESSIONS = 3_000_000;
 
     private static final String OWN_LINES = "give each recursive operator a separate RECURSIVE declaration";
 
     private static final Set<String> PRIMING = Set.of("'", "UNCHANGED", "$SquareAct", "$AngleAct");
 
-    /** The use of a string or of Nil, at or within the user's expression {@code place}. */
+    /** An occurrence of a string or of Nil. {@code place} is the innermost enclosing expression in the user's text. */
     private record Use(SemanticNode place, String string, Type type) {}
 
-    /** An operator that is an argument, with the names that it can see. */
+    /** An operator passed as an argument, with the scope in which it was written. */
     private record Passed(SymbolNode operator, Map<Integer, Object> scope) {}
 
-    /** The types of the parameters and the result of a recursive operator, while its body is followed. */
+    /** The parameter types and the result type of a recursive operator whose body is being checked. */
     private record Recursion(List<Object> parameters, Type result) {}
 
     private final SpecTree tree;
@@ -63,24 +63,24 @@ final class TypeCheck {
     private final Map<String, Type> declared = new HashMap<>();
     private final Map<Integer, Recursion> recursions = new HashMap<>();
 
-    /** The strings of the user's text, each with one type for all its uses. */
+    /** The string literals in the user's text, by node ID. Each has one type for all its uses. */
     private final Map<Integer, Use> ownStrings = new LinkedHashMap<>();
 
     private final List<Use> otherStrings = new ArrayList<>();
     private final List<Use> nils = new ArrayList<>();
 
-    /** Whether some IF or CASE of this formula gives Nil in place of a value, which may be of any type. */
+    /** Whether an IF or CASE of the current formula has Nil as a branch. Nil may then stand for a value of any type. */
     private boolean isNilADefault;
 
-    /** The innermost expression of the user's that is being followed. */
+    /** The innermost expression of the user's text that is being checked, where errors are reported. */
     private SemanticNode place;
 
-    /** The spec is taken as it is: what does not fit there is no fault of a formula. */
+    /** Whether the spec's own actions are being checked. Their type errors are ignored, since no formula is at fault. */
     private boolean isInSpec = true;
 
     private int expressions;
 
-    /** How often an {@code @}, and an operator that looks at the next state, have been followed. */
+    /** The number of {@code @} expressions visited so far. {@code primes} counts the operators that read the next state. */
     private int ats;
 
     private int primes;
@@ -99,7 +99,7 @@ final class TypeCheck {
         List.of("Value", "Configurations").forEach(name -> declared.put(name, Type.set(value)));
     }
 
-    /** Checks formulas, after the spec's actions; returns the strings in them that stand for servers and values. */
+    /** Infers types from the spec's actions, then checks the formulas. Returns their strings that name servers or values. */
     List<Literal> check(List<OpDefNode> formulas) {
         actions.forEach(name -> type(tree.definition(name).getBody(), Map.of()));
         declared.values().forEach(Type::close);
@@ -154,7 +154,10 @@ final class TypeCheck {
         return new IllegalArgumentException(Nodes.range(node) + ": " + what);
     }
 
-    /** Refuses the formula, at the innermost expression of the user's. */
+    /**
+     * Throws an error at the current expression of the user's text. Within the spec's actions, returns an unknown type
+     * instead.
+     */
     private Type refuse(String what) {
         if (!isInSpec) {
             throw wrong(place, what);
@@ -237,7 +240,7 @@ final class TypeCheck {
         return otherStrings.get(otherStrings.size() - 1).type;
     }
 
-    /** A {@link Type}, or an operator that is {@link Passed}. */
+    /** What a parameter is bound to: the argument's {@link Type}, or a {@link Passed} if the argument is an operator. */
     private Object argument(SemanticNode node, Map<Integer, Object> scope) {
         return node instanceof OpArgNode operator ? new Passed(operator.getOp(), scope) : type(node, scope);
     }
