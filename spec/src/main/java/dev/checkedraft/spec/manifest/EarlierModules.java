@@ -14,7 +14,7 @@ public final class EarlierModules {
     private static final String FOUR_TYPES =
             "(RequestVotes \\cup RequestVoteResponses \\cup AppendEntriesMessages \\cup AppendEntriesResponses)";
 
-    /** A lemma that no other claim uses, and its assumption. */
+    /** A lemma and its assumption, which earlier modules lack. No other claim uses them, so they can be removed from a plan. */
     private static final List<String> VOTER_SETS = List.of("VoterSetsAreNotEmpty", "EmptySetIsUnique");
 
     private EarlierModules() {}

@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public record ModelConfig(String name, List<String> words) {
     private static final Pattern COMMENT = Pattern.compile("\\(\\*.*?\\*\\)|\\\\\\*[^\\n]*", Pattern.DOTALL);
-    /** An assignment's operator, or text without such an operator or a blank outside of strings. */
+    /** One token of a configuration: {@code =}, {@code <-}, or a run of other non-blank characters and quoted strings. */
     private static final Pattern WORD = Pattern.compile("=|<-|(?:\"[^\"]*\"|(?!<-)[^\\s=])++");
 
     private static final Set<String> KEYWORDS = Set.of(
@@ -108,8 +108,8 @@ public record ModelConfig(String name, List<String> words) {
     }
 
     /**
-     * Whether the model can record each step in the variable {@code event}, but does not. It can if a VIEW hides that
-     * variable.
+     * Whether the model has {@code Narrate = FALSE}, and can be rerun with TRUE to record each step in the variable
+     * {@code event}. That needs a VIEW that hides the variable.
      */
     public boolean canNarrate() {
         return text().contains(" Narrate = FALSE") && words.contains("VIEW");
@@ -168,7 +168,7 @@ public record ModelConfig(String name, List<String> words) {
         return found;
     }
 
-    /** A keyword means the same in its plural form. */
+    /** The singular form of a keyword, such as INVARIANT for INVARIANTS. Other words are unchanged. */
     private static String singular(String word) {
         String singular = word.replaceFirst("IES$", "Y").replaceFirst("S$", "");
         return KEYWORDS.contains(singular) ? singular : word;

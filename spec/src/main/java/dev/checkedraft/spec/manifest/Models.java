@@ -67,7 +67,7 @@ public record Models(@JsonProperty("models") List<Model> all, List<Soundness> so
         return all.stream().filter(model -> model.name().equals(name)).findFirst();
     }
 
-    /** A model, and those to check next as long as each holds. */
+    /** The model followed by the chain of its {@code then} models. Each is checked only if the previous one holds. */
     public List<Model> from(Model first) {
         List<Model> chain = new ArrayList<>();
         for (Model next = first;

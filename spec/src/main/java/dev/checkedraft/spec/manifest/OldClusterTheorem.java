@@ -25,7 +25,7 @@ public final class OldClusterTheorem {
 
     private OldClusterTheorem() {}
 
-    /** Whether a spec folder is such a copy. */
+    /** Whether a spec folder has the old cluster theorem. */
     public static boolean isIn(Path spec) throws IOException {
         Path module = spec.resolve("ClusterProperties.tla");
         return Files.isRegularFile(module) && MISSING.stream().noneMatch(Files.readString(module)::contains);

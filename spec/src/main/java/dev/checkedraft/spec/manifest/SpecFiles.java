@@ -112,7 +112,7 @@ public final class SpecFiles {
         return copy;
     }
 
-    /** @param origin where the files came from, for the error message */
+    /** Moves the proof modules to the top directory. {@code origin} names the files' source in the error message. */
     private void flatten(String origin) throws IOException {
         for (Path module : proofModules()) {
             // Choosing either could silently ignore an edit.
@@ -160,8 +160,8 @@ public final class SpecFiles {
     }
 
     /**
-     * The directories in which TLC searches for modules, in order. Those directly in {@code proof} count as being at the
-     * top, and {@code models} only links to them.
+     * The directories in which TLC searches for modules, in order. {@code proof} comes right after the top directory, since
+     * {@code models} has only links to its modules.
      */
     public List<Path> folders() {
         List<Path> folders = configFolders();
