@@ -83,7 +83,7 @@ final class ImpliedSends {
                 at, k -> isStep(k, "StartElection", candidate) && states.get(k).term(candidate) < term);
     }
 
-    /** Whether an earlier step handled a message of this kind to which this may be the reply. */
+    /** Whether an earlier step of this action handled a request that satisfies the condition, and that the reply may answer. */
     private boolean handledBefore(int at, String action, Message reply, Predicate<Message> condition) {
         return IntStream.range(0, at)
                 .filter(k -> isStep(k, action, reply.from()))
@@ -170,7 +170,10 @@ final class ImpliedSends {
         return false;
     }
 
-    /** A server in a newer term refuses; a follower in the leader's term reports whether the index matches. */
+    /**
+     * Whether a heartbeat that the leader sends in state {@code then} gets this reply in state {@code now}. A server in a
+     * newer term rejects it; a follower in the leader's term reports whether the index matches.
+     */
     private static boolean isAnswer(Message reply, ModelState then, ModelState now) {
         String leader = reply.to();
         String other = reply.from();

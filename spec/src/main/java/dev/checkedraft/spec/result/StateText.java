@@ -42,7 +42,7 @@ public final class StateText {
         return lines;
     }
 
-    /** Whether this is a matchIndex that says nothing. */
+    /** Whether this is a function whose values are all 0, such as an unused matchIndex. */
     private static boolean isAllZero(TlaValue value) {
         return value instanceof TlaValue.Function function
                 && function.values().values().stream().allMatch(new TlaValue.Int(0)::equals);
