@@ -55,7 +55,7 @@ record Checkpoint(Path directory, String module) {
         Files.writeString(directory.resolve(MODEL_FILE), model);
     }
 
-    /** Keeps other checks from resuming a labeled checkpoint until the result is closed. */
+    /** Locks a labeled checkpoint against other checks, until the returned object is closed. */
     static Closeable lock(Path directory) throws IOException {
         FileChannel label = FileChannel.open(directory.resolve(MODEL_FILE), StandardOpenOption.WRITE);
         if (label.tryLock() == null) {

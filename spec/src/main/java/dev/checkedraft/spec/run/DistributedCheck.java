@@ -186,7 +186,7 @@ public final class DistributedCheck {
         private final List<TlcProcess> running = new ArrayList<>();
         private String lastLine = "";
 
-        /** Whether the workers' end needs no report: it has had one, or the server has stopped them before its own end. */
+        /** Whether the workers' exit needs no report: it was already reported, or the server stopped them because it is done. */
         private boolean completed;
 
         LocalWorkers(String model, Path temporary, int count, int threads) {

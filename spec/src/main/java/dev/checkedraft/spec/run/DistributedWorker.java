@@ -50,7 +50,7 @@ public final class DistributedWorker {
 
     private DistributedWorker() {}
 
-    /** Works for a server until that ends. */
+    /** Runs a worker until its server ends. */
     public static void main(String[] arguments) throws InterruptedException {
         try {
             System.exit(work(arguments[0], Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2])));
@@ -191,7 +191,7 @@ public final class DistributedWorker {
             }
         }
 
-        /** Checks the steps from a state, collects those within the model's constraints, and returns the number of all. */
+        /** Checks the steps from a state, and collects those within the model's constraints. Returns the number of successors. */
         private int expand(TLCState state, Map<Long, Step> steps) {
             int count = 0;
             for (Action action : model.actions) {
