@@ -21,7 +21,7 @@ record ShippedFingerprint(List<String> files, String textHash, Map<String, Strin
 
     private static final Map<String, Map<String, String>> ENTRIES = Sections.read(FILE);
 
-    /** The entry for a substitute; an empty one unless the substitute is valid for it. */
+    /** The shipped fingerprint of a substitute; an empty one if substitutes.txt does not list that fingerprint as valid. */
     static ShippedFingerprint of(Substitute substitute) {
         Map<String, String> fields = ENTRIES.getOrDefault(substitute.name(), Map.of());
         Map<String, String> parts = new TreeMap<>();

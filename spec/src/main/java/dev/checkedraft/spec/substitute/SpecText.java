@@ -90,7 +90,7 @@ public final class SpecText {
         return modules;
     }
 
-    /** Whether a module states a theorem. It need not parse. */
+    /** Whether a module states a theorem. This works even if the module has syntax errors. */
     public boolean hasTheorem(String module) {
         String text = read(module + ".tla");
         return THEOREM.matcher(text).find()
