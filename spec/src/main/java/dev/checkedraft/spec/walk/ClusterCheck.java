@@ -16,12 +16,12 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.OpDefNode;
 
-/** Walks an edited cluster spec, to find a behavior that violates its theorems or the claims of its proof. */
+/** Runs random walks through an edited cluster spec, to find a behavior that violates its theorems or its proof's claims. */
 public final class ClusterCheck {
     private static final String MODULE = "UserClaims";
     private static final String PROOF = "Proof_!";
 
-    /** The walks that check every property, and those that check only the theorems, which are faster. */
+    /** The number of walks that check every property. {@code THEOREM_WALKS} more check only the theorems, which is faster. */
     static final int WALKS = 300;
 
     private static final int THEOREM_WALKS = 1500;

@@ -7,19 +7,19 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A move of ClusterWalk.tla.
+ * A request to take one action of Cluster.tla. ClusterWalk.tla defines the default arguments of each move.
  *
- * @param name an action, and optionally a word that selects other usual arguments
- * @param seed 0 for the usual arguments; otherwise some are drawn at random
+ * @param name an action, optionally followed by a word that selects other default arguments, as in {@code Crash open}
+ * @param seed 0 for the default arguments; otherwise some are drawn at random
  */
 record Move(String name, TlaValue server, TlaValue peer, int seed) {
-    /** The move {@code <<name, server, peer>>}, with its usual arguments. */
+    /** Converts the tuple {@code <<name, server, peer>>} to a move with the default arguments. */
     static Move of(TlaValue tuple) {
         List<TlaValue> parts = WalkModel.elements(tuple);
         return new Move(((TlaValue.Str) parts.get(0)).value(), parts.get(1), parts.get(2), 0);
     }
 
-    /** The step that this move is in a state; null if it is disabled there. */
+    /** The step that this move takes from a state; null if the move is disabled there. */
     @Nullable
     Step in(State state) {
         TlaValue usual = state.value("WalkArguments", new TlaValue.Str(name), server, peer);

@@ -6,7 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Extends a walk by swarm testing: each walk has its own subset of the scripts, and its own rate of unusual moves. */
+/**
+ * Extends a walk with random moves. It plays the scripts of ClusterWalk.tla, which are sequences of moves such as an
+ * election, and perturbs them. As in swarm testing, each walk has its own subset of the scripts and its own rate of noise.
+ */
 final class RandomMoves {
     private static final TlaValue ELECT = new TlaValue.Str("elect");
 
@@ -68,7 +71,7 @@ final class RandomMoves {
     private void play(Move move) {
         String name = move.name();
         if (!skippedWaits.contains(new TlaValue.Str(name)) || random.nextInt(3) == 0) {
-            // A write has no usual value, so its seed selects one.
+            // A write has no default value, so its seed selects one.
             double rate = suspects.contains(name) || name.equals("InvokeWrite") ? 0.3 : noise / 2;
             walk.take(new Move(name, move.server(), move.peer(), random.nextDouble() < rate ? random.nextInt() : 0));
         }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /** Describes a step of Cluster.tla in one sentence, in standard Raft terms. */
 final class StepText {
-    /** {x.f} is a field of a witness, and {x?a:b} depends on whether that is TRUE. */
+    /** A placeholder: {x.f} is the field f of the step's argument x, and {x?a:b} is a if x is TRUE, and otherwise b. */
     private static final Pattern HOLE = Pattern.compile("\\{([\\w.]+)(?:\\?([^:]*):([^}]*))?}");
 
     private static final Map<String, String> SENTENCES =
@@ -55,7 +55,7 @@ final class StepText {
 
     private StepText() {}
 
-    /** An action that an edited spec has added, or given other arguments, is shown with its arguments. */
+    /** The sentence for a step. If an edited spec has added the action or changed its arguments, just lists the arguments. */
     static String sentence(Step step) {
         Matcher hole = HOLE.matcher(SENTENCES.getOrDefault(step.action() + variant(step), "{.}"));
         StringBuilder text = new StringBuilder();

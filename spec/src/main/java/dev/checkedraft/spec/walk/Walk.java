@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A behavior of Cluster.tla, which ends as soon as one of some formulas fails. */
+/** A behavior of Cluster.tla that is built move by move. It ends as soon as one of the checked formulas is found to fail. */
 final class Walk {
     /** A formula that is false, or has no value, at the end of a walk. */
     record Failure(Formula formula, FailingPart part) {}
 
-    /** Checking all of a spec's invariants costs as much as several steps, so it is done only once in so many. */
+    /** The number of steps between checks of the invariants. Checking all of them costs as much as several steps. */
     private static final int CHECK_INTERVAL = 6;
 
     final WalkModel.Start start;
@@ -88,7 +88,7 @@ final class Walk {
         }
     }
 
-    /** Keeps the first failure. Among several formulas, one without a value must not end the search for a false one. */
+    /** Records the first failure. With several formulas, an undefined one is ignored, so that a false one can still be found. */
     private void note(Formula formula, @Nullable FailingPart part) {
         if (part != null && failure == null && (part.isFalse() || formulas.size() == 1)) {
             failure = new Failure(formula, part);
@@ -115,7 +115,10 @@ final class Walk {
                 && skips.value();
     }
 
-    /** Lower is better as a counterexample: one that RaftServer could follow, and then a short one with usual moves. */
+    /**
+     * A score for shrinking; lower is better. It prefers walks that RaftServer could follow, then fewer steps, then default
+     * arguments.
+     */
     long cost() {
         return 1000 * IntStream.range(0, steps.size()).filter(this::skipsFence).count()
                 + 10L * steps.size()

@@ -18,7 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Cluster.tla, ClusterWalk.tla and some formulas, loaded into TLC, with the clusters in which walks begin. */
 public final class WalkModel {
-    /** What stands in for Nat in a formula's {@code \A}, which TLC cannot enumerate. */
+    /** The finite set that replaces Nat in a formula's {@code \A}, since TLC cannot enumerate Nat. */
     public static final String NUMBERS = "0..6";
 
     private static final String MODULE = "UserWalk";
@@ -40,7 +40,10 @@ public final class WalkModel {
 
     final Evaluator evaluator;
 
-    /** Each occurs as often as its weight says. It is empty if the assumptions of an edited spec exclude all. */
+    /**
+     * The initial states, each repeated by its cluster size's weight. Empty if an edited spec's assumptions exclude all
+     * sizes.
+     */
     final List<Start> starts;
 
     private WalkModel(Evaluator evaluator, List<Start> starts) {
@@ -117,7 +120,7 @@ public final class WalkModel {
         return new TlaValue.Set(new LinkedHashSet<>(elements));
     }
 
-    /** The elements of a tuple or set. A guide's operator that is undefined for an edited spec has none. */
+    /** The elements of a tuple or set. Empty for null, as when an operator of ClusterWalk.tla is undefined in an edited spec. */
     static List<TlaValue> elements(@Nullable TlaValue value) {
         return value instanceof TlaValue.Set set
                 ? List.copyOf(set.elements())

@@ -16,21 +16,24 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A deterministic, coverage-guided search for a walk that violates one of some formulas. */
+/** A deterministic, coverage-guided search for a walk that violates one of the given formulas. */
 public final class WalkSearch {
-    /** The moves by which a walk is continued. One from the initial state gets three times as many. */
+    /** The number of moves by which a walk is extended. A walk from the initial state gets three times as many. */
     private static final int MOVES = 50;
 
-    /** The arbitrary moves at the end of a walk, where they cannot spoil its progress. */
+    /** The number of times that unscripted moves are tried at the end of a walk, where they cannot spoil its progress. */
     private static final int LAST_MOVES = 12;
 
-    /** Shrinking ends in a local minimum. So if the result costs more than this, a few more walks get a turn. */
+    /** The highest {@link Walk#cost} to settle for. Shrinking finds only a local minimum, so above this, more walks are tried. */
     private static final int SHORT_ENOUGH = 160;
 
     private static final int EXTRA_WALKS = 60;
     private static final int EXTRA_FAILURES = 2;
 
-    /** A short walk to an element of WalkSituations. Most walks continue from the least visited one. */
+    /**
+     * A walk whose first {@code length} steps reach a coverage target, an element of ClusterWalk.tla's WalkSituations. Most
+     * new walks continue from the least visited target.
+     */
     private record Situation(Walk walk, int length, int visits) {}
 
     private final WalkModel model;
@@ -46,7 +49,7 @@ public final class WalkSearch {
     /** The last counterexample of this search. */
     private @Nullable Walk found;
 
-    /** A walk after which a violation is likely. Every third walk continues it. */
+    /** A counterexample to other formulas, after which a violation is likely. Every third walk continues it. */
     private @Nullable Walk lead;
 
     /** Searches for a violation of one formula, and notes which of its premises are met. */
@@ -62,7 +65,7 @@ public final class WalkSearch {
         this.suspects = suspects;
     }
 
-    /** Continues until there have been so many walks in all. Returns the first violation; null if there is none. */
+    /** Searches until {@code count} walks have been made in total. Returns the first violation, shrunk; null if there is none. */
     public @Nullable Violation search(int count) {
         Walk walk = firstFailing(count);
         Walk.Failure failure = walk == null ? null : walk.failure();
@@ -81,7 +84,7 @@ public final class WalkSearch {
         return next;
     }
 
-    /** The same without shrinking. */
+    /** Like {@link #search}, but returns the failing walk without shrinking it. */
     @Nullable
     Walk firstFailing(int count) {
         while (made < count && !model.starts.isEmpty()) {
@@ -163,7 +166,10 @@ public final class WalkSearch {
         return rarest.walk.prefix(rarest.length, formulas);
     }
 
-    /** A longer walk sometimes replaces a shorter one, so that the search does not always continue from the same state. */
+    /**
+     * Records the coverage targets that a walk has reached. A longer walk sometimes replaces a shorter walk to the same
+     * target, so that the search does not always continue from the same state.
+     */
     private void visit(Walk walk, Map<TlaValue, Situation> seen) {
         Situation here = new Situation(walk, walk.steps.size(), 0);
         for (TlaValue view : WalkModel.elements(walk.last().value("WalkSituations"))) {

@@ -61,7 +61,7 @@ final class WalkShrinker {
         }
     }
 
-    /** Puts other moves in place of a range, if the result is cheaper and fails in the same way. */
+    /** Replaces the moves in {@code [from, to)} with others, if the new walk costs less and fails in the same way. */
     private void replace(int from, int to, List<Move> others) {
         if (to > walk.moves.size()) {
             return;

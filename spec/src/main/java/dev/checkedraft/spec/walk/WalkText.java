@@ -21,7 +21,7 @@ final class WalkText {
     private static final Set<String> ALWAYS =
             Set.of("currentTerm", "role", "log", "commitIndex", "chosen", "clock", "promisedUntil", "readIndexes");
 
-    /** The sentences already describe the changes of these. */
+    /** The variables whose changes are not listed, because the step's sentence already describes them. */
     private static final Set<String> NETWORK = Set.of("messages", "confirms", "responses");
 
     private static final List<String> OF_SERVERS =
