@@ -106,7 +106,7 @@ record ConformOutput(
         return exit(report);
     }
 
-    /** Saves the schedule of the verdict, and beside it that of each other finding. */
+    /** Saves the schedule that reproduces the verdict, and beside it the schedule of each other finding. */
     private void saveSchedules(ConformReport report, @Nullable Schedule failing) {
         Path file =
                 save != null ? save : Path.of("conform-seed" + options.seed() + "-run" + report.run() + ".schedule");
@@ -127,7 +127,8 @@ record ConformOutput(
     /** Returns whether the schedule was saved. If not, only warns, so that the verdict is not lost. */
     private static boolean save(Schedule schedule, Path file, String headline, List<StepRecord.Line> steps) {
         try {
-            // A schedule only guesses the kind of a message that nothing describes.
+            // For a message that the adapter does not describe, the schedule only guesses the kind, so save its raw form
+            // too.
             schedule.save(
                     file,
                     headline,

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.zip.GZIPOutputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The servers of {@code raft conform}: the program's processes, which may be recorded, or a transcript's answers. */
+/** The servers that {@code raft conform} tests: live processes, live processes that are recorded, or a transcript's playback. */
 sealed interface ConformServers {
     /**
      * Chooses the servers for these options.
@@ -70,7 +70,7 @@ sealed interface ConformServers {
 
     Pipe.Launcher launcher();
 
-    /** Called before a report is printed. Throws if it says nothing about the servers. */
+    /** Called before a report is printed. Throws if the report is meaningless, because a transcript did not match the run. */
     default void check() {}
 
     /** Called after a report was printed. */
@@ -91,7 +91,7 @@ sealed interface ConformServers {
     }
 
     record Recorded(Recorder launcher, String schedule, Path file) implements ConformServers {
-        /** Writes the transcript only if it repeats the verdict. */
+        /** Writes the transcript, but only if playing it back gives the same verdict. */
         @Override
         public void save(ConformReport report, ConformOptions options) throws IOException, InterruptedException {
             if (report.header() == null) {

@@ -26,14 +26,14 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Runs sources of the core in the simulator, and judges the runs by a spec. Both take the place of the built-in ones in
- * another JVM, whose main class this is.
+ * Compiles a user's copy of the core, runs it in the simulator, and validates the runs against a spec. This happens in
+ * another JVM, with this class as its main class, where the copy and the spec shadow the built-in ones on the class path.
  *
  * @param core the folder with the sources
  * @param spec the folder with the modules; null for the built-in ones
  */
 record EditedCoreRuns(Path core, @Nullable Path spec) {
-    /** The parts of {@code raft verify} that together make every call of the core. */
+    /** The workloads of {@code raft verify} that together call every method of the core. */
     private static final List<RunPart> PARTS = List.of(RunPart.FAULTS, RunPart.MEMBERS, RunPart.SNAPSHOTS);
 
     private static final int RUNS = 200;
@@ -45,7 +45,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
     private static final String REPLAY = "replay";
 
     /**
-     * Makes random runs, and prints the shortened schedule of one that fails.
+     * Makes random runs, and prints the shrunk schedule of one that fails.
      *
      * @param command the command that runs a schedule with the same sources and spec, without the file's name
      */
@@ -95,7 +95,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         return exit >= ExitCode.OK && exit <= ExitCode.UNDECIDED ? exit : ExitCode.UNDECIDED;
     }
 
-    /** The classes that the simulator can call, and for which the built-in ones would run. */
+    /** The core's public classes that the user's copy lacks. The simulator would silently use the built-in ones instead. */
     private static List<String> missingClasses(Path classes) throws IOException {
         List<String> missing = new ArrayList<>();
         try (Stream<Path> files = Files.walk(SpecFiles.extractCore())) {

@@ -25,7 +25,7 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
 
     private static final String REFINEMENT = "RefinesAnyRaft";
 
-    /** The length of the search if the user is repairing one part of the proof, or safety is proved. */
+    /** The number of random steps for a quick search: if only part of the proof was run, or safety is proved. */
     private static final int FEW_STEPS = 100_000;
 
     /**
@@ -45,7 +45,8 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
         boolean isHarmless = needed.isEmpty()
                 && others.stream().allMatch(claim -> claim.equals(REFINEMENT) || ShippedNames.LEMMAS.contains(claim));
         List<String> lines = new ArrayList<>();
-        // A part of the proof says nothing about the rest, so only a whole one makes the search pointless.
+        // Skip the search only if the whole proof was run, it proves safety, and only built-in lemmas or the refinement
+        // failed.
         if (!isSafe || !isHarmless) {
             FailedVariant walked = walk(proof.folder(), isWhole && !isSafe);
             if (walked.isRefuted) {
@@ -77,7 +78,7 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
         return new FailedVariant(false, lines);
     }
 
-    /** Searches for a counterexample, as long as {@code raft check hunt} does if it is to be thorough. */
+    /** Searches random walks for a counterexample. A thorough search is as long as that of {@code raft check hunt}. */
     static FailedVariant walk(Path spec, boolean isThorough) {
         System.err.println("raft: searching random walks of Raft.tla for a counterexample");
         int steps = isThorough ? VariantCheck.STEPS : FEW_STEPS;

@@ -15,10 +15,10 @@ import java.nio.file.Path;
  * @param source the name of the text in messages
  */
 record FormulaArgument(String text, String source) {
-    /** More than {@link Formulas} accepts. */
+    /** The size limit for reading a file. It is above the limit of {@link Formulas}, which rejects long texts. */
     private static final int MOST_BYTES = 1 << 20;
 
-    /** Any file that exists is read. An argument that only looks like the name of one is reported as a missing file. */
+    /** Reads the argument as a file if that exists, or if it ends in .tla or .txt. Otherwise the argument is the formula. */
     static FormulaArgument of(String argument) throws IOException {
         Path file;
         try {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 
-/** The options that the user gave to a command. Each either takes effect, or gets a note on standard error. */
+/** Tells which options are on the command line, so that a command can warn about those that have no effect. */
 @Command
 public final class GivenOptions {
     @Spec(Spec.Target.MIXEE)
@@ -30,7 +30,7 @@ public final class GivenOptions {
         }
     }
 
-    /** If the option {@code mode} was given, prints a note for each other one except those that it uses. */
+    /** If the option {@code mode} was given, warns about every other given option that is not in {@code used}. */
     public void noteUnusedBy(String mode, String... used) {
         for (OptionSpec option : command.options()) {
             String name = option.longestName();

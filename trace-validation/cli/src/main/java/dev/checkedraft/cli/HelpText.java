@@ -18,7 +18,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 final class HelpText {
     private HelpText() {}
 
-    /** Applies this to a command and all its subcommands. */
+    /** Installs this formatting in a command and all its subcommands. */
     static void install(CommandLine command) {
         Map<String, IHelpSectionRenderer> sections = new HashMap<>(command.getHelpSectionMap());
         sections.put(SECTION_KEY_DESCRIPTION, help -> render(help, usage(help).description()));

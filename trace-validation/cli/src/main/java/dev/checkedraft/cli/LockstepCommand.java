@@ -113,7 +113,7 @@ final class LockstepCommand implements Callable<Integer> {
         }
     }
 
-    /** Kills the port, which does not notice the end of its input if it hangs. Its death is no finding. */
+    /** Handles a stop signal: reports "undecided" and kills the port, which would not notice the end of its input if it hangs. */
     private static int stop() {
         System.out.println("undecided: stopped before the end");
         System.out.close();

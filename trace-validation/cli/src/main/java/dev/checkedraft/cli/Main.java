@@ -131,7 +131,7 @@ public final class Main {
         return ExitCode.USAGE;
     }
 
-    /** Returns the command with this name, or all commands if there is none. Setting up each takes picocli long. */
+    /** Returns the command with this name, or all commands if there is none. picocli is slow to set up each command. */
     private static List<Class<?>> commands(String name) {
         List<Class<?>> all = new ArrayList<>(CommandGroup.builtInCommands());
         if (commandsNamed(name, all).isEmpty()) {

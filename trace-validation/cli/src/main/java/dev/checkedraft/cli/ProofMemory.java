@@ -6,7 +6,7 @@ import java.lang.management.ManagementFactory;
 
 /** The memory that proofs need. All obligations of a module are in memory while it is proved. */
 final class ProofMemory {
-    /** Enough for the largest module. A JVM's default heap on a machine with 2 GB is larger. */
+    /** The heap that proving the largest module needs. A JVM's default heap on a machine with 2 GB is larger. */
     private static final long MODULE_MB = 400;
 
     /** The machine's memory for each solver. Z3 takes up to half of it, outside the heap. */

@@ -47,7 +47,7 @@ final class ProofReuse {
         reused += verdicts.stream().filter(ProofVerdict::isReused).count();
     }
 
-    /** What a report must say if it relies on earlier runs. */
+    /** The notice for the report if obligations were reused from the cache; empty if none were. */
     Optional<String> notice() {
         return reused == 0
                 ? Optional.empty()

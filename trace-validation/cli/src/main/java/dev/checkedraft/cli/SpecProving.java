@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * The proof of a spec, as {@code raft prove} and {@code raft verify} prepare it for the solver.
  *
- * @param leftOut why the obligations lack those of the refinement, as an error message; null if nothing is left out
+ * @param leftOut why the refinement's obligations could not be generated, as an error message; null if nothing is left out
  */
 record SpecProving(
         Proof proof, List<Obligation> obligations, @Nullable String leftOut) {

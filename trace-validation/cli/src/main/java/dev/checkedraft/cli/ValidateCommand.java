@@ -300,7 +300,7 @@ final class ValidateCommand implements Callable<Integer> {
         return new Acceptance(known, failsOnlyIfUnsafe() ? Grade.UNSAFE : Grade.DEVIATES);
     }
 
-    /** No trace shows that a server dies or stalls, so these grades accept deviations alone, like "unsafe". */
+    /** Whether {@code --fail-on} accepts deviations. "dies" and "stalls" act like "unsafe", since no trace shows either. */
     private boolean failsOnlyIfUnsafe() {
         Grade grade;
         try {
@@ -403,7 +403,7 @@ final class ValidateCommand implements Callable<Integer> {
     /** Prints verdicts to standard output, and the reasons why traces cannot be read to standard error. */
     private void print(TraceReport report, String text) {
         if (report.kind() == TraceReport.Kind.UNREADABLE) {
-            // A formula without a value must not hide what the others have found.
+            // An undefined formula must not hide the results of the other formulas.
             System.err.println(PrintableText.lines(report.fields().containsKey("invariants") ? text : report.line()));
         }
         if (format == Format.JSON) {
