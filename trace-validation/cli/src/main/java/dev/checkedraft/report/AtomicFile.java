@@ -23,7 +23,7 @@ public final class AtomicFile {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Checks that a file can be written, before the long computation of its contents. Null stands for no file. */
+    /** Checks that a file can be written, before the long computation of its contents. Does nothing for null. */
     public static void check(@Nullable Path file) throws IOException {
         if (file == null || (Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file))) {
             return;

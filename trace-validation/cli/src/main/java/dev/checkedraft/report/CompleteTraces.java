@@ -15,12 +15,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Validates complete trace files or logs of messages, either together as one run or each as a separate run. */
+/** Validates complete trace files or message logs, either together as one run or each as a separate run. */
 public final class CompleteTraces {
     /** The memory for each validating thread, in bytes: a line, its event and the attempts to explain it. */
     private static final long BYTES_PER_THREAD = 64 << 20;
 
-    /** The note that follows the name of a node's trace if the node has reached its limit for tracing. */
+    /** The note printed after a trace's name if its node has reached the tracing limit. */
     static final String NODE_HAS_STOPPED = ": the node has stopped tracing, so its later steps are not checked";
 
     private final Judge judge;
@@ -42,7 +42,7 @@ public final class CompleteTraces {
         this.parts = parts;
     }
 
-    /** Validates one run, given as one trace or as a trace of each server. It reads ahead in a second thread, and shows its progress. */
+    /** Validates one run, given as one trace or as one trace per server. Reads ahead in a second thread, and shows progress. */
     public TraceReport run(List<String> traces) {
         RunValidation validation = validation(traces, judge);
         try {

@@ -29,7 +29,7 @@ public final class CoverageFile {
 
     private static final String NOT_COVERAGE = ": not a file written by --coverage: choose another file, or remove it";
 
-    /** The branches, as operator and text, that only released versions of Raft.tla have. Their counts are dropped. */
+    /** The branches, as operator and text, that earlier releases of Raft.tla had and this one lacks. Their counts are dropped. */
     private static final Set<String> REMOVED = Set.of(
             "HandleAppendEntries!HasTerm log[i][index].term = t",
             "HandleAppendEntries!HasTerm FALSE",
@@ -38,10 +38,11 @@ public final class CoverageFile {
     private CoverageFile() {}
 
     /**
-     * Adds evidence to that in the file, if it exists and is not empty. Parallel calls take turns, also in other processes.
+     * Adds evidence to the totals in the file, which may be missing or empty. A file lock serializes parallel calls, also
+     * across processes.
      *
-     * @param spec the spec that the evidence is of
-     * @return the total
+     * @param spec the spec that the traces were validated against
+     * @return the new totals
      * @throws IllegalArgumentException if the file does not contain evidence, or is for another version of the spec
      */
     public static synchronized Evidence add(Path file, Evidence evidence, TraceSpec spec) throws IOException {
@@ -49,7 +50,7 @@ public final class CoverageFile {
             return write(file, Evidence.NONE, evidence, spec);
         }
         while (true) {
-            // Both stay open to the end, because closing any channel of a file releases its lock.
+            // Keep both channels open until the write is done: closing any channel of a file releases the lock.
             try (FileChannel locked = open(file)) {
                 locked.lock();
                 try (FileChannel current = open(file)) {
@@ -61,7 +62,7 @@ public final class CoverageFile {
         }
     }
 
-    /** Checks that evidence can be added to a file, before the validation. Null stands for no file. */
+    /** Checks that evidence can be added to a file, before the validation. Does nothing for null. */
     public static synchronized void check(@Nullable Path file) throws IOException {
         AtomicFile.check(file);
         if (file != null && Files.isRegularFile(file)) {
@@ -75,7 +76,10 @@ public final class CoverageFile {
         return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
-    /** False if the process that held the lock before has replaced the file, so that this JVM has locked the old one. */
+    /**
+     * Whether this JVM holds the lock on the file. False if the previous lock holder replaced the file while this JVM was
+     * waiting, so that the lock is on the old file.
+     */
     private static boolean isLockedHere(FileChannel file) throws IOException {
         try {
             file.tryLock();

@@ -10,7 +10,6 @@ import java.nio.file.NoSuchFileException;
 public final class ErrorText {
     private ErrorText() {}
 
-    /** Describes an exception in one line. */
     public static String message(Throwable e) {
         if (e instanceof UncheckedIOException && e.getCause() != null) {
             return message(e.getCause());

@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 /** Formats the divergences of traces, grouped by name or by cause, as text and as JSON. */
 public final class FindingList {
     /**
-     * A cause.
+     * The divergences with one name, across traces.
      *
-     * @param traces the number of traces that have it
-     * @param line the line of the divergence in the shortest of them
+     * @param shortest the divergence that occurs earliest in its trace
+     * @param traces the number of traces that have such a divergence
+     * @param line the line number of {@code shortest}
      */
     private record Cause(Finding shortest, int traces, long line) {
         Cause plus(Cause other) {

@@ -12,17 +12,17 @@ import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Words what the five rules say about a run, as text and as JSON.
+ * Formats the verdict of the five safety rules of RaftMessages.tla on a run, as text and as JSON.
  *
- * @param acceptance says which violations are known
+ * @param acceptance says which violations the user has accepted
  * @param listsAll false to show only the first violation
- * @param unless the condition of a violation that needs the whole record
+ * @param unless the caveat to print with a violation that is certain only if no lines are missing from the recording
  */
 public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsAll, String unless) {
     /** The label of a trace that diverges, and is too incomplete for the rules to say more. */
     public static final String INCOMPLETE = "incomplete";
 
-    /** The most lines shown as evidence, and the most reasons why something was not checked. */
+    /** The maximum number of lines shown as evidence, and of reasons why something was not checked. */
     private static final int MAX_LINES = 8;
 
     /** {@code unsafe}, {@code deviates} or {@link #INCOMPLETE}. */
@@ -34,7 +34,7 @@ public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsA
         return !acceptance.fails(violation);
     }
 
-    /** The first violation that is not known; null if there is none. */
+    /** The first violation that the user has not accepted; null if there is none. */
     @Nullable
     Violation failing() {
         return verdict.violations().stream()
@@ -70,7 +70,7 @@ public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsA
                                 + " every safety rule");
     }
 
-    /** The condition of the violation in {@link #line}, for where its details are not shown; empty if it has none. */
+    /** The caveat to append to {@link #line} where the details are not shown; empty if the violation has none. */
     public String condition() {
         Violation shown = shown();
         return shown == null ? "" : condition(shown);

@@ -12,7 +12,7 @@ public final class ShellCommand {
         return System.getProperty("raft.launcher", "./raft");
     }
 
-    /** The same, quoted if necessary. */
+    /** The {@link #launcher}, quoted for the shell if necessary. */
     public static String raft() {
         return quoted(launcher());
     }

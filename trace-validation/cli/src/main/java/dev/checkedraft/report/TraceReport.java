@@ -69,7 +69,7 @@ public record TraceReport(
         return new ReportWords(name, judgement, listsAll, seconds).ofTrace();
     }
 
-    /** Reports a log of so many messages. */
+    /** Reports on a message log with this many messages. */
     static TraceReport ofMessages(String name, long messages, Judgement judgement, boolean listsAll, double seconds) {
         return new ReportWords(name, judgement, listsAll, seconds).ofMessages(messages);
     }
