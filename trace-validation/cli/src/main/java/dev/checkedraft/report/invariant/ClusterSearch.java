@@ -34,7 +34,7 @@ public final class ClusterSearch {
     private final ProgressLine line = new ProgressLine();
     private final Map<String, WalkSearch> searches = new HashMap<>();
 
-    /** For each formula that TLC cannot evaluate because of an infinite set, the part that has the set. */
+    /** For each formula that TLC cannot evaluate because of an infinite set, the subformula with that set. */
     private final Map<String, FailingPart> untested = new HashMap<>();
 
     /**

@@ -6,11 +6,11 @@ import dev.checkedraft.spec.proof.Obligation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What to do about a formula that a tool cannot handle, or that the prover leaves open. */
+/** Advice for the user on a formula that TLC or the prover cannot handle, or that the prover leaves unproved. */
 final class FormulaAdvice {
     private FormulaAdvice() {}
 
-    /** For an expression that the prover does not translate. */
+    /** Advice for an expression that the prover cannot translate. */
     static String forProver(String error) {
         if (error.contains("set of") && error.contains("set of server")) {
             return "Cardinality counts only servers. For \"at most one\", write \\A a, b \\in S : a = b.";
@@ -27,7 +27,7 @@ final class FormulaAdvice {
                 + " See docs/FORMULAS.md for the list.";
     }
 
-    /** For an expression that TLC cannot evaluate. */
+    /** Advice for an expression that TLC cannot evaluate. */
     static String forTlc(FailingPart failure) {
         String error = String.valueOf(failure.error());
         if (failure.isOfInfiniteSet() || error.contains("unbounded")) {
@@ -42,7 +42,7 @@ final class FormulaAdvice {
         return "Write a formula that is TRUE or FALSE in each state, and compares only values of one type.";
     }
 
-    /** For an obligation other than that a step preserves the formula. */
+    /** Advice for a failed obligation other than an inductive step, such as definedness or the initial state. */
     static String forObligation(Obligation obligation) {
         if (obligation.claim().equals("DEFINED")) {
             return "The formula may be undefined in some states. Before log[i][k], test k \\in DOMAIN log[i];"
@@ -53,7 +53,7 @@ final class FormulaAdvice {
                 : "Not proved: " + obligation + ".";
     }
 
-    /** What it means that no small state breaks a claim. */
+    /** The report lines for a failed proof for which no small counterexample to induction was found. */
     static List<String> withoutCounterexample(Diagnosis.Finding finding) {
         if (finding.without().isEmpty()) {
             return List.of("The search for a small counterexample to induction was inconclusive.");

@@ -5,12 +5,12 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The answer on one formula.
+ * The result for one of a user's formulas: proved, refuted, undecided or invalid.
  *
- * @param exit its exit code
- * @param headline the answer in one line
+ * @param exit the exit code for this formula alone
+ * @param headline the result in one line
  * @param details the reasons
- * @param schedule a run of the core that refutes it; null if none is known
+ * @param schedule a run of the core that refutes the formula; null if none is known
  */
 public record FormulaAnswer(
         int exit,

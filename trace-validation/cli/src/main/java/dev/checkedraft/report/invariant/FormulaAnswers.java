@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Collects the answers on a user's formulas, and tries to prove those that have none yet. */
+/** Collects the results for a user's formulas, and tries to prove the formulas that have no result yet. */
 final class FormulaAnswers {
     private final Formulas formulas;
     private final boolean isEdited;
@@ -25,7 +25,7 @@ final class FormulaAnswers {
     private final Consumer<FormulaAnswer> listener;
     private final Map<String, FormulaAnswer> answers = new HashMap<>();
 
-    /** For each formula, the last attempt to prove it with all formulas that are not known to be false. */
+    /** For each formula, the proof attempt to report on: the first joint attempt or, without one, its attempt alone. */
     private final Map<String, FormulaProof> attempts = new HashMap<>();
 
     /** Why nothing can be proved; null if the prover can be used. */
@@ -74,7 +74,7 @@ final class FormulaAnswers {
         return answer != null && answer.exit() != ExitCode.OK;
     }
 
-    /** The first line of an answer, which names the spec. */
+    /** Formats the headline of a result: the formula's name, the given words, and the spec. */
     String verdict(String name, String words) {
         return name + ": " + words + " (" + formulas.spec() + ".tla)";
     }
@@ -83,7 +83,7 @@ final class FormulaAnswers {
         return Map.copyOf(attempts);
     }
 
-    /** @param notes what to add to the answer on a formula that is proved */
+    /** Tries to prove each unanswered formula on its own. {@code notes} gives extra lines for the result of a proved formula. */
     void proveEachAlone(Function<String, List<String>> notes) throws IOException, InterruptedException {
         if (unanswered().isEmpty()) {
             return;
@@ -100,7 +100,10 @@ final class FormulaAnswers {
         }
     }
 
-    /** The search may lean on a formula that has no proof, even if it need not. So it is repeated without those. */
+    /**
+     * Tries to prove the formulas together, so that each may use the others. The prover's search may rely on a formula that
+     * stays unproved, even if it need not. So the attempt is repeated without the formulas whose own proof failed.
+     */
     void proveTogether(Function<String, List<String>> notes) throws IOException, InterruptedException {
         List<String> names =
                 formulas.names().stream().filter(name -> !isWrong(name)).toList();
@@ -140,14 +143,17 @@ final class FormulaAnswers {
         return proof;
     }
 
-    /** The attempt in which some action is not shown to preserve a formula; null if it is unproved for another reason. */
+    /** The proof attempt, if it failed to show that some action preserves the formula; otherwise null. */
     @Nullable
     FormulaProof stuck(String name) {
         FormulaProof proof = attempts.get(name);
         return proof != null && proof.failed(name) == null && !proof.open(name).isEmpty() ? proof : null;
     }
 
-    /** The answer on a formula that is neither proved nor refuted. It adds the reason, unless the proof is {@link #stuck}. */
+    /**
+     * The result for a formula that is neither proved nor refuted: the {@code known} lines and, unless the proof is
+     * {@link #stuck}, the reason why it failed.
+     */
     FormulaAnswer undecided(String name, List<String> known) {
         FormulaProof proof = attempts.get(name);
         List<String> details = new ArrayList<>(known);

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The random runs for one formula. Each formula has its own budget, so that a slow one does not starve the others. */
+/** Tests one formula on random runs of the core. Each formula has its own budget, so a slow one does not starve the others. */
 final class FormulaRuns {
-    /** The runs before the proof. They refute most false formulas, on which the prover would spend longer. */
+    /** The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. */
     private static final int FIRST_RUNS = 200;
 
-    /** After the first runs, one in so many has all faults. The others go through more terms, and refute more. */
+    /** After the first runs, one run in this many has all kinds of faults. The others are election runs, which refute more. */
     private static final int ONE_IN = 8;
 
     /** The CPU time for the first and the remaining runs, unless their number is given. */
@@ -40,7 +40,7 @@ final class FormulaRuns {
 
     private int made = 0;
 
-    /** The runs that omit what the formula reads in some state. */
+    /** The number of runs in which the formula was skipped in some state, because a variable that it reads was unknown. */
     private int incomplete = 0;
 
     private Extent extent = Extent.NONE;
@@ -49,7 +49,7 @@ final class FormulaRuns {
     /** Whether the formula has failed in a run that an edited spec may not allow. No more runs are made then. */
     private boolean failsOnlyInCore;
 
-    /** @param given the number of runs; null for as many as there is time for */
+    /** @param given the number of runs; null for as many as the CPU time budget allows */
     FormulaRuns(
             RunSearch core,
             String name,
@@ -94,13 +94,13 @@ final class FormulaRuns {
         }
     }
 
-    /** Not the time on the clock, so that a busy machine makes as many runs as an idle one. */
+    /** This thread's CPU time. Unlike wall time, it gives a busy machine as many runs as an idle one. */
     private static long cpuTime() {
         long time = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         return time < 0 ? System.nanoTime() : time;
     }
 
-    /** Says how far the formula was found to hold. */
+    /** The report lines about the runs: how many the formula held in, and how large they were. */
     List<String> summary() {
         List<String> lines = new ArrayList<>();
         if (failsOnlyInCore) {

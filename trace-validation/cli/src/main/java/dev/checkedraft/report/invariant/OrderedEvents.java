@@ -61,7 +61,7 @@ final class OrderedEvents implements Closeable {
         return readers.size() > 1;
     }
 
-    /** Null after the last event that has a place in the order. */
+    /** The next event; null at the end, or if merging could not order the remaining events. */
     @Nullable
     TraceEvent next() throws IOException {
         if (!order.hasNext()) {

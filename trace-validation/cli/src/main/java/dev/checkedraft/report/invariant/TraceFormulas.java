@@ -32,7 +32,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Checks a user's formulas on what a trace reports, and adds the result to the report on that trace. */
 public final class TraceFormulas {
-    /** Parses the formulas, as those of RaftMembership.tla or of Raft.tla. */
+    /** Parses the formulas against RaftMembership.tla if {@code isOfMembers}, and otherwise against Raft.tla. */
     public interface Parser {
         Formulas parse(boolean isOfMembers) throws IOException;
     }
@@ -41,7 +41,7 @@ public final class TraceFormulas {
      * The result for one formula.
      *
      * @param where the line after which it fails; null if it does not
-     * @param lines the result in words; the first says it all
+     * @param lines the result in words; the first line is the summary
      */
     private record Result(String name, int exit, @Nullable TraceLocation where, List<String> lines) {
         Result with(String line) {
@@ -88,9 +88,10 @@ public final class TraceFormulas {
     }
 
     /**
-     * The report on the files of one run, which are read again. It is no better than before, and as bad as the worst formula.
+     * Reads the files of one run again, checks the formulas, and adds their results to the run's report. The exit code is
+     * the worst of the report's and the formulas'.
      *
-     * @throws IllegalArgumentException if the formulas are wrong
+     * @throws IllegalArgumentException if the formulas are invalid
      */
     public TraceReport addTo(TraceReport report, List<String> files) throws IOException {
         if (report.kind() == Kind.UNREADABLE) {
@@ -118,7 +119,7 @@ public final class TraceFormulas {
                     + (kind == Kind.UNDECIDED ? "undecided: " : "") + worst.lines.get(0);
             explanation = line;
             verbose = line;
-            // Its details belong under the first line, not under another formula's result.
+            // The worst result is now the headline, so its details must come first.
             rest.clear();
             rest.addAll(worst.lines.subList(1, worst.lines.size()));
             results.stream().filter(result -> !result.equals(worst)).forEach(result -> rest.addAll(result.lines));
@@ -142,7 +143,7 @@ public final class TraceFormulas {
                 exit);
     }
 
-    /** The keys that other reports of this kind have. */
+    /** The JSON fields for a formula's result, with the same keys as in other reports of this kind. */
     private static Map<String, Object> fields(Kind kind, Result result, String line) {
         Map<String, Object> fields = new LinkedHashMap<>();
         TraceLocation where = result.where;

@@ -18,10 +18,13 @@ import java.util.function.Consumer;
 
 /** Explains why the proof of a spec has failed, for each claim and action, in the words of the spec. */
 public final class UnprovedClaims {
-    /** One mistake often breaks many claims. The plan has the simplest first. */
+    /**
+     * The maximum number of failures to diagnose. One mistake often breaks many claims, and the plan lists the simplest
+     * first.
+     */
     private static final int MOST_DIAGNOSED = 3;
 
-    /** The obligations that are about the spec, not about a claim. */
+    /** The advice for each kind of obligation that is about the spec itself, not about a claim. */
     private static final Map<String, String> OF_SPEC = Map.of(
             "DEFINED", "An expression may be undefined, such as an entry beyond the end of a log: add a guard for it.",
             "TYPES",
@@ -33,9 +36,10 @@ public final class UnprovedClaims {
     private UnprovedClaims() {}
 
     /**
-     * Passes on the explanations, each as soon as it is known. If the spec is refuted, no other proof is sought.
+     * Sends an explanation of each failure to {@code out}, as soon as it is known.
      *
      * @param failedElsewhere the claims that have failed in the proofs of other modules
+     * @param isRefuted whether the spec has a counterexample. If so, the failures are only listed
      */
     public static void explain(
             Proof proof,
@@ -84,7 +88,10 @@ public final class UnprovedClaims {
         }
     }
 
-    /** Walks a cluster spec whose proof has failed, and passes on the result. Returns whether there is a counterexample. */
+    /**
+     * Runs random walks through a cluster spec whose proof has failed, and reports. Returns whether there is a
+     * counterexample.
+     */
     public static boolean refuteCluster(SpecFiles spec, List<ProofVerdict> verdicts, Consumer<String> out) {
         List<Obligation> open = verdicts.stream()
                 .filter(verdict -> !verdict.isProved())

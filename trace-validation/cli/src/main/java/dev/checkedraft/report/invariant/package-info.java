@@ -1,5 +1,9 @@
 /**
- * The answers on a user's own invariants: of the spec, and of traces.
+ * Decides and reports a user's own invariants, for the spec and for traces.
+ *
+ * <p>{@code InvariantSearch} and {@code ClusterSearch} combine testing and proof for Raft.tla and for Cluster.tla, and
+ * collect the results in {@code FormulaAnswers}. {@code TraceFormulas} checks formulas on a trace. {@code UnprovedClaims}
+ * explains a failed proof of the spec itself.
  *
  * <p>Internal: see API.md.
  */
