@@ -23,12 +23,12 @@ record Arrow(int from, int to, int fromLane, int toLane, String type, boolean ag
         return List.of(from, to, fromLane, toLane, type, again ? 1 : 0);
     }
 
-    /** The earlier of its events. */
+    /** The number of the sending event or, if that is missing, of the handling event. */
     int first() {
         return from == NONE ? to : from;
     }
 
-    /** The later of its events. */
+    /** The number of the handling event or, if that is missing, of the sending event. */
     int last() {
         return to == NONE ? from : to;
     }

@@ -129,7 +129,7 @@ public final class Picture {
                 + (isRotated ? " of " + Path.of(where.file()).getFileName() : "");
     }
 
-    /** The number shown beside an event, which is counted from 0. */
+    /** The number shown beside the event with this 0-based index: its schedule step, or else the index plus 1. */
     int number(int event) {
         return event >= 0 && event < steps.ofEvents().size() ? steps.ofEvents().get(event) : event + 1;
     }
@@ -171,7 +171,7 @@ public final class Picture {
         return verdict instanceof Verdict.Undecided open ? open.where() : null;
     }
 
-    /** A line of the trace, whatever name the validator had for its file. */
+    /** A position in a possibly rotated trace, independent of the file name that the validator used. */
     private record Line(int part, long number) {
         Line(TraceLocation where) {
             this(TraceRotation.number(where.file()), where.line());
