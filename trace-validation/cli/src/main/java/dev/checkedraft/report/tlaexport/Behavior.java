@@ -61,7 +61,7 @@ public final class Behavior {
             return false;
         }
 
-        /** Two states are equal if they have the same successors, independent of how they were reached. */
+        /** Compares the variables and the hash of the sent messages, and ignores how the state was reached. */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof ExplainingState reached && hash == reached.hash && vars.equals(reached.vars);

@@ -16,7 +16,6 @@ import tlc2.value.impl.Value;
 final class TlaLiterals {
     private TlaLiterals() {}
 
-    /** Formats a value. */
     static String of(Value value) {
         if (value instanceof StringValue string) {
             return quoted(string.getVal().toString());
