@@ -37,7 +37,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public record CheckedRun(
         RunOutcome outcome, Verdict verdict, @Nullable Failure failure) {
-    /** Only the runs whose log outgrows a 16-bit index exceed this. */
+    /** The largest append that is still validated with an edited commit rule. Only runs that test 16-bit overflow exceed it. */
     private static final int MAX_UNCOMMITTED = 2_000;
 
     /**
@@ -118,7 +118,7 @@ public record CheckedRun(
             try {
                 isDecided.set(isDecided.get() || !validator.feed(event));
             } catch (NotEvaluated e) {
-                // The simulation would blame the core for it.
+                // Rethrow it after the run: the simulation would report an exception here as a failure of the core.
                 notEvaluated.add(e);
                 isDecided.set(true);
             }

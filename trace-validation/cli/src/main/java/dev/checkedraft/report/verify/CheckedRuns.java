@@ -118,7 +118,7 @@ public record CheckedRuns(
                         + " with a very long log, which is too slow with an edited spec");
     }
 
-    /** Says what runs have left untested in a variant: commits, or actions of its Next. */
+    /** For a spec variant: a warning if no run committed an entry, or if some action of its Next was never taken. */
     public static Optional<String> neverTaken(Evidence evidence, boolean hasCommitted) {
         if (!evidence.ofNext().isEmpty() && !hasCommitted) {
             return Optional.of("no run committed an entry: run longer, or check that the variant makes progress");

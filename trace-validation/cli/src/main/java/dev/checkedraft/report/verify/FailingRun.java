@@ -86,7 +86,7 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
         return text(command(file));
     }
 
-    /** The same, with another command to run it. */
+    /** Like {@link #text()}, with another command for reproducing the run. */
     public String text(String command) {
         return String.format(
                 Locale.ROOT,

@@ -10,7 +10,7 @@ import java.util.Locale;
 
 /** Reports a call of the core that hangs, saves the run up to it, and exits. */
 public final class HangReport {
-    /** The maximum processor time of a call. A correct core needs milliseconds. */
+    /** The maximum CPU time of a call. A correct core needs milliseconds. */
     private static final int MAX_SECONDS = 10;
 
     private HangReport() {}

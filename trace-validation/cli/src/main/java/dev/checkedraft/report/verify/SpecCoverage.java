@@ -52,7 +52,7 @@ final class SpecCoverage {
                 + listing("Raft") + commitRule();
     }
 
-    /** The substitute for the commit rule; empty if an edit has invalidated it. */
+    /** The HTML listing of the definition that is evaluated instead of the commit rule; empty if an edit has invalidated it. */
     private String commitRule() {
         return TraceSpec.BUILT_IN.substitutes().isValid("commit-rule")
                 ? "<p>Instead of <code>LeaderCommit</code>, the checker evaluated this equivalent definition, whose cost"
@@ -128,7 +128,7 @@ final class SpecCoverage {
         return String.join(" ", counts);
     }
 
-    /** The colour of the innermost branch at a position, which follows the enclosing ones in the list. */
+    /** The CSS class of the innermost branch at a position. In the list, a branch comes after the branches that enclose it. */
     private static String colour(List<BranchRange> ranges, int line, int column) {
         String colour = "";
         for (BranchRange range : ranges) {

@@ -162,7 +162,7 @@ public final class Summary {
                 runs.seconds(),
                 link);
         runs.skippedValidation().ifPresent(what -> notValidated.append("<p>Not checked: " + what + ".</p>\n"));
-        // Otherwise, the workload's other runs have evaluated the edited spec.
+        // The check is missing only if none of the workload's runs was validated.
         isPartMissing |= runs.unvalidated() > 0 && runs.unvalidated() == runs.runs();
         if (!runs.missing().isEmpty()) {
             failure("Runs: " + part + " missed its coverage targets", String.join("\n", runs.missing()), "");
