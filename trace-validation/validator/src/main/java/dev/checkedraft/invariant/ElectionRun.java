@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A random run in which leaders follow each other quickly, and each reaches only some servers with a part of its log. Most false
- * invariants that look true need such a run, like that of the paper's Figure 8. It has no ticks and no idle messages, so it gets
- * through many terms in few steps.
+ * A random run in which leaders change quickly, and each replicates part of its log to only some servers. Refuting a
+ * plausible but false invariant usually takes such a run, as in Figure 8 of the Raft paper. The run has no clock ticks or
+ * idle messages, so it gets through many terms in few steps.
  */
 final class ElectionRun {
     private static final int MOST_ELECTIONS = 8;
@@ -25,13 +25,13 @@ final class ElectionRun {
     private final Rng rng;
     private final int nodes;
 
-    /** The number of nodes that take turns as candidates. Few overwrite each other's entries more often. */
+    /** The number of nodes that take turns as candidates. With fewer, they overwrite each other's entries more often. */
     private final int rivals;
 
-    /** The probability that an election passes the leaders by, so that they go on leading. */
+    /** The probability that a candidate asks the current leaders last, so that they may miss the election and keep leading. */
     private final double sparesLeaders;
 
-    /** The probability that a leader reaches a certain follower. */
+    /** The probability that a leader replicates to a given follower in one iteration. */
     private final double reach;
 
     ElectionRun(Cluster cluster, long seed) {
@@ -43,7 +43,7 @@ final class ElectionRun {
         this.reach = rng.oneOf(0.3, 0.5, 0.7);
     }
 
-    /** A cluster of 3 to 9 servers; with changing members, some of them vote at first. */
+    /** A cluster of 3 to 9 servers. With membership changes ({@code isOfMembers}), a random number of them are initial voters. */
     static Setup setup(long seed, boolean isOfMembers) {
         Rng rng = new Rng(seed);
         int nodes = rng.oneOf(3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 7, NodeIds.MOST);
@@ -77,7 +77,7 @@ final class ElectionRun {
         cluster.step(new Decision.Restart(node));
     }
 
-    /** Asks one server after another until the candidate leads; mostly in a term that none has reached. */
+    /** Starts an election, usually in a new highest term, and requests votes one by one until the candidate wins. */
     private void elect(int candidate) {
         List<Integer> voters = others(candidate);
         if (rng.chance(sparesLeaders)) {
@@ -96,7 +96,7 @@ final class ElectionRun {
         }
     }
 
-    /** Has a node, as long as it leads, append and replicate a few times. */
+    /** Lets a node append entries and replicate them a few times, as long as it is the leader. */
     private void lead(int leader) {
         boolean changesVoters = cluster.setup().voters() > 0;
         for (int round = rng.below(changesVoters ? 4 : 3); round > 0 && cluster.leads(leader); round--) {
@@ -113,7 +113,7 @@ final class ElectionRun {
         }
     }
 
-    /** Sends a slice, which mostly starts where every log matches. */
+    /** Sends a random slice of the leader's log. It usually starts at index 1, so that the consistency check passes. */
     private void replicate(int leader, int follower) {
         int last = cluster.lastIndex(leader);
         int to = rng.oneOf(last, last, last - 1, rng.below(last + 1));
@@ -143,7 +143,7 @@ final class ElectionRun {
         }
     }
 
-    /** Delivers one of the last messages on some link, whether or not it has arrived before. */
+    /** Delivers one of the last three messages of a random kind on a random link, possibly as a duplicate. */
     private void deliverOld() {
         int from = 1 + rng.below(nodes);
         int to = others(from).get(0);

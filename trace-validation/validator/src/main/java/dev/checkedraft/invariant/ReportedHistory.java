@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The proof's history variables on a trace. The spec's own definitions record them, from the states that the trace reports. */
+/** Maintains the proof's history variables along a trace, by evaluating the spec's own definitions on the reported states. */
 final class ReportedHistory {
     /** For each history variable, the variables whose values it records. */
     private static final Map<String, List<String>> SOURCES = Map.of(
@@ -25,7 +25,7 @@ final class ReportedHistory {
     private final State state;
     private final Map<String, List<String>> kept = new TreeMap<>(SOURCES);
 
-    /** A history that has missed a step stays unknown. */
+    /** The history variables that are unknown, each with the reason. One that has missed a step stays unknown. */
     private final Map<String, String> unknown = new HashMap<>();
 
     /** @param wanted the variables that some formula reads */
@@ -41,14 +41,14 @@ final class ReportedHistory {
         }
     }
 
-    /** The variables that the trace must report. */
+    /** The variables that the trace must report for the needed history variables to be known. */
     Set<String> sources() {
         Set<String> sources = new TreeSet<>();
         kept.values().forEach(sources::addAll);
         return sources;
     }
 
-    /** Why one of these variables is unknown; null if none of them is an unknown history. */
+    /** The reason why the first unknown history variable among these is unknown; null if there is none. */
     @Nullable
     String whyUnknown(Set<String> variables) {
         return variables.stream()
@@ -59,7 +59,8 @@ final class ReportedHistory {
     }
 
     /**
-     * Records the step to the current state; returns the variables that this may have changed.
+     * Updates the history variables for the step from {@code before} to the current state. Returns those that may have
+     * changed.
      *
      * @param changed the variables that the step may have changed
      * @param omitted why a variable is unknown before or after the step

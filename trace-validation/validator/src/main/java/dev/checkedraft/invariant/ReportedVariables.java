@@ -35,13 +35,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class ReportedVariables {
     static final String MESSAGES = "messages";
 
-    /** A formula looks at all messages after each step, so the time would grow with the square of a longer trace. */
+    /** The maximum size of {@code messages}. A formula reads all messages after each step, so the time grows quadratically. */
     private static final int MOST_MESSAGES = 5_000;
 
-    /** The constants that have what has occurred in entries so far. They are known as long as all logs are. */
+    /** The constants that collect the values and configurations seen in entries. They become unknown once any log is unknown. */
     private static final Set<String> OF_ENTRIES = Set.of("Value", "Configurations");
 
-    /** What the format implies only of a server that starts as a follower. */
+    /** The fields whose default initial values do not apply to a server that starts as leader. */
     private static final List<String> OF_LEADERS = List.of("matchIndex", "votesGranted", "votesRefused");
 
     private static final TlaValue NONE = new TlaValue.Set(Set.of());
@@ -52,7 +52,7 @@ final class ReportedVariables {
     /** The variables and constants that some formula reads. The others are not kept. */
     private final Set<String> wanted;
 
-    /** For each variable, the servers of which it is unknown, and why. */
+    /** For each variable, the servers for which its value is unknown, each with the reason. */
     private final Map<String, Map<String, String>> unknown = new HashMap<>();
 
     private final Map<String, Map<String, TlaValue>> matchIndex = new HashMap<>();
@@ -174,8 +174,8 @@ final class ReportedVariables {
     }
 
     /**
-     * The entries of a log that is reported by its size, or else that size. A restart keeps a prefix of the server's own
-     * log, and a snapshot is a prefix of its sender's.
+     * Recovers the entries of a log that the event reports only by size, as a {@link LogChange}; returns {@code size} if it
+     * cannot. A restart keeps a prefix of the server's own log, and a snapshot is a prefix of its sender's log.
      */
     private Object withEntries(TraceEvent event, LogSize size) {
         if (size.length() == 0 || (event.action() == TraceAction.RESTART && hasPrefix(event.node(), size))) {
@@ -221,7 +221,7 @@ final class ReportedVariables {
         remember("log", server);
     }
 
-    /** An event has the indexes that have changed. */
+    /** Updates a server's {@code matchIndex}. An event reports only the indexes that have changed. */
     private void reportMatchIndex(String server, Map<?, ?> indexes) {
         Map<String, TlaValue> own = matchIndex.computeIfAbsent(server, first -> new HashMap<>());
         indexes.forEach((peer, index) -> own.put(String.valueOf(peer), number(index)));
@@ -312,7 +312,10 @@ final class ReportedVariables {
 
     // ---------------------------------------------------------------------------------------------------------- values
 
-    /** So that the constants are the same whether or not some formula reads the messages. */
+    /**
+     * Adds the values in a message's entries to the constants, so that these do not depend on whether a formula reads
+     * messages.
+     */
     private void noteEntries(@Nullable Map<String, Object> message) {
         boolean isWanted = !Collections.disjoint(wanted, OF_ENTRIES);
         if (isWanted && message != null && message.get("entries") instanceof List<?> entries) {
@@ -324,7 +327,7 @@ final class ReportedVariables {
         }
     }
 
-    /** Also adds its value to the constants. */
+    /** Converts an entry, and adds its value to the constant {@code Value} or {@code Configurations}. */
     private TlaValue entry(Entry entry) {
         Voters voters = entry.voters();
         TlaValue value = Literal.value(entry.value());
@@ -348,7 +351,7 @@ final class ReportedVariables {
         return set(voters.sets().stream().map(ReportedVariables::value).toList());
     }
 
-    /** A number, a flag, a server, a vote, or a set of servers. */
+    /** Converts a number, a boolean, a server name, an optional vote, or a list of servers. */
     private static TlaValue value(@Nullable Object value) {
         if (value instanceof Boolean flag) {
             return new TlaValue.Bool(flag);
