@@ -26,7 +26,7 @@ final class AssumedMatches implements Assumption {
     /** For each leader, the servers whose {@code matchIndex} is only assumed. */
     private Map<String, Set<String>> assumed = new HashMap<>();
 
-    /** @param isLate whether {@code matchIndex} is read late, so that an event may report the previous one */
+    /** @param isLate whether the trace header lists {@code matchIndex} as late: an event may report its previous value */
     AssumedMatches(SpecEvaluator spec, Agreement agreement, boolean isLate) {
         this.spec = spec;
         this.agreement = agreement;

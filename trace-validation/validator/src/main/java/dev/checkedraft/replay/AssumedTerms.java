@@ -20,23 +20,26 @@ import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /**
- * Corrects the assumed terms of initial log entries. If the header gives only the length and the last term of a log,
- * all its entries are assumed to be of that term, until a message shows another term: {@code prevLogTerm} and the
- * entries of an AppendEntries show terms in the log of the leader, and in that of a follower that accepts it.
+ * Corrects the assumed terms of initial log entries. If the header gives only the length and the last term of a log, all
+ * its entries are assumed to have that term, until an event shows another.
+ *
+ * <p>For example, the header says that a log has 5 entries and ends in term 3, so the replay assumes term 3 for all five.
+ * The server then sends or accepts an AppendEntries with {@code prevLogIndex} 2 and {@code prevLogTerm} 1. Entries 1 and 2
+ * get term 1.
  */
 final class AssumedTerms implements Assumption {
     private final SpecEvaluator spec;
     private final TraceHeader header;
 
-    /** The state at the start of the trace, with the terms that are known by now. */
+    /** The state at the start of the trace, with the entry terms that events have revealed so far. */
     private TLCState initial;
 
-    /** By server, the known terms in its initial log. */
+    /** For each server, the entry terms in its initial log that are known, not assumed. */
     private Map<String, KnownTerms> logs = new HashMap<>();
 
     private static final class KnownTerms {
         private final TreeMap<Integer, Integer> terms;
-        /** The last index at which the log is still the initial one. */
+        /** The last index up to which the server's log still has its initial entries. */
         private int end;
 
         KnownTerms(Map<Integer, Integer> terms, int end) {
@@ -44,7 +47,7 @@ final class AssumedTerms implements Assumption {
             this.end = end;
         }
 
-        /** Whether an entry can be of this term, since terms never decrease along a log. */
+        /** Whether the entry at this index can have this term, given the known terms: terms never decrease along a log. */
         boolean canHave(int index, int term) {
             Map.Entry<Integer, Integer> after = terms.ceilingEntry(index);
             Map.Entry<Integer, Integer> before = terms.floorEntry(index);
@@ -75,12 +78,12 @@ final class AssumedTerms implements Assumption {
         };
     }
 
-    /** The initial state, with the terms that are known by now. */
+    /** The state at the start of the trace, with the entry terms that events have revealed so far. */
     TLCState initial() {
         return initial;
     }
 
-    /** A message of the trace, with the terms that are known by now for the initial entries of its sender. */
+    /** Returns the message with corrected terms for the entries that come from its sender's initial log. */
     PackedMessage correct(PackedMessage message) {
         Value entries = message.entries;
         if (logs.isEmpty() || entries == null || message.get(PackedMessage.FROM) == PackedMessage.UNKNOWN) {
@@ -146,7 +149,7 @@ final class AssumedTerms implements Assumption {
                     ? correctEntries(node, change.from(), change.entries(), most, corrected)
                     : correctEntries(node, 1, log, most, corrected);
             if (isAppend && succeeds) {
-                // The entries after this one may be replaced by the leader's from now on.
+                // The leader's entries may now replace those after prevLogIndex, so stop treating them as initial entries.
                 ownTerms.end = Math.min(ownTerms.end, lastSame);
                 ownTerms.terms.tailMap(ownTerms.end, false).clear();
             }
@@ -160,8 +163,10 @@ final class AssumedTerms implements Assumption {
     }
 
     /**
-     * The state with each {@code matchIndex} lowered to what the corrected logs have in common, if it is still the one
-     * that was assumed at the start of the trace.
+     * Lowers each leader's assumed {@code matchIndex} to the common prefix of the two corrected logs. A {@code matchIndex}
+     * that the header reports, or that has changed since the start of the trace, stays as it is.
+     *
+     * @param assumed the initial state before the correction
      */
     private TLCState withPossibleMatches(TLCState state, TLCState assumed) {
         TLCState vars = state.copy();
@@ -186,8 +191,11 @@ final class AssumedTerms implements Assumption {
     }
 
     /**
-     * Corrects the terms of a server's entries up to an index. For entries given only by their number and last term,
-     * this is the last one.
+     * Corrects the terms in a server's initial log from entries that an event reports. If the event gives only their count
+     * and last term, only the last entry is known.
+     *
+     * @param from the index of the first reported entry
+     * @param most reported entries after this index are ignored
      */
     private List<SpecState> correctEntries(
             String server, long from, @Nullable Object entries, int most, List<SpecState> states) {
@@ -235,8 +243,8 @@ final class AssumedTerms implements Assumption {
     }
 
     /**
-     * The state with this term at this index of the server's log. Since terms never decrease along a log, higher ones
-     * before it and lower ones after it become this term, too.
+     * Returns the state with this term at this index of the server's log. Terms never decrease along a log, so earlier
+     * entries with a higher term, and later entries with a lower term, get this term too.
      */
     private static TLCState withTerm(TLCState state, Value server, int index, int term) {
         Value log = Variables.log(state, server);
@@ -253,7 +261,7 @@ final class AssumedTerms implements Assumption {
         return Variables.flush(vars, server, isPrefix ? LogValue.prefix(whole, onDisk) : disk);
     }
 
-    /** The first index from {@code low} on whose entry is of a later term; {@code high} if there is none before it. */
+    /** The first index in {@code [low, high)} whose entry has a term above {@code term}; {@code high} if there is none. */
     private static int firstAbove(Value log, int low, int high, int term) {
         int first = low;
         int end = high;

@@ -4,16 +4,19 @@ import dev.checkedraft.replay.tlc.EventValues;
 import java.util.List;
 
 /**
- * A part of the servers' state that the trace omits, and that has too many possible values to keep a state for each.
- * The frontier has the likeliest value instead, until an event shows another. The first three methods are called in this order for each event but reads.
+ * A guess at a part of the servers' state that the trace omits, and that has too many possible values to keep a spec state
+ * for each. The frontier holds the likeliest value instead, until an event shows another.
+ *
+ * <p>For each event except reads, the replay calls {@link #correct}, then {@link #alternatives} if no step matches, then
+ * {@link #record} once a step has matched.
  */
 interface Assumption {
-    /** The states before an event, corrected by what the event shows. */
+    /** Returns the states before an event, with the guess replaced if the event shows another value. */
     default List<SpecState> correct(EventValues values, List<SpecState> states) {
         return states;
     }
 
-    /** The states before an event that no step explains, with the other possible value; none if there is none. */
+    /** Called if no step matches an event. Returns the states before it with a second guess; empty if there is none. */
     default List<SpecState> alternatives(EventValues values, List<SpecState> states) {
         return List.of();
     }
@@ -21,6 +24,6 @@ interface Assumption {
     /** Records what an explained event has determined or left open. */
     default void record(EventValues values, List<SpecState> before, List<SpecState> after) {}
 
-    /** Returns an action that restores what is known now, to be run at most once, if the replay backtracks. */
+    /** Returns an action that restores this object's current state. The replay runs it at most once, to backtrack. */
     Runnable mark();
 }

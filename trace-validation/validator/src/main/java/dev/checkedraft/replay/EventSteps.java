@@ -66,7 +66,7 @@ final class EventSteps {
         this.all = all;
     }
 
-    /** How the first step that only AnyRaft.tla allows differs from Raft.tla; null if there was no such step. */
+    /** Describes how the first step found in AnyRaft.tla differs from Raft.tla; null if there is no difference to report. */
     @Nullable
     String choice() {
         return choice;
@@ -77,7 +77,7 @@ final class EventSteps {
         return compared;
     }
 
-    /** Whether a step of Raft.tla agreed with the event, even if only AnyRaft.tla could tell what it writes to disk. */
+    /** Whether a step of Raft.tla matched the event, apart from the checks of the disk and the voters. */
     boolean agreesWithRaft() {
         return agreesWithRaft;
     }
@@ -120,7 +120,7 @@ final class EventSteps {
         return steps;
     }
 
-    /** The steps that only few Rafts take. To be tried if there are no others. */
+    /** The matching steps that few Raft implementations take: see {@link RareSteps}. Try these only if no other step matches. */
     List<AnyStep> byRareSteps(
             EventValues values,
             TLCState from,
@@ -153,7 +153,7 @@ final class EventSteps {
     /**
      * The messages that a step added.
      *
-     * @param expected the message that it should have added; null if that is not known
+     * @param expected the message that the event reports, reused if it is equal; null if not fully known
      */
     @SuppressWarnings("ReferenceEquality") // fast path before the thorough comparison
     private List<PackedMessage> sent(TLCState after, @Nullable RecordValue handled, @Nullable PackedMessage expected) {

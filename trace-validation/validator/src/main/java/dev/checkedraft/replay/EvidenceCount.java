@@ -116,13 +116,13 @@ final class EvidenceCount {
         choices.merge(what, new Choice(1, where), Choice::plus);
     }
 
-    /** Records whether the last event, which is of a read, was checked. */
+    /** Counts an event that belongs to a read, and whether it was checked for safety. */
     void safeRead(TraceAction action, boolean isChecked) {
         safe += isChecked ? 1 : 0;
         share("reads", action.answersRead() ? 1 : 0, isChecked);
     }
 
-    /** Records whether the safety properties were checked after the last event, and what its step has achieved. */
+    /** Counts a step, the election that it wins and the entries that it commits, as checked for safety or not. */
     void safeStep(EventValues values, TLCState before, TLCState after, TlcValues cluster, boolean isChecked) {
         safe += isChecked ? 1 : 0;
         for (int k = committed < 0 ? cluster.servers().size() - 1 : -1; k >= 0; k--) {

@@ -34,7 +34,7 @@ final class LogMemory {
     /** The total number of entries added to logs so far. */
     private long addedEntries;
 
-    /** The size of the frontier when it was last measured, and the maximum growth since. */
+    /** The frontier's size in bytes at its last measurement. {@code growth} is an upper bound on the growth since. */
     private long measuredBytes;
 
     private long growth;
@@ -64,7 +64,7 @@ final class LogMemory {
         growth = other.growth;
     }
 
-    /** The memory taken after an event, in bytes. */
+    /** The estimated bytes that the logs and the frontier take after an event. */
     long bytesAfter(EventValues values, List<SpecState> before, List<SpecState> after) {
         int added = 0;
         if (APPENDING.contains(values.event.action())) {

@@ -11,9 +11,14 @@ import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /**
- * Remembers the entries that each server last removed from its log. If they were on disk, a crash brings them back,
- * unless the log was flushed since. Replayed steps flush only what they must, so only the restart shows whether the
- * removed entries were on disk.
+ * Guesses whether entries that a follower has truncated are still on its disk. Replayed steps flush only what they must, so
+ * the first guess is that the entries never reached the disk. A restart can show otherwise:
+ *
+ * <ol>
+ *   <li>A follower appends entries, and flushes them although it need not yet.
+ *   <li>A new leader makes it truncate them, and it crashes before the next flush.
+ *   <li>It restarts with the truncated entries.
+ * </ol>
  */
 final class RemovedTails implements Assumption {
     /** A server's log and disk before it removed entries. */
@@ -44,7 +49,7 @@ final class RemovedTails implements Assumption {
         }
     }
 
-    /** The states before a restart, with the removed entries on disk; none if they cannot have been there. */
+    /** The states before a restart, with the truncated entries on disk; empty if the disk has changed since the truncation. */
     @Override
     public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
         Tail tail = tails.get(values.event.node());

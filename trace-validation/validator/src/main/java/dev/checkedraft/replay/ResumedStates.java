@@ -21,12 +21,12 @@ import tlc2.tool.impl.ReplayTool;
 import tlc2.value.impl.RecordValue;
 
 /**
- * Finds the states from which a replay resumes after a divergence. There are two for each state before the event: one
- * assumes that the event's reports are true, the other that the spec's step was taken. Later events show which is
- * right.
+ * Finds the states from which a replay resumes after a divergence. Each state before the diverging event yields up to two:
+ * one assumes that what the event reports is true, the other that the server took the spec's step. Later events show which
+ * is right.
  */
 final class ResumedStates {
-    /** The maximum number of states before the event that are used. */
+    /** The maximum number of frontier states to resume from. */
     private static final int MAX_STATES = 16;
 
     private final Divergence divergence;
@@ -78,7 +78,7 @@ final class ResumedStates {
                 .orElse(null);
     }
 
-    /** The state after the spec's step; null if it has none. */
+    /** The state after the spec's step for the event's action; null if the action is not enabled. */
     private @Nullable TLCState step(TLCState from, @Nullable PackedMessage handled, @Nullable RecordValue message) {
         List<TLCState> steps = spec.steps(values, from, message, visits);
         if (steps.isEmpty()) {

@@ -25,25 +25,31 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 
-/** The safety checks of a replay, on steps and on reads, for as long as each is possible. */
+/**
+ * Checks the safety properties after each step of a replay, and checks reads for staleness. A check stops once the replay
+ * no longer knows enough for it, such as which of several states is the real one.
+ */
 final class SafetyChecks {
     private final SpecEvaluator spec;
     private final ValidatorOptions options;
     private final EditedProperties edited;
 
-    /** Evaluates the properties for which {@link #steps} has no valid copy; null if there is none, or it has ended. */
+    /** Evaluates from the spec's text the properties that {@link #steps} does not implement; null if none, or once stopped. */
     private @Nullable PropertyMonitor monitor;
 
-    /** Null once several states explain the trace, because then it is unknown which of them occurred. */
+    /** Checks the properties in Java. Null once several states explain the trace, since the real state is then unknown. */
     private @Nullable TraceSafety steps;
 
-    /** Null if the committed entries are unknown: after a divergence, or while one of several merge orders is tried. */
+    /**
+     * Checks reads. Null if the committed entries are unknown: after a divergence, or while one of several merge orders is
+     * tried.
+     */
     private @Nullable ReadSafety reads;
 
     private @Nullable Violation violation;
     private boolean hasLostDisk;
 
-    /** The first answer to a read that shows a sign of being stale, or else the first that may be. */
+    /** The read that makes the verdict undecided: the first with a sign of staleness, or else the first that may be stale. */
     private @Nullable Doubt doubtfulRead;
 
     private record Doubt(TraceLocation where, String why) {
@@ -90,10 +96,10 @@ final class SafetyChecks {
         }
     }
 
-    /** Begins new checks of steps in this state, if they are possible. */
+    /** Restarts the checks of steps from this state, or records the violation if the state is already unsafe. */
     private void checkStepsFrom(TLCState state) {
-        // If members change, committed entries need not survive on a majority of all servers.
-        // Nor can checks that begin after the loss of a disk count its log.
+        // With membership changes, committed entries need not stay on a majority of all servers. And after a disk loss,
+        // restarted checks no longer know the lost log. In both cases, check only the properties of AnyRaft.tla.
         boolean hasAll = options.strict() && spec.isFixed() && !hasLostDisk;
         Set<Property> properties = EnumSet.copyOf(hasAll ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY);
         properties.removeIf(property -> !edited.hasCopy(property));
@@ -115,7 +121,7 @@ final class SafetyChecks {
         return found == null;
     }
 
-    /** Begins anew if a correction of the state has changed the logs that were checked. */
+    /** Restarts the checks of steps if an {@link Assumption} has corrected the logs that they are based on. */
     void afterCorrection(TLCState assumed, TLCState corrected) {
         if (steps != null && !Variables.value(assumed, "log").equals(Variables.value(corrected, "log"))) {
             checkStepsFrom(corrected);
@@ -163,7 +169,11 @@ final class SafetyChecks {
         }
     }
 
-    /** Checks an event of a read. Returns why it is no step of Reads.tla; null if it is one, or is stale. */
+    /**
+     * Checks an event that belongs to a read, and records a stale answer as a violation.
+     *
+     * @return why Reads.tla does not allow the event; null if it does, or if the answer is stale
+     */
     @Nullable
     String checkRead(EventValues values, List<SpecState> states, TraceLocation where, EvidenceCount evidence) {
         spec.modules().require("read-rules");
@@ -190,13 +200,13 @@ final class SafetyChecks {
         }
     }
 
-    /** The verdict if every event is a step, and no check has failed. */
+    /** The verdict if every event has matched and no check has failed: accepted, or undecided if a read may be stale. */
     Verdict withoutViolation(Evidence evidence) {
         Doubt read = doubtfulRead;
         return read == null ? new Verdict.Accepted(evidence) : new Verdict.Undecided(read.where, read.why, evidence);
     }
 
-    /** Whether the events that this event of a read depends on have been replayed. */
+    /** Whether a read event can be checked yet: the start of the read, or the confirmations it needs, have been replayed. */
     boolean isReady(EventValues values, List<SpecState> states) {
         ReadSafety checks = reads;
         return checks == null || checks.isReady(values, vars(states));

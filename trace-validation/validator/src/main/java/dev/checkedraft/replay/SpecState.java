@@ -18,12 +18,12 @@ import tlc2.value.impl.Value;
  * A state of the spec that explains the events so far.
  *
  * @param vars the servers' variables; {@code messages} and {@code event} are empty
- * @param onlyHere the messages sent on the way to this state but not on the way to every other state of the frontier
- * @param leaderships past leaderships, for {@link UnloggedSends}
+ * @param onlyHere the messages that have been sent in this state, but not in every state of the frontier
+ * @param leaderships past leaders' states, from which {@link UnloggedSends} infers what they may have sent
  */
 public record SpecState(
         TLCState vars, Set<PackedMessage> onlyHere, Map<UnloggedSends.Leadership, TLCState> leaderships) {
-    /** These states with changed variables. */
+    /** Applies a change to the variables of each state. */
     static List<SpecState> map(List<SpecState> states, UnaryOperator<TLCState> change) {
         return states.stream()
                 .map(state -> new SpecState(change.apply(state.vars), state.onlyHere, state.leaderships))

@@ -18,8 +18,8 @@ import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
 
 /**
- * Finds servers that lead or stand for election at the start of a trace whose header omits their role. Such a server has
- * voted for itself, and the first event that shows its role is one that only a leader or a candidate has.
+ * Guesses the initial role of servers for which the header gives none. Such a server starts as a follower. If it has voted
+ * for itself, and the first event that shows its role is possible only for a leader or a candidate, it gets that role.
  */
 final class StartingRoles implements Assumption {
     private final SpecEvaluator spec;
@@ -38,7 +38,7 @@ final class StartingRoles implements Assumption {
         unknown = new HashSet<>(silent);
     }
 
-    /** The states before an event, in which its server leads or stands if it did so from the start. */
+    /** Makes the event's server a leader or a candidate in these states, if the event shows that it started as one. */
     @Override
     public List<SpecState> correct(EventValues values, List<SpecState> states) {
         String node = values.event.node();
@@ -71,8 +71,8 @@ final class StartingRoles implements Assumption {
     }
 
     /**
-     * The states before an event in which its server, a candidate from the start, has already counted all votes that it
-     * may have; none if it was no candidate then.
+     * For a vote response to a server that was already a candidate when the trace began: returns the states in which it has
+     * counted every vote that it may have received before the trace. Empty for other events.
      */
     @Override
     public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
@@ -106,7 +106,7 @@ final class StartingRoles implements Assumption {
         }
     }
 
-    /** Whether an event shows the role of its server. A server in any role refuses late messages, and further votes. */
+    /** Whether an event shows its server's role. Rejecting a vote request or a stale message does not: every role does that. */
     private static boolean showsRole(EventValues values, int currentTerm) {
         PackedMessage message = values.handled;
         Map<String, Object> sent = values.event.sent();

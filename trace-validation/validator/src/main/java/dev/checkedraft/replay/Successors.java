@@ -30,13 +30,10 @@ final class Successors {
     /** The first successor. While it is the only one, nothing needs to be compared. */
     private @Nullable Successor first;
 
-    /**
-     * All successors, if there are several, each with the messages sent on the way to it but not to every state before
-     * the event.
-     */
+    /** All successors, once there are several. Each has its new messages and the {@code onlyHere} of its predecessor. */
     private Set<SpecState> states = Set.of();
 
-    /** The messages sent on the way to all of them. */
+    /** The messages that every member of {@link #states} has. */
     private Set<PackedMessage> common = Set.of();
 
     /** An upper estimate of the memory of the states. It ignores most sharing of logs. */
@@ -79,7 +76,7 @@ final class Successors {
         return first == null ? List.of() : first.sent;
     }
 
-    /** The limit that was exceeded, on one line; null if none was. Nothing is added after that. */
+    /** A one-line description of the limit that was exceeded; null if none was. No state is added after that. */
     @Nullable
     String exceeded() {
         return exceeded;
@@ -181,7 +178,7 @@ final class Successors {
     /**
      * The states as a new frontier.
      *
-     * @param known receives the messages sent on the way to all of them
+     * @param known receives the messages that have been sent in all of the states
      */
     List<SpecState> frontier(MessageStore known) {
         Successor only = first;

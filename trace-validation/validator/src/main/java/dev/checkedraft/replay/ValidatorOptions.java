@@ -3,15 +3,15 @@ package dev.checkedraft.replay;
 import dev.checkedraft.replay.tlc.TraceSpec;
 
 /**
- * Limits on the resources of a validation. If one is exceeded, the verdict is {@link Verdict.Undecided}, never a wrong
- * one.
+ * The spec and the resource limits of a validation. Exceeding a limit gives {@link Verdict.Undecided}, never a wrong
+ * verdict.
  *
  * @param frontier the maximum number of spec states that may explain the events so far
  * @param messages the maximum number of recent messages stored in full
- * @param bytes the maximum estimated memory. Logs and spec states may take three quarters of it. Messages get the rest;
- *     if it is too small for all, fewer are stored
+ * @param bytes the maximum estimated memory. Logs and spec states may take three quarters of it. Messages get the rest; if
+ *     it is too small for all, fewer are stored
  * @param strict whether only Raft.tla is allowed. Otherwise AnyRaft.tla may explain an event that Raft.tla does not
- * @param spec the text to validate against
+ * @param spec the spec to validate against
  */
 public record ValidatorOptions(int frontier, int messages, long bytes, boolean strict, TraceSpec spec) {
     /** 10,000 states, 1,000,000 messages and half of the heap. */
