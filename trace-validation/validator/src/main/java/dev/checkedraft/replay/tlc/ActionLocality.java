@@ -13,8 +13,8 @@ import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
 /**
- * Decides from its text whether an action uses only the variables of its own server, which is its first parameter. An
- * action that is not recognized as local may still be.
+ * Decides from an action's text whether it uses only the variables of its own server, which is its first parameter. The
+ * check is conservative: it may reject an action that is local.
  */
 final class ActionLocality {
 
@@ -49,7 +49,7 @@ final class ActionLocality {
                 && (definition == null || isLocalCall(definition, parts, self));
     }
 
-    /** Whether this is {@code v}, or {@code [v EXCEPT ![self] = ...]}. */
+    /** Whether the new value of a variable is {@code v}, or {@code [v EXCEPT ![self] = ...]} with a local right-hand side. */
     private boolean isLocalUpdate(SemanticNode value, Set<SymbolNode> self) {
         if (!Nodes.operator(value).equals("$Except")) {
             return isServerVariable(value);

@@ -14,8 +14,8 @@ import tlc2.value.impl.Value;
 
 /**
  * Decides whether a step of the spec agrees with everything that an event reports. This repeats {@code Observed} of
- * RaftTrace.tla in Java, because TLC takes as long to evaluate that as the step itself. TlcOnlyValidationTest compares
- * both.
+ * RaftTrace.tla in Java, because TLC takes as long to evaluate {@code Observed} as the step itself. TlcOnlyValidationTest
+ * compares the two versions.
  */
 public final class Agreement {
     private static final int FIELDS = TraceEvent.STATE_FIELDS.size();
@@ -24,7 +24,7 @@ public final class Agreement {
     private static final int LOG = TraceEvent.STATE_FIELDS.indexOf("log");
 
     private final TlcValues cluster;
-    /** Indexed by field. */
+    /** For each of {@link TraceEvent#STATE_FIELDS}, whether the trace reports every change of the field. */
     private final boolean[] observes = new boolean[FIELDS];
 
     private final boolean observesAll;
@@ -79,7 +79,7 @@ public final class Agreement {
                 && !values.event.state().containsKey(name);
     }
 
-    /** Whether the part of the log that is on disk agrees with the event. Traces report it since version 2. */
+    /** Whether the step matches the event's {@code stored}, the last log index on disk (trace format 2 and later). */
     public boolean storedHolds(EventValues values, TLCState before, TLCState after) {
         Object reported = values.event.state().get(TraceEvent.STORED);
         if (reported == null && (!observesStored || values.event.unknown().contains(TraceEvent.STORED))) {
@@ -89,7 +89,7 @@ public final class Agreement {
         return stored(values, after) == expected;
     }
 
-    /** Whether the configuration that the server uses agrees with the event. Traces report it since version 3. */
+    /** Whether the step matches the event's {@code voters}, the server's configuration (trace format 3 and later). */
     public boolean votersHold(SpecEvaluator spec, EventValues values, TLCState before, TLCState after) {
         Object reported = values.event.state().get(TraceEvent.VOTERS);
         if (reported != null) {
@@ -147,7 +147,7 @@ public final class Agreement {
         return Variables.at(variable, values.node);
     }
 
-    /** An event reports the entries of {@code matchIndex} that changed. */
+    /** Whether the step matches the reported {@code matchIndex}, which lists only the servers whose index changed. */
     private boolean matchIndexHolds(EventValues values, RecordValue reported, Value before, Value after) {
         for (int index = 0; index < cluster.servers().size(); index++) {
             Value name = cluster.name(index);
@@ -162,7 +162,7 @@ public final class Agreement {
         return true;
     }
 
-    /** An event reports the log from the first changed index to its end. */
+    /** Whether the step matches the reported log change: the entries from the first changed index to the end. */
     private static boolean logHolds(EventValues values, Value entries, Value before, Value after) {
         if (!(values.event.state().get("log") instanceof LogChange change)
                 || change.from() > LogValue.length(before) + 1) {

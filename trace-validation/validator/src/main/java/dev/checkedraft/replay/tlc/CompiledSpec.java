@@ -31,14 +31,14 @@ import tlc2.value.impl.Value;
 import util.UniqueString;
 
 /**
- * The spec in compiled form, loaded from a file. It suffices to replay a trace. Parsing the spec with TLC takes longer,
- * and is needed only to explain a divergence.
+ * The spec in compiled form, loaded from a file. It is enough for replaying a trace. Parsing the spec with TLC takes
+ * longer, and is needed only to explain a divergence.
  *
- * <p>{@code Raft.compiled} is for clusters in which all servers always vote, {@code RaftMembership.compiled} for those
- * with membership changes. CompiledSpecTest writes both files, and compares them with what TLC parses. A file has the
- * hash of the spec, a line with the variables, one for each branch, and one for each action.
+ * <p>{@code Raft.compiled} is for clusters in which all servers always vote, {@code RaftMembership.compiled} for those with
+ * membership changes. CompiledSpecTest writes both files, and compares them with what TLC parses. A file has one line each
+ * for the spec's hash, the variables, each branch and each action.
  *
- * @param branches the branches of the spec, indexed by their marks
+ * @param branches the branches of the spec, indexed as in {@link Branches#mark}
  * @param actions the actions of Raft.tla that could be compiled
  * @param any compiles an action of AnyRaft.tla, by its name; few traces need more than one
  * @param init the initial predicate; null if it could not be compiled
@@ -52,7 +52,7 @@ record CompiledSpec(
     /** The prefix of the names of AnyRaft.tla's actions in RaftTrace.tla. */
     static final String ANY = "AnyRaft!";
 
-    /** The name of the line with the initial state. */
+    /** The name of the initial predicate in the compiled file. */
     static final String INITIAL = "TraceInit";
 
     /**
@@ -98,7 +98,7 @@ record CompiledSpec(
                 init.initial().orElseThrow());
     }
 
-    /** This spec for another cluster. The spec is parsed for that cluster only if some part needs it. */
+    /** This spec with the constants of another cluster. Calls {@code parsed} only for the parts that cannot be relinked. */
     CompiledSpec forCluster(TlcValues cluster, Membership membership, Supplier<ParsedSpec> parsed) {
         Map<String, Value> constants = constants(cluster, membership);
         Map<Action, CompiledAction> linked = new EnumMap<>(Action.class);

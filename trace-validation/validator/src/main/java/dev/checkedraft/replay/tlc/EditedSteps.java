@@ -23,9 +23,9 @@ final class EditedSteps {
     private EditedSteps() {}
 
     /**
-     * The steps of a server's action.
+     * Evaluates an edited action of a server, and returns the states after its steps.
      *
-     * @throws NotEvaluated if the action has no value, or takes a step that a trace cannot describe
+     * @throws NotEvaluated if the evaluation fails, or a step is one that a trace cannot describe
      */
     static List<TLCState> of(
             String action, TlcValues cluster, Value node, TLCState before, Supplier<List<TLCState>> evaluation) {

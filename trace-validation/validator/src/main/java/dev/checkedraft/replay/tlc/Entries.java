@@ -37,7 +37,7 @@ public final class Entries {
     /** The maximum length in characters of a value to be cached. */
     private static final int MAX_CACHED_LENGTH = 100;
 
-    /** The maximum number of entries that contribute to a hash, and of those that a message copies from a log. */
+    /** The maximum number of entries to hash, and to copy into a message. A longer message shares them with the log. */
     private static final int MAX_COPIED = 1000;
 
     private static final Value NO_OP = new StringValue(Entry.NO_OP);
@@ -107,7 +107,7 @@ public final class Entries {
         return value;
     }
 
-    /** The {@link #configuration} for a set of sets of names. */
+    /** Like {@link #configuration}, for voters given as a TLC set of sets of names. */
     static Value configurationOf(Value voterSets) {
         return configuration(voters(voterSets));
     }
@@ -201,7 +201,7 @@ public final class Entries {
         return length == 0 ? 0 : term(LogValue.element(entries, length));
     }
 
-    /** The entries of a message as a tuple, which is faster; those of a long snapshot share memory with a log. */
+    /** The form in which a message stores entries: a tuple, which is faster, unless they are a long log, which is shared. */
     static Value packed(Value entries) {
         return entries instanceof LogValue && LogValue.length(entries) > MAX_COPIED ? entries : entries.toTuple();
     }
@@ -223,7 +223,7 @@ public final class Entries {
         return true;
     }
 
-    /** A hash of the last entries: a snapshot may have hundreds of millions. */
+    /** Hashes the length and only the last entries, since a snapshot may have hundreds of millions. */
     static long hash(Value entries) {
         int length = LogValue.length(entries);
         long h = ~(long) length; // not equal to a term, since mixing equal numbers gives 0

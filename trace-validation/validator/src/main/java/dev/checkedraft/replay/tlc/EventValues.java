@@ -50,7 +50,8 @@ public final class EventValues {
     public final @Nullable Value proposed;
 
     /**
-     * The variable {@code event} of RaftTrace.tla, for events whose action's arguments RaftTrace.tla has to enumerate.
+     * The value of RaftTrace.tla's variable {@code event}. Only a Propose or SendAppendEntries whose arguments the spec
+     * must enumerate needs it; other events have {@link Variables#NO_EVENT}.
      */
     final Value value;
 
@@ -129,7 +130,7 @@ public final class EventValues {
         return new EventValues(changed, cluster).committingAtMost(mostCommit);
     }
 
-    /** Whether the event does not name the message that it handled. The server may have acted without one. */
+    /** Whether the event's action handles a message, but the event omits {@code msg}. The server may have acted on its own. */
     public boolean mayHandleNoMessage() {
         return handled != null && event.msg() == null;
     }
@@ -143,7 +144,7 @@ public final class EventValues {
         return log instanceof LogSize size ? Integer.valueOf((int) size.length()) : null;
     }
 
-    /** Whether only a leader has such an event. */
+    /** Whether only a leader can take the event's action. */
     public boolean isOfLeader() {
         return switch (event.action()) {
             case PROPOSE, CHANGE_VOTERS, SEND_APPEND_ENTRIES, SEND_HEARTBEAT, ADVANCE_COMMIT_INDEX -> true;
@@ -156,8 +157,8 @@ public final class EventValues {
     }
 
     /**
-     * Whether the event reports every field in which the possible responses to one message, or the possible messages
-     * sent, can differ.
+     * Whether the event reports enough to identify what it sent: {@code success} and {@code matchIndex} of an append
+     * response, or the receiver, slice and commit index of an AppendEntries. True for other actions.
      */
     public boolean determinesSentMessages() {
         PackedMessage response = sent;
@@ -170,7 +171,7 @@ public final class EventValues {
         };
     }
 
-    /** Whether several messages agree with what the event reports of the message it sent. */
+    /** Whether this is a SendAppendEntries that reports too few fields to determine its message. */
     public boolean isAmbiguousSend() {
         return event.action().is(Action.SEND_APPEND_ENTRIES) && determinedSend == null;
     }

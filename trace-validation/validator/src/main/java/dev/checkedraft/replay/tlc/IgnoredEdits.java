@@ -7,17 +7,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Finds edits of a spec folder's modules that no command would read. */
+/** Catches edits in a spec folder that every command would silently ignore. */
 public final class IgnoredEdits {
     private IgnoredEdits() {}
 
     /**
-     * Checks that no edit is in a copy of a module that another copy hides, as after an editor has replaced a link in
-     * {@code models}. An unedited copy is harmless: some tools copy the files that links point to.
-     * Also warns of theorems in modules that nothing imports.
+     * Checks for edits in a shadowed copy of a module: one that is never read, because a file with the same name comes
+     * first. This happens when an editor replaces a symbolic link in {@code models} with a file. An unedited copy is
+     * harmless: some tools copy the files that links point to. Also warns about theorems in modules that nothing imports.
      *
      * @param origin the user's folder, for messages
-     * @throws IOException if a hidden copy is edited; one that may be hidden on purpose only gets a warning
+     * @throws IOException if a shadowed copy is edited. A copy that may be shadowed on purpose only gets a warning
      */
     public static void check(SpecFiles files, Path origin) throws IOException {
         SpecText spec = new SpecText(SpecLoader.modules(files)::get);
@@ -34,7 +34,7 @@ public final class IgnoredEdits {
                 continue;
             }
             String conflict = origin + ": " + used + " and " + path + " differ: ";
-            // Users and editors keep snapshots in folders of their own.
+            // Users and editors keep backup copies in subfolders.
             boolean isSnapshot = path.getNameCount() > 2;
             if (!isSnapshot && !overridesModel(spec, used) && !isReleased(spec, file)) {
                 throw new IOException(conflict + "put the text to check in the first, and delete the second");
@@ -43,26 +43,29 @@ public final class IgnoredEdits {
         }
     }
 
-    /** A checkout can have a model both at the top and in {@code models}. */
+    /** Whether the text is the built-in version of a file. A checkout can have a model both at the top and in {@code models}. */
     private static boolean isBuiltIn(String text, String name) throws IOException {
         return text.equals(SpecLoader.builtInText(name)) || text.equals(SpecLoader.builtInText("models/" + name));
     }
 
-    /** Without support for links, git writes a file with the target's name. */
+    /** Whether the text is a symbolic link as git checks it out where links are unsupported: just the target's path. */
     private static boolean standsForLink(String text) {
         return text.strip().matches("[\\w./]+\\.tla");
     }
 
     /**
-     * Whether the user has put a changed model at the top. The one that it hides may be edited or from an earlier release,
-     * and no fingerprint tells these apart.
+     * Whether the file in use is a changed model in the top folder. The shadowed model may then be edited or from an
+     * earlier release, and no fingerprint tells these cases apart.
      */
     private static boolean overridesModel(SpecText spec, Path used) throws IOException {
         String path = used.toString();
         return path.startsWith("MC") && !spec.read(path).equals(SpecLoader.builtInText("models/" + path));
     }
 
-    /** Parses a hidden copy with the copies beside it, since it may not fit the edited modules. */
+    /**
+     * Whether a shadowed copy is a released version. It is parsed with its sibling files, since it may not fit the edited
+     * ones.
+     */
     private static boolean isReleased(SpecText spec, Path copy) {
         SpecText copies = new SpecText(name -> Files.isRegularFile(copy.resolveSibling(name))
                 ? SpecLoader.plainText(copy.resolveSibling(name))

@@ -13,16 +13,18 @@ import tlc2.value.impl.Value;
 import util.UniqueString;
 
 /**
- * A message, or the known part of one, in little memory, because traces send millions of them. Numbers are stored in
- * slots that have the same meaning in all types of message; servers are stored as indexes into the header's list.
- * Messages are equal if all fields but those about sending are.
+ * A compact form of a message, because traces send millions of them. With some fields {@link #UNKNOWN}, it is a
+ * <i>pattern</i>: what an event reports of a message.
+ *
+ * <p>Each numeric field is stored in a slot, and a server as its index in the header's list. Equality ignores the mutable
+ * bookkeeping fields, such as {@link #sentAt}.
  */
 public final class PackedMessage {
     public static final int UNKNOWN = -1;
     public static final int TERM = 0;
     public static final int FROM = 1;
     public static final int TO = 2;
-    /** The slots of the first, second and third index or term that only this type of message has. */
+    /** A, B and C are the slots whose meaning depends on the message type: its indexes and terms, in field order. */
     static final int A = 3;
 
     static final int B = 4;
@@ -60,7 +62,7 @@ public final class PackedMessage {
         public static final Kind APPEND_ENTRIES = new Kind(TraceMessage.APPEND_ENTRIES, A, B, ENTRIES, C);
         public static final Kind APPEND_ENTRIES_RESPONSE = new Kind(TraceMessage.APPEND_ENTRIES_RESPONSE, FLAG, A);
 
-        /** Stores its commit index in the same slot as an AppendEntries. */
+        /** A heartbeat. Its commit index is in {@link #LEADER_COMMIT}, as in an AppendEntries. */
         static final Kind HEARTBEAT = new Kind(TraceMessage.HEARTBEAT, C);
 
         static final List<Kind> ALL =
@@ -126,7 +128,7 @@ public final class PackedMessage {
     private final @Nullable LogSize size;
     /** The location of the event that sent it; null in a pattern. */
     public @Nullable TraceLocation sentAt;
-    /** Whether it was sent again after it was added to the message store. */
+    /** Whether the same message was sent again after it was added to the message store. */
     public boolean sentAgain;
     /** Whether its commit index is only an upper bound, because the trace does not report it. */
     public boolean isCommitAssumed;
@@ -137,7 +139,7 @@ public final class PackedMessage {
         this(kind, numbers, entries, null);
     }
 
-    /** Creates a message, or a pattern for one, of whose entries only the number and the last term may be known. */
+    /** Creates a message or a pattern. {@code size} is for an AppendEntries that gives only its entry count and last term. */
     PackedMessage(Kind kind, int[] numbers, @Nullable Value entries, @Nullable LogSize size) {
         this.kind = kind;
         this.size = size;
@@ -213,16 +215,16 @@ public final class PackedMessage {
     }
 
     /**
-     * Whether the known fields of an AppendEntries determine which slice of the sender's log it has. The number of
-     * entries suffices for that.
+     * Whether the known fields determine an AppendEntries, given its sender's log: the receiver, {@code prevLogIndex},
+     * {@code leaderCommit}, and the entries or their count.
      */
     boolean isOneSlice() {
         return to != UNKNOWN && a != UNKNOWN && c != UNKNOWN && (entries != null || size != null);
     }
 
     /**
-     * Whether all messages of a run that match this pattern are equal. An AppendEntries needs only its term and its
-     * slice for that, because a term has one leader, which only appends to its log.
+     * Whether all messages of a run that match this pattern are equal. For an AppendEntries, the term, the sender and
+     * {@link #isOneSlice} are enough, because a term has one leader, which only appends to its log.
      */
     public boolean isDetermined() {
         return kind == Kind.APPEND_ENTRIES ? term != UNKNOWN && from != UNKNOWN && isOneSlice() : isComplete();
@@ -248,8 +250,8 @@ public final class PackedMessage {
     }
 
     /**
-     * Returns this message if it agrees with {@code pattern}; if its commit index is only an upper bound, a copy with
-     * the pattern's commit index may agree. Returns null if neither does.
+     * Returns this message if it matches {@code pattern}. If its commit index is only an upper bound, returns a copy with
+     * the pattern's lower commit index, if that copy matches. Otherwise returns null.
      */
     public @Nullable PackedMessage as(PackedMessage pattern) {
         if (agreesWith(pattern)) {

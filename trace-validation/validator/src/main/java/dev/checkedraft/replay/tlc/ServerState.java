@@ -46,7 +46,7 @@ public final class ServerState {
         return Variables.at((Value) state.lookup(variable), server);
     }
 
-    /** Hashes numbers and names, also if indexed by server. Of sequences and sets, only the size counts. */
+    /** A cheap hash of a number, a name, or a function from servers to those. A sequence or a set contributes only its size. */
     private static int hash(Value value) {
         if (value instanceof IntValue number) {
             return number.val;
@@ -64,7 +64,7 @@ public final class ServerState {
         return value.size();
     }
 
-    /** A state of the cluster with this server's variables replaced by these; everything else is shared. */
+    /** Returns a copy of a cluster state in which this server has these variables. Everything else is shared. */
     public TLCState in(TLCState cluster) {
         TLCState state = cluster.copy();
         for (int k = 0; k < values.length; k++) {

@@ -24,10 +24,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * symbols and tabs.
  */
 public final class SpecLoader {
-    /** Far more than any module or plan has. */
+    /** The size limit for a spec file, far above that of any real module or proof plan. */
     private static final int MOST_BYTES = 1 << 26;
 
-    /** A command may load a module several times, but prints each warning once. */
+    /** The warnings printed so far. A command may load a module several times, but prints each warning once. */
     private static final Set<String> WARNINGS = ConcurrentHashMap.newKeySet();
 
     private SpecLoader() {}
@@ -45,7 +45,7 @@ public final class SpecLoader {
         return files;
     }
 
-    /** The files that are not plain, each with its plain text. */
+    /** The files that need converting to plain text, each with its converted text. */
     public static Map<Path, String> plainTexts(SpecFiles files) throws IOException {
         Map<Path, String> changed = new LinkedHashMap<>();
         for (Path folder : files.folders()) {
@@ -115,7 +115,7 @@ public final class SpecLoader {
                 && text.getBytes(StandardCharsets.UTF_8).length == text.length();
     }
 
-    /** Not what editors and file systems leave beside a file, such as "._Raft.tla". */
+    /** Whether this is a module, configuration or plan. Excludes the files of editors and file systems, such as "._Raft.tla". */
     private static boolean isRead(Path file) {
         return String.valueOf(file.getFileName()).matches("\\w[^#]*\\.(tla|cfg|json)") && Files.isRegularFile(file);
     }

@@ -188,7 +188,7 @@ public final class TlcValues {
         return new RecordValue(names.toArray(UniqueString[]::new), values.toArray(Value[]::new), false);
     }
 
-    /** A field's value; the name is needed to distinguish empty sets from empty sequences. */
+    /** Converts a field's value to a TLC value. The field's name tells whether a list is a sequence of entries or a set. */
     public Value value(String field, Object object) {
         if (object instanceof Long number) {
             return number(number);
@@ -376,12 +376,12 @@ public final class TlcValues {
         };
     }
 
-    /** Converts a message of the spec. Returns {@code expected} if that is equal, to save memory. */
+    /** Packs a message record of the spec. Returns {@code expected} if it is the same message, to save memory. */
     public PackedMessage packet(RecordValue message, @Nullable PackedMessage expected) {
         return expected != null && is(message, expected) ? expected : packet(message);
     }
 
-    /** Converts a completely known message to one of the spec. */
+    /** Converts a fully known message to a record of the spec. */
     public RecordValue message(PackedMessage packet) {
         int[] slots = packet.kind.nameSlots;
         Value[] values = new Value[slots.length];

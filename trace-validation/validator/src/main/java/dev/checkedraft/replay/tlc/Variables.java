@@ -29,8 +29,8 @@ public final class Variables {
     public static final Value NO_EVENT = new StringValue("none");
 
     /**
-     * The names of the variables of Raft.tla as interned strings, with the same order as {@code FIELDS}. Looking
-     * them up here is faster than in TLC's table, which is locked.
+     * The names of {@link #FIELDS} as interned strings. Looking a name up here is faster than in TLC's table, which takes a
+     * lock.
      */
     private static final String[] NAMES =
             TraceEvent.STATE_FIELDS.stream().map(String::intern).toArray(String[]::new);
