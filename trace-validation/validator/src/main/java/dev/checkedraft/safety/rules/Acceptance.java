@@ -5,7 +5,8 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Decides whether findings pass: applies {@code --known} and {@code --fail-on}, for traces, logs of messages and tests.
+ * Decides which findings fail a run, by applying {@code --known} and {@code --fail-on}. Used for traces, message logs and
+ * tests.
  *
  * @param known the names of the findings that the user accepts
  * @param failOn findings with a milder grade are accepted, too
@@ -18,11 +19,11 @@ public record Acceptance(Set<String> known, Grade failOn) {
     public interface Graded {
         String name();
 
-        /** Null if the Raft could not be judged, which no grade accepts. */
+        /** The finding's grade. Null if the implementation could not be judged, which fails whatever {@code --fail-on} says. */
         @Nullable
         Grade grade();
 
-        /** Whether one of these names stands for it. */
+        /** Whether one of these names, such as those given to {@code --known}, refers to this finding. */
         default boolean isAmong(Set<String> names) {
             return names.contains(name());
         }
@@ -50,7 +51,7 @@ public record Acceptance(Set<String> known, Grade failOn) {
     /**
      * The outcome of a run with these findings.
      *
-     * @param isInDoubt whether something that could hide a loss was not checked. No name and no grade accepts that
+     * @param isInDoubt whether a skipped check could hide a safety violation. Such a run never passes
      */
     public Outcome outcome(Collection<? extends Graded> findings, boolean isInDoubt) {
         if (findings.stream().anyMatch(this::fails)) {

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts what the checks of safety have checked, and why they have not checked the rest. Each check counts for itself. */
+/**
+ * Counts the elections, commits, applied values and reads that were checked for safety, and those that were not, by reason.
+ * Each check has its own instance.
+ */
 public final class Checked {
     public enum Subject {
         ELECTIONS("elections", "elections"),
@@ -27,10 +30,10 @@ public final class Checked {
         }
     }
 
-    /** Stands in place of a reason for what was checked. */
+    /** The value of {@code whyNot} for items that were checked. */
     public static final String FULLY = "";
 
-    /** The counts by reason. */
+    /** For each subject, the counts by the reason for not checking, or {@link #FULLY}. */
     private final Map<Subject, Map<String, Long>> counts = new EnumMap<>(Subject.class);
 
     /** Adds to a count; {@code whyNot} is one of the {@link UncheckedReasons}, or {@link #FULLY}. */
@@ -80,7 +83,7 @@ public final class Checked {
         return reasons(subject).values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** A line such as {@code checked: 3 of 4 elections, ...}, and one for each reason why something was not. */
+    /** The report lines: {@code checked: 3 of 4 elections, ...}, then a {@code not checked} line for each reason. */
     public List<String> lines() {
         List<String> shares = new ArrayList<>();
         Map<String, String> rest = new LinkedHashMap<>();

@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** How bad a finding is, by the evidence for it. The worst grade comes first. */
+/** The severity of a finding, judged by the evidence for it. The worst grade comes first. */
 public enum Grade {
     /** A server replaces or skips a committed value, or a read misses an applied one. */
     LOSES_DATA,
     /** A message or a disk breaks one of the rules from which the safety of Raft is proved. */
     UNSAFE,
-    /** A server ends, throws an exception, or stops answering. */
+    /** A server exits, throws an exception, or stops responding. */
     DIES,
     /** The cluster makes no progress after all faults have ended. */
     STALLS,

@@ -4,7 +4,7 @@ import dev.checkedraft.core.Entry;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The term and the index of an entry. They determine the whole log up to it. */
+/** The term and the index of an entry. By the Log Matching property, they determine the whole log up to that entry. */
 public record Position(long term, long index) {
     /** The end of an empty log. */
     public static final Position EMPTY = new Position(0, 0);
@@ -20,7 +20,7 @@ public record Position(long term, long index) {
         return term != UNKNOWN_TERM;
     }
 
-    /** The position of an entry whose term may be unknown, or 0 in place of that. */
+    /** The position of an entry: {@link #EMPTY} at index 0, and an unknown position if the term is not positive. */
     public static Position of(long term, long index) {
         return index == 0 ? EMPTY : term > 0 ? new Position(term, index) : unknownAt(index);
     }

@@ -1,23 +1,24 @@
 package dev.checkedraft.safety.rules;
 
 /**
- * Refers to something that a server has told others, as evidence for a {@link RuleViolation}.
+ * Identifies something that a server has told others, such as a vote, so that a {@link RuleViolation} can cite it as
+ * evidence.
  *
- * @param server empty for all servers
- * @param index 0 unless the promise is a commit
+ * @param server the server that made the promise; empty for all servers
+ * @param index the committed index; 0 unless the promise is a commit
  */
 public record Promise(Kind kind, String server, long term, long index) {
-    /** What was told. */
+    /** What the server has told others. */
     public enum Kind {
         REQUEST,
         VOTE,
-        /** The votes of all servers for this one. */
+        /** All votes for the server in the term. */
         ELECTION,
         LEADERSHIP,
-        /** Whatever shows where the entries of the term begin in its leader's log. */
+        /** Whatever shows the log with which the term's leader was elected. */
         BASE,
         ACKNOWLEDGEMENT,
-        /** That the position with this term and index is committed. */
+        /** A claim that the entry with this term and index is committed. */
         COMMIT
     }
 

@@ -3,10 +3,11 @@ package dev.checkedraft.safety.rules;
 import dev.checkedraft.trace.ReportedMessage;
 
 /**
- * Receives what servers promise, from a {@link RuleTranslator}. A test checks each promise at once; a recording collects
- * them, since it may lack some, or have them in any order.
+ * Receives the votes, acknowledgements and commits that a {@link RuleTranslator} derives from messages. A live test checks
+ * each promise at once. The check of a recording collects them first, since some may be missing or out of order.
  *
- * <p>What a server only <i>may</i> have done counts towards a quorum, but binds nobody.
+ * <p>The {@code may} methods are for what is possible but not certain. A possible vote or acknowledgement counts towards a
+ * quorum, but is never held against its server.
  */
 public interface Promises {
     /** A candidate asks for votes with a log that ends at a position. */
@@ -19,7 +20,10 @@ public interface Promises {
     /** A server acts as leader, and sends this request. */
     void lead(String server, long term, ReportedMessage request);
 
-    /** A server does what some Rafts also do without leading, such as a heartbeat. Returns whether it may be the leader. */
+    /**
+     * A server sends a message that some implementations also send as non-leaders, such as a heartbeat. Returns whether the
+     * server may be the term's leader.
+     */
     boolean mayLead(String server, long term);
 
     /** The entries of a request, up to an index, are in the log of a term's leader. */
@@ -36,8 +40,8 @@ public interface Promises {
     /**
      * A server treats an index as committed.
      *
-     * @param logTerm a term whose leader has the server's log up to that index
-     * @param isCertain false if that is only known from an earlier line of a recording
+     * @param logTerm a term whose leader's log equals the server's log up to that index
+     * @param isCertain false if {@code logTerm} is only known from an earlier line of a recording
      */
     void commit(String server, long logTerm, long index, boolean isCertain);
 
@@ -45,10 +49,10 @@ public interface Promises {
     long lastOlderEntry(long term);
 
     /**
-     * A message lacks a field, so that it may promise more than it shows.
+     * A message omits a field, so it may be a vote or an acknowledgement that cannot be attributed.
      *
-     * @param server its sender; empty if that is unknown
-     * @param term {@link ReportedMessage#UNKNOWN} if that is the field
+     * @param server the sender; empty if unknown
+     * @param term the message's term; {@link ReportedMessage#UNKNOWN} if it is omitted
      */
     void unclear(String server, long term);
 

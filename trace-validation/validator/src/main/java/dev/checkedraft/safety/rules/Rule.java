@@ -1,6 +1,6 @@
 package dev.checkedraft.safety.rules;
 
-/** The five rules of RaftMessages.tla, and the one for reads. */
+/** The five rules of RaftMessages.tla, and the rule against stale reads. */
 public enum Rule {
     VOTE("VoteRule", "A server votes for at most one candidate per term, even across restarts (5.2)."),
     LEADER("LeaderRule", "A server sends entries in a term only if a quorum has voted for it in that term (5.2)."),

@@ -18,37 +18,42 @@ import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks what the servers of one run promise against the rules of RaftMessages.tla. It goes on after a violation,
- * and counts the elections and commits that it has checked.
+ * Checks the votes, acknowledgements and commits of one run against the rules of RaftMessages.tla. It continues after a
+ * violation, and counts the elections and commits that it has checked.
  *
- * <p>A violation must be certain, so every doubt counts in favor of the servers. A vote or an acknowledgement that may
- * have been made counts towards a quorum, but binds nobody. A leader's own vote and acknowledgement are never sent;
- * they are taken as made only if no quorum exists without them.
+ * <p>A violation must be certain, so every doubt counts in favor of the servers. A vote or an acknowledgement that is only
+ * possible counts towards a quorum, but is never held against its server. A leader's own vote and acknowledgement are never
+ * sent, so the monitor infers them, but only if there is no quorum without them.
+ *
+ * <p>The <i>base</i> of a term is the last position of the log with which its leader was elected.
  */
 public final class RuleMonitor {
-    /** Null if the voters change. Quorums are then not counted, but two leaders or a lost commit still show. */
+    /**
+     * The quorum sizes. Null with membership changes: quorums are then not counted, but two leaders or a lost commit are
+     * found.
+     */
     private final @Nullable Quorums quorums;
 
     private final LeaderLogs logs = new LeaderLogs();
     private final Consumer<RuleViolation> violations;
     private final Checked checked = new Checked();
 
-    /** Why quorums are not counted, or may include promises that were only assumed. */
+    /** The reason to report for an election or a commit whose quorum was not counted, or needed assumed promises. */
     private final String whyNoQuorums;
 
-    /** Whether anything is known of the logs. If not, only Vote and Leader are checked. */
+    /** Whether anything is known about the logs. If not, only {@link Rule#VOTE} and {@link Rule#LEADER} are checked. */
     private boolean knowsLogs = true;
 
-    /** False once a candidate has advertised a log that no server can have. Only entries show a leader's log then. */
+    /** False once a RequestVote has advertised an impossible log. From then on, {@link #advertised} returns null. */
     private boolean trustsRequests = true;
 
     private record Candidate(long term, String server) {}
 
-    /** The end of the most up-to-date log with which each candidate asked for votes; of a leader, its real one. */
+    /** For each candidate, the end of the most up-to-date log that it advertised; for a leader, its base if that is known. */
     private final Map<Candidate, Position> asked = new HashMap<>();
-    /** The same, whatever the log of a leader has turned out to be. */
+    /** Like {@link #asked}, but never replaced by the leader's base. */
     private final Map<Candidate, Position> bestAsked = new HashMap<>();
-    /** The candidates that have asked with several logs. */
+    /** The candidates that have advertised different logs in one term. */
     private final Set<Candidate> ambiguous = new HashSet<>();
     /** The servers that may have voted for each candidate. */
     private final Map<Candidate, Set<String>> voters = new HashMap<>();
@@ -57,23 +62,23 @@ public final class RuleMonitor {
     /** For each term, the highest index that each server may have acknowledged. */
     private final Map<Long, Map<String, Long>> matches = new HashMap<>();
 
-    /** The same for acknowledgements that may be missing from a recording. */
+    /** Like {@link #matches}, for acknowledgements that are assumed because the recording may lack them. */
     private final Map<Long, Map<String, Long>> assumedMatches = new HashMap<>();
 
-    /** The servers that have acted as leader of a term after another one. */
+    /** The servers already reported for acting as the second leader of a term. */
     private final Set<Candidate> rivals = new HashSet<>();
 
     /** The highest index that any server has treated as committed, whether or not its entry is known. */
     private long counted = 0;
     /** The last position that any server has treated as committed. */
     private Position committed = Position.EMPTY;
-    /** The last position that the leader of a term has announced as committed, if no earlier leader has got as far. */
+    /** For each term, the last position that its leader announced as committed, if that is beyond all earlier terms'. */
     private final NavigableMap<Long, Position> announced = new TreeMap<>();
 
     /** What a server has certainly promised, by term. */
     private static final class Promised {
         final Map<Long, String> votes = new HashMap<>();
-        /** The votes that were sent before their term had a leader. Later ones elect nobody. */
+        /** The votes cast before their term had a leader. Only these must obey the UpToDate rule: later votes elect nobody. */
         final NavigableMap<Long, String> earlyVotes = new TreeMap<>();
 
         final NavigableMap<Long, Long> acknowledged = new TreeMap<>();
@@ -82,8 +87,8 @@ public final class RuleMonitor {
     private final Map<String, Promised> promises = new HashMap<>();
 
     /**
-     * @param quorums the sizes of the quorums; null if they cannot be counted
-     * @param whyNoQuorums why they cannot, or why promises are assumed
+     * @param quorums the quorum sizes; null if quorums cannot be counted
+     * @param whyNoQuorums the reason to report if a quorum is not counted, or needs assumed promises
      */
     public RuleMonitor(@Nullable Quorums quorums, String whyNoQuorums, Consumer<RuleViolation> violations) {
         TraceSpec.BUILT_IN.require("message-rules");
@@ -92,7 +97,10 @@ public final class RuleMonitor {
         this.violations = violations;
     }
 
-    /** The quorums that the rules need: any commit quorum that overlaps every election quorum, as half of an even cluster does. */
+    /**
+     * The smallest safe quorums for an election quorum of this size: the commit quorum just overlaps every election quorum.
+     * With 4 servers and an election quorum of 3, the commit quorum is 2.
+     */
     public static Quorums smallestQuorums(int election, int servers) {
         return new Quorums(election, servers - election + 1);
     }
@@ -111,7 +119,7 @@ public final class RuleMonitor {
 
     // Logs ------------------------------------------------------------------------------------------------------------
 
-    /** The log up to a position, whose term may be unknown, was committed before the run or its recording began. */
+    /** Records that the log up to a position, whose term may be unknown, was committed before the run or its recording began. */
     public void startWith(Position position) {
         counted = Math.max(counted, position.index());
         committed = position.isKnown() && position.index() > committed.index() ? position : committed;
@@ -123,8 +131,8 @@ public final class RuleMonitor {
     }
 
     /**
-     * A term has, or may have, a leader that was elected with a log that ends at a position, which may be unknown. If no
-     * server can have such a log, only its length counts.
+     * Records the base of a term that has, or may have, a leader. The base's term may be unknown. If no server can have
+     * such a log, only the base's index is kept.
      */
     public void learn(long term, Position base) {
         boolean isPossible = logs.isPossibleBase(term, base);
@@ -140,7 +148,7 @@ public final class RuleMonitor {
         return logs.hasLeader(term) ? logs.base(term) : null;
     }
 
-    /** Stops checking the rules that depend on logs, because these are not described. */
+    /** Stops checking the rules that depend on logs, because the run does not report the logs. */
     public void forgetLogs() {
         knowsLogs = false;
     }
@@ -163,20 +171,20 @@ public final class RuleMonitor {
         return true;
     }
 
-    /** The end of a candidate's log; null if its requests do not show it. */
+    /** The last position that a candidate advertised in a term; null if its requests are missing, conflicting or not trusted. */
     public @Nullable Position advertised(String server, long term) {
         Candidate candidate = new Candidate(term, server);
         return trustsRequests && !ambiguous.contains(candidate) ? asked.get(candidate) : null;
     }
 
-    /** Entries show the log with which a server was elected. That counts, whatever it has advertised. */
+    /** Records the base that a leader's entries show. It overrides the log that the leader advertised as a candidate. */
     public void electedWith(String server, long term, Position base) {
         if (base.isKnown() && logs.isPossibleBase(term, base)) {
             asked.put(new Candidate(term, server), base);
         }
     }
 
-    /** Judges the votes for a leader by its real log. */
+    /** Checks the votes for a leader again, if its base differs from the log that it advertised. */
     private void checkElectedWith(String leader, long term, Position base) {
         Position before = asked.get(new Candidate(term, leader));
         electedWith(leader, term, base);
@@ -187,7 +195,7 @@ public final class RuleMonitor {
         }
     }
 
-    /** The servers that may have voted for a candidate, without the candidate's own vote until it has needed that. */
+    /** The servers that may have voted for a candidate. Its own vote is added only when its quorum needs that vote. */
     public Set<String> votersOf(String candidate, long term) {
         return voters.getOrDefault(new Candidate(term, candidate), Set.of());
     }
@@ -218,13 +226,16 @@ public final class RuleMonitor {
                 .forEach(position -> checkUpToDate(voter, position, term, candidate));
     }
 
-    /** Whether the rule Up to date lets a server vote for a candidate before the term has a leader. */
+    /** Whether {@link Rule#UP_TO_DATE} lets the voter vote for the candidate, while the term has no leader yet. */
     public boolean isUpToDateFor(String voter, long term, String candidate) {
         return acknowledgedBefore(candidate, term, promisesOf(voter)).stream()
                 .allMatch(position -> isUpToDate(position, term, candidate));
     }
 
-    /** What a server has acknowledged in earlier terms, except in those before the last term of a candidate's log. */
+    /**
+     * The voter's acknowledged positions that the candidate's log may lack: those from the log's last term up to, but not
+     * including, the election's term.
+     */
     private List<Position> acknowledgedBefore(String candidate, long term, Promised own) {
         Position last = asked.get(new Candidate(term, candidate));
         List<Position> positions = new ArrayList<>();
@@ -236,7 +247,10 @@ public final class RuleMonitor {
         return positions;
     }
 
-    /** Whether a server has the votes that it needs to lead a term, with its own if that is free. */
+    /**
+     * Whether a server is the term's leader or, if there is none yet, has a quorum of votes. Its own vote counts unless it
+     * voted for another server.
+     */
     public boolean isElected(String server, long term) {
         Quorums sizes = quorums;
         String leader = leaders.get(term);
@@ -263,7 +277,7 @@ public final class RuleMonitor {
         return server.equals(leaders.get(term));
     }
 
-    /** Whether any server has. */
+    /** Whether any server has acted as the leader of a term. */
     public boolean hasLeader(long term) {
         return leaders.containsKey(term);
     }
@@ -271,7 +285,7 @@ public final class RuleMonitor {
     /**
      * A server acts as the leader of a term.
      *
-     * @param base the end of the log with which it was elected, which may be unknown
+     * @param base the end of the log with which the server was elected, which may be unknown
      * @param assumed the servers whose votes may be missing from a recording
      */
     public void lead(String server, long term, Position base, List<String> assumed) {
@@ -327,7 +341,7 @@ public final class RuleMonitor {
         checkInLog(term, position, " has sent ");
     }
 
-    /** The leader of a term has an entry with another value than the one at that position before. */
+    /** Reports a violation: the leader of a term has sent two different values for the same position. */
     public void sendOtherValue(long term, Position position) {
         broken(Rule.LOG, leaderOf(term) + " has sent a different value at " + position + " than was sent before");
     }
@@ -377,7 +391,12 @@ public final class RuleMonitor {
         return covers(asked.get(new Candidate(term, candidate)), acknowledged, term);
     }
 
-    /** @param last the end of the log of a candidate for the term; null if it is unknown */
+    /**
+     * Whether a candidate's log is up to date enough for a voter that has acknowledged a position. Entries that a leader in
+     * between lacked do not count.
+     *
+     * @param last the end of the candidate's log; null if it is unknown
+     */
     private boolean covers(@Nullable Position last, Position acknowledged, long term) {
         return !knowsLogs
                 || last == null
@@ -392,7 +411,7 @@ public final class RuleMonitor {
         Position last = asked.getOrDefault(new Candidate(term, candidate), Position.EMPTY);
         Position best = bestAsked.get(new Candidate(term, candidate));
         if (best != null && covers(best, acknowledged, term)) {
-            // The voter may have answered that request, so only the candidate is certainly at fault.
+            // The voter may have answered the request with the better log, so only the candidate is certainly at fault.
             broken(
                     Rule.LOG,
                     candidate + " requests votes in term " + term + " with " + best.asLog() + ", but is elected with "
@@ -411,7 +430,7 @@ public final class RuleMonitor {
         }
     }
 
-    /** A server crashes, and loses the entries at some positions, which it had not synced. */
+    /** Checks that a crash loses no entry that the server has acknowledged and must keep. {@code isLost} tests a position. */
     public void crash(String server, Predicate<Position> isLost) {
         promisesOf(server).acknowledged.forEach((term, index) -> {
             Position owed = logs.keptByLeadersBefore(Long.MAX_VALUE, new Position(term, index));
@@ -422,15 +441,16 @@ public final class RuleMonitor {
         });
     }
 
-    /** The highest index that a server has certainly acknowledged in a term; as its leader, by counting itself. */
+    /** The highest index that a server has certainly acknowledged in a term. A leader does so by counting itself in a quorum. */
     public long acknowledged(String server, long term) {
         return promisesOf(server).acknowledged.getOrDefault(term, 0L);
     }
 
     /**
-     * After a server has acknowledged a position, it has only so many entries.
+     * Checks that a server still has the entries that it acknowledged and must keep.
      *
-     * @param where they are in its {@code log} or on its {@code disk}
+     * @param length the number of entries that the server has now
+     * @param where the word for the report: {@code log} or {@code disk}
      */
     public void keep(String server, Position acknowledged, long length, String where) {
         Position owed = logs.keptByLeadersBefore(Long.MAX_VALUE, acknowledged);
@@ -460,7 +480,10 @@ public final class RuleMonitor {
         counted = Math.max(counted, position.index());
     }
 
-    /** Returns why the quorum of a commit could not be checked, or {@link Checked#FULLY}. */
+    /**
+     * Checks a commit against earlier commits and for its quorum. Returns {@link Checked#FULLY}, or why the quorum is
+     * unchecked.
+     */
     private String checkCommit(String server, Position position, boolean needsQuorum) {
         boolean isNew = position.index() > committed.index();
         Position earlier = isNew ? committed : position;
@@ -490,7 +513,8 @@ public final class RuleMonitor {
         if (position.index() > (before == null ? 0 : before.getValue().index())) {
             announced.tailMap(term).values().removeIf(later -> later.index() <= position.index());
             announced.put(term, position);
-            // The leader of that term has had every entry of an earlier term since its election.
+            // If the entry is from an earlier term, the announcing term's leader must have been elected with it, so check
+            // it too.
             long first = position.isKnown() && position.term() < term ? term : term + 1;
             logs.termsFrom(first).forEach(later -> checkHas(later, term, position));
         }
@@ -521,7 +545,7 @@ public final class RuleMonitor {
                             + " has acknowledged it in that term, or a later entry in its own term",
                     Promise.of(Kind.ACKNOWLEDGEMENT, "", position.term()));
         } else if (withLeader.size() == 1) {
-            // If there are several, it is unknown which of the leaders has counted itself.
+            // If several terms qualify, it is unknown which leader counted itself, so no acknowledgement is inferred.
             Position own = withLeader.get(0);
             String leader = leaders.get(own.term());
             if (leader != null) {
@@ -530,7 +554,13 @@ public final class RuleMonitor {
         }
     }
 
-    /** The positions that commit one if their leaders count themselves. Empty if no leader must; null if none commits it. */
+    /**
+     * Searches for a term in which a quorum has acknowledged the position, or a later entry of the same log.
+     *
+     * @param assumes whether assumed acknowledgements count
+     * @return an empty list if there is a quorum without inferring a leader's own acknowledgement; otherwise the positions
+     *     that have a quorum if their leader counts itself; null if there is no quorum either way
+     */
     private @Nullable List<Position> chosenAt(Position position, int quorum, boolean assumes) {
         List<Position> withLeader = new ArrayList<>();
         for (long term : logs.termsFrom(position.term())) {
@@ -549,7 +579,7 @@ public final class RuleMonitor {
         return withLeader.isEmpty() ? null : withLeader;
     }
 
-    /** Whether the leader of some term may know that all these servers hold the entry at a position (5.4.2). */
+    /** Whether the leader of a later term may know that all these servers hold a not yet committed entry (5.4.2). */
     public boolean isOnAll(Position position, List<String> servers) {
         return position.index() > committed.index()
                 && logs.termsFrom(position.term() + 1).stream().anyMatch(term -> {
@@ -571,7 +601,10 @@ public final class RuleMonitor {
         return holders;
     }
 
-    /** Whether the leader of a position's term is not among its holders yet, and may still acknowledge it. */
+    /**
+     * Whether the leader of the position's term can be added to its holders: it is not one yet, and acknowledging the
+     * position would not conflict with its votes in later terms.
+     */
     private boolean leaderMayCountItself(Position position, Set<String> holders) {
         String leader = leaders.get(position.term());
         return leader == null

@@ -6,17 +6,18 @@ import dev.checkedraft.trace.ReportedMessage;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Says what messages and states promise under the rules of RaftMessages.tla: for tests, traces and logs of messages alike.
+ * Translates messages and reported states into {@link Promises}: the votes, acknowledgements and commits that the rules of
+ * RaftMessages.tla are about. Tests, traces and message logs all use it.
  *
- * <p>A field that the receiver ignores promises nothing, and some Rafts fill such fields carelessly. So a promise is
- * certain only if the message and the request that it answers agree on it. If a message contradicts the log that its
- * sender reports, that is a finding, and the checks go on with both.
+ * <p>A field that the receiver ignores promises nothing, and some implementations fill such fields carelessly. So a promise
+ * is certain only if a response and its request agree on it. If a message contradicts the log that its sender reports, that
+ * is a finding, and the checks continue with both versions.
  */
 public final class RuleTranslator {
     private final Promises promises;
     private final boolean isLiteral;
 
-    /** @param isLiteral whether every field counts, as in a log of messages, whose writer leaves out those that do not */
+    /** @param isLiteral whether to trust every field. True for a message log, whose writer omits the fields that mean nothing */
     public RuleTranslator(Promises promises, boolean isLiteral) {
         this.promises = promises;
         this.isLiteral = isLiteral;
@@ -26,11 +27,12 @@ public final class RuleTranslator {
      * A server sends a message.
      *
      * @param request the message that a response answers; null if there is none
-     * @return up to here, the server has certainly accepted the log of this term's leader; empty for other messages
+     * @return for an acknowledgement, the leader's term and the index up to which the server has certainly accepted the
+     *     leader's log; otherwise {@link Position#EMPTY}
      */
     public Position sends(ServerFacts server, ReportedMessage message, @Nullable ReportedMessage request) {
         long term = termOf(message, server);
-        // The receiver of a response may go by its term, or by that of the request. They are equal in most Rafts.
+        // The receiver of a response may use the response's term or the request's. In most implementations they are equal.
         long asked = request == null || termOf(request, server) == UNKNOWN ? term : termOf(request, server);
         term = term == UNKNOWN ? asked : term;
         if (term == UNKNOWN) {
@@ -58,7 +60,12 @@ public final class RuleTranslator {
         return message.term() == UNKNOWN ? server.term() : message.term();
     }
 
-    /** A server sends a message that the spec does not have. It may say anything that is true. */
+    /**
+     * A server sends a message that the spec does not have. The message may tell the receiver anything that is true of the
+     * server, so it counts as a possible acknowledgement of the server's log.
+     *
+     * @param mayHaveVotedForIt whether the message also counts as a possible vote for the receiver
+     */
     public void sendsOther(ServerFacts server, String to, boolean mayHaveVotedForIt) {
         Position last = server.last();
         if (server.term() == UNKNOWN) {
@@ -75,7 +82,7 @@ public final class RuleTranslator {
         }
     }
 
-    /** A server handles a message whose sending may not be reported. */
+    /** A server handles a message. Derives the sender's promises from it, in case the send is not reported. */
     public void receives(ServerFacts server, ReportedMessage message) {
         long term = termOf(message, server);
         if (message.isOfElection() && !message.isResponse()) {
@@ -121,7 +128,7 @@ public final class RuleTranslator {
         }
     }
 
-    /** Words a request for votes that contradicts the reported log. */
+    /** The text of the finding that a RequestVote advertises another log than the candidate reports. */
     public static String misdescribed(String candidate, Position told, Position own) {
         return candidate + " requests votes with " + told.asLog() + ", but is reported to have " + own.asLog();
     }
@@ -158,7 +165,10 @@ public final class RuleTranslator {
         }
     }
 
-    /** The leader may conclude from a response, from its own request, or even from a refusal, what the server holds. */
+    /**
+     * Records the highest index that a response may acknowledge. A leader may infer that index from the response, from its
+     * own request, or even from a rejection.
+     */
     private void mayHold(ServerFacts server, ReportedMessage response, @Nullable ReportedMessage request, long term) {
         long held = server.lastIndexOf(term);
         long covered = request == null ? UNKNOWN : request.lastIndex();
@@ -173,7 +183,7 @@ public final class RuleTranslator {
         } else if (claimed == UNKNOWN && covered == UNKNOWN) {
             promises.unclear(server.name(), term);
         } else if (claimed > covered && server.isLastCertain() && server.highestTerm() <= term) {
-            // Beyond the request, only what the log has counts.
+            // The response claims more than the request covered. Believe only as much as the server's log has.
             claimed = Math.min(claimed, held > 0 ? held : promises.lastOlderEntry(term));
         }
         claimed = Math.max(claimed, server.isLastCertain() ? held : 0);
@@ -221,20 +231,20 @@ public final class RuleTranslator {
      * A server reports a commit index.
      *
      * @param accepted what {@link #sends} has returned for the same step
-     * @return whether anything shows which entry that is
+     * @return whether the committed entry could be identified
      */
     public boolean commits(ServerFacts server, long index, Position accepted) {
         if (server.leads()) {
             promises.announce(server.name(), server.term(), index);
             return true;
         }
-        // Without its term, it is not known which acknowledgements came before.
+        // Without the server's term, it is unknown which acknowledgements came before this commit.
         boolean hasTerm = server.term() != UNKNOWN;
         Position last = server.last();
         if (index <= accepted.index()) {
             promises.commit(server.name(), accepted.term(), index, hasTerm);
         }
-        // The server commits its own entries, whatever it has accepted.
+        // The commit index also refers to the server's own log, which may differ from what it has just accepted.
         if (last != null && last.isKnown() && index <= last.index()) {
             promises.commit(server.name(), last.term(), index, hasTerm && server.isLastCertain());
             return true;

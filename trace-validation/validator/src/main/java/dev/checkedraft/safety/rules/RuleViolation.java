@@ -3,9 +3,9 @@ package dev.checkedraft.safety.rules;
 import java.util.List;
 
 /**
- * A broken rule.
+ * A violation of a {@link Rule}.
  *
  * @param text says who did what
- * @param evidence the promises that show it, together with the one that the monitor was given last
+ * @param evidence the earlier promises that, together with the promise being checked, prove the violation
  */
 public record RuleViolation(Rule rule, String text, List<Promise> evidence) {}

@@ -3,7 +3,7 @@ package dev.checkedraft.safety.rules;
 import dev.checkedraft.trace.ReportedMessage;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What is reported of a server while it acts; never a guess. By default, only its name is known. */
+/** What a trace or a test reports about a server at one step; never a guess. By default, only the server's name is known. */
 public interface ServerFacts {
     String name();
 
@@ -16,12 +16,12 @@ public interface ServerFacts {
         return term();
     }
 
-    /** Whether it reports that it leads its term. */
+    /** Whether the server reports that it is the leader of its term. */
     default boolean leads() {
         return false;
     }
 
-    /** The end of its log, whose term may be unknown; null if even the length is. */
+    /** The last position in the server's log, whose term may be unknown; null if even the log's length is unknown. */
     default @Nullable Position last() {
         return null;
     }
@@ -31,12 +31,12 @@ public interface ServerFacts {
         return false;
     }
 
-    /** Whether it may load a snapshot after it has acknowledged it. In a trace, the event with the response has loaded it. */
+    /** Whether the server may acknowledge a snapshot before loading it. In a trace, the event with the response also loads it. */
     default boolean mayLoadLater() {
         return false;
     }
 
-    /** The last index at which its log may have an entry of a term; 0 if it has none. */
+    /** The last index at which the log may have an entry of this term; 0 if it has none, {@code UNKNOWN} if not reported. */
     default long lastIndexOf(long term) {
         return ReportedMessage.UNKNOWN;
     }
