@@ -26,22 +26,28 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Searches for an order in which the spec explains the events of several traces. It backtracks if an order fails. The
- * frontier has all states of the spec that explain the events replayed so far. An event is ready if, in every state of
- * the frontier, it handles no message, or one that has been sent and is determined: no other message can match what the
- * event reports of it. A message that agrees with the initial logs counts as sent before the traces began.
+ * Searches, with backtracking, for an interleaving of several traces that the spec explains.
  *
- * <p>Replaying a ready event first excludes no order. Suppose that some order of the remaining events is a behavior
- * from a state of the frontier. Move the ready event to its front. The events that it overtakes belong to other
- * servers, since one trace has all events of a server; so they neither read nor change the state of this one. The
- * message that it handles has been sent, and sent messages are never removed. The event only adds messages, and no
- * event requires a message to be absent. So every event has the same effect as before.
+ * <p>An event is <i>ready</i> if it handles no message, or if it identifies its message uniquely and that message has been
+ * sent in every state of the frontier. A message that agrees with the initial logs counts as sent before the traces began.
  *
- * <p>This argument fails in two cases: if the event's message was sent in only some states of the frontier, because its
- * send was reported in part; and if the event reports its own message in part, or may have handled one from before the traces began, so that it may mean one that is sent later. If no event is ready, there are two alternatives: replay such an event now, in the states and with the
- * messages for which that is possible, or replay it later. Together they cover all orders: if the event handles a
- * message that has been sent, the argument above moves it to the front, which is the first alternative; every other
- * order belongs to the second. The search follows the first alternative, and stores the second in case the first fails.
+ * <p>Replaying a ready event first excludes no order. Take any order of the remaining events that the spec explains, and
+ * move the ready event to the front. The events that it overtakes belong to other servers, since one trace has all events
+ * of a server, so they neither read nor change its server's state. Its message has been sent, and sent messages are never
+ * removed. It only adds messages, and no event requires a message to be absent. So every event has the same effect as
+ * before.
+ *
+ * <p>This argument fails in two cases:
+ *
+ * <ul>
+ *   <li>The event's message was sent in only some states of the frontier, because the send was reported in part.
+ *   <li>The event may mean a message that is sent later, because it reports its message in part, or may have handled a
+ *       message from before the traces began.
+ * </ul>
+ *
+ * <p>If no event is ready, the search picks such an event and branches. It replays the event now, with the states and
+ * messages for which that is possible, and stores the alternative of replaying it later. The two branches cover all orders:
+ * if the event handles a message that is already sent, the argument above moves it to the front.
  */
 final class MergeSearch {
     /** The maximum number of events that the search can undo. */
@@ -64,13 +70,13 @@ final class MergeSearch {
     /** The most recently replayed events, in order. */
     private final ArrayDeque<ReplayedEvent> recent = new ArrayDeque<>();
 
-    /** The estimated memory of those events, in bytes. */
+    /** The estimated memory of {@link #recent}, in bytes. */
     private long recentBytes;
 
-    /** The number of events replayed before those. */
+    /** The number of events replayed before {@link #recent}. They cannot be undone. */
     private long replayedBefore;
 
-    /** Receives the trace of each event that leaves {@link #recent}, and so can no longer be undone. */
+    /** Receives the trace number of each event that leaves {@link #recent}, and so can no longer be undone. */
     private IntConsumer settled = trace -> {};
 
     private final ArrayDeque<Alternative> alternatives = new ArrayDeque<>();
@@ -78,7 +84,7 @@ final class MergeSearch {
     /** The number of states in all stored alternatives. */
     private long storedStates;
 
-    /** Indexed by trace. */
+    /** For each trace, the restriction that the current branch of the search puts on its next event. */
     private List<Delay> delays;
 
     /** The trace of the last replayed event. */
@@ -86,13 +92,13 @@ final class MergeSearch {
 
     private MergingReplay merging;
 
-    /** Starts the replays after the last divergence, where this search started; null if there was none. */
+    /** The point after the last divergence from which the search restarts; null if there was no divergence. */
     private @Nullable Resumption resumption;
 
     /** By server, the fields reported by events that are no longer in {@link #recent}. */
     private Map<String, Set<String>> reported = new HashMap<>();
 
-    /** The number of events read, and its value at the last restart of the search. */
+    /** The number of events read. {@code readAtRestart} is its value at the last restart of the search. */
     private long read;
 
     private long readAtRestart;
@@ -106,7 +112,7 @@ final class MergeSearch {
     /** The postponed event of an alternative that was dropped because of a limit; null if there is none. */
     private @Nullable LocatedEvent droppedEvent;
 
-    /** The divergence after the most events in any order tried, and that number of events. */
+    /** The divergence in the order that got furthest. {@code furthestCount} is the number of events before it. */
     private Verdict.@Nullable Diverged furthest;
 
     private long furthestCount = -1;
@@ -119,16 +125,16 @@ final class MergeSearch {
      *
      * @param mark the state of the replay to backtrack to
      * @param replayed the number of events replayed at that point
-     * @param delays by trace, what this alternative excludes
+     * @param delays for each trace, the restriction on its next event
      * @param postponed the event that this alternative replays later
      */
     private record Alternative(MergingReplay.Mark mark, long replayed, List<Delay> delays, LocatedEvent postponed) {}
 
     /**
-     * What an alternative excludes for a trace's next event.
+     * Postpones a trace's next event, so that an alternative does not repeat what the search has tried.
      *
-     * @param skipped the event handles none of the first this many messages sent
-     * @param until it is not replayed before this many events have been
+     * @param skipped the number of oldest messages that the event must not handle
+     * @param until the number of events that must be replayed before it
      */
     private record Delay(int skipped, long until) {
         static final Delay NONE = new Delay(0, 0);
@@ -143,7 +149,7 @@ final class MergeSearch {
         merging = MergingReplay.fromStart(validator.replay(false));
     }
 
-    /** A replay that starts after the last divergence, or with the traces. */
+    /** A new replay from the last divergence, or else from the start. {@code all} is whether to try every message and step. */
     private MergingReplay newReplay(boolean all) {
         Resumption after = resumption;
         return after == null
@@ -198,14 +204,17 @@ final class MergeSearch {
                 .addAll(traced.state().keySet());
     }
 
-    /** After a divergence, a restart undoes all messages since then, so these stay undoable while it is possible. */
+    /**
+     * Frees what is needed only to backtrack to before a mark. After a divergence, frees nothing while the search can still
+     * restart, since a restart undoes every message sent since the divergence.
+     */
     private void releaseMarksBefore(MergingReplay.@Nullable Mark mark) {
         if (resumption == null || replayedBefore > 0) {
             merging.releaseMarksBefore(mark);
         }
     }
 
-    /** Restarts the search. */
+    /** Starts the search again with a new replay. {@code all} is whether to try every message and step. */
     private void restart(boolean all) {
         wastedSteps = 0;
         droppedEvent = null;
@@ -224,14 +233,14 @@ final class MergeSearch {
         settled = listener;
     }
 
-    /** The trace of each replayed event that is not settled yet, in order. */
+    /** The trace number of each replayed event that can still be undone, in replay order. */
     IntStream unsettled() {
         return recent.stream().mapToInt(ReplayedEvent::trace);
     }
 
     /**
-     * The trace whose next event has diverged after the replayed ones. Returns -1 if there is no such event, or if it has no
-     * place in this order because its message has not been sent.
+     * The number of the trace whose next event diverges in the current order. Returns -1 if there is no such event, or if
+     * the event has no place in this order because its message has not been sent.
      */
     int divergingTrace() {
         if (finalVerdict instanceof Verdict.Diverged diverged && furthestCount == replayedCount()) {
@@ -439,11 +448,10 @@ final class MergeSearch {
     }
 
     /**
-     * An event that waits for a message that can no longer be sent; null if there is none. Prefers an event whose
-     * message has a sender with no waiting event: the cause is not another waiting event, so the run first went wrong
-     * there.
+     * An event that waits for a message that can no longer be sent; null if there is none. Prefers an event whose sender
+     * has no waiting event: that sender is not blocked itself, so this event is the root cause.
      *
-     * @param any whether to return another such event if there is no preferred one
+     * @param any whether to fall back to any blocked event if none is preferred
      */
     private @Nullable LocatedEvent blockedEvent(boolean any) {
         LocatedEvent first = null;
@@ -469,8 +477,8 @@ final class MergeSearch {
     }
 
     /**
-     * The trace with a read that waits for confirmations; -1 if there is none. Prefers a confirmation of a read that
-     * was never started.
+     * The number of a trace whose next event belongs to a read; -1 if there is none. Called when no event is ready. Prefers
+     * a ConfirmRead, which waits only if its read was never started.
      */
     private int blockedRead() {
         int found = -1;

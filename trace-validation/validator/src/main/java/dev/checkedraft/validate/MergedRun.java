@@ -13,7 +13,10 @@ import java.util.stream.IntStream;
 
 /** Validates one run from several traces. It reads each trace only as far as the {@link Merger} needs it. */
 public final class MergedRun {
-    /** The maximum number of divergences in a run. More indicate a mistake in the trace, not bugs in the implementation. */
+    /**
+     * The maximum number of divergences in a run. More than this indicates a mistake in the trace, not bugs in the
+     * implementation.
+     */
     public static final int MAX_DIVERGENCES = 1_000;
 
     private final List<MergedTrace> traces;

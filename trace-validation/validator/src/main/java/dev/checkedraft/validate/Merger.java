@@ -25,7 +25,7 @@ public final class Merger {
     private final MergeSearch search;
     private final boolean[] ended;
 
-    /** For each server, the trace with its events and the location of the first. */
+    /** For each server, the trace that has its events, and the location of its first event. */
     private final Map<String, Owner> owners = new HashMap<>();
 
     private record Owner(int trace, TraceLocation where) {}
@@ -136,7 +136,7 @@ public final class Merger {
         return search.reported();
     }
 
-    /** Reads the rest of a trace, only to check which servers it has events of. */
+    /** Reads the rest of a trace, only to check that no server has events in two traces. */
     void claimRest(int source, MergedTrace trace) throws IOException {
         if (ended[source]) {
             return;
@@ -151,7 +151,7 @@ public final class Merger {
     }
 
     /**
-     * Checks that two traces can be of the same run.
+     * Checks that two traces can belong to the same run.
      *
      * @throws IllegalArgumentException if their headers differ in more than {@code about}
      */

@@ -35,7 +35,7 @@ final class ReadAhead<T> implements Closeable {
     /** How often to check that the reading thread is alive while waiting for it. */
     private static final int ALIVE_SECONDS = 1;
 
-    /** A part of the trace. After the last one, {@code failure} is the exception that the reader threw, if any. */
+    /** Consecutive events of the trace. In the last batch, {@code failure} is the exception that the reader threw, if any. */
     private record Batch<T>(
             List<T> events,
             List<TraceLocation> lines,
@@ -135,7 +135,7 @@ final class ReadAhead<T> implements Closeable {
         return batch.events.get(next++);
     }
 
-    /** Waits for the next batch, or until the reading thread dies without a final one. */
+    /** Waits for the next batch. Throws if the reading thread has died without delivering its last batch. */
     private Batch<T> take() throws InterruptedException {
         Thread its = thread;
         while (true) {

@@ -15,17 +15,22 @@ import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Treats an entry that repeats the last voters of its leader's log as a no-op, where the spec allows no change of voters
- * yet. Such an entry changes no quorum. Some Rafts begin each term with one.
+ * Rewrites redundant configuration entries as no-ops. Some implementations begin each term with an entry that repeats the
+ * current voters. The spec allows no membership change until the leader has committed an entry of its term and the previous
+ * change. But such an entry changes no quorum, so it can be treated as a no-op.
  */
 final class RepeatedVoters {
-    /** These entries, by their terms and indexes. */
+    /** The redundant configuration entries found so far, keyed by term and index. */
     private final Map<List<Long>, Voters> repeats = new HashMap<>();
 
-    /** Whether the event that was noted last appends such an entry. */
+    /** Whether the event last passed to {@link #note} appends a redundant configuration entry. */
     private boolean isRepeat;
 
-    /** @param leader the server of the event before it; null if its state is not known */
+    /**
+     * Records the event's entry if it repeats the current voters while the spec allows no membership change.
+     *
+     * @param leader the state of the event's server before the event; null if unknown
+     */
     void note(TraceEvent event, Membership membership, @Nullable ServerView leader) {
         Voters voters = event.voters();
         if (leader != null && voters != null && voters.equals(leader.voters(membership.voters()))) {
@@ -43,7 +48,7 @@ final class RepeatedVoters {
         return !repeats.isEmpty();
     }
 
-    /** The event with no-ops in place of these entries. */
+    /** The event with no-ops in place of the redundant configuration entries. */
     TraceEvent asNoOps(TraceEvent event) {
         Map<String, Object> msg = event.msg();
         if (msg != null

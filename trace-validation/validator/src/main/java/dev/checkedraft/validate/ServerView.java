@@ -30,8 +30,10 @@ public final class ServerView {
     }
 
     /**
-     * The same server with absolute terms and indexes, if those in the trace are relative to a cluster that started in
-     * the given term with this many no-op entries of term 1.
+     * A view with absolute terms and indexes, for a trace whose numbers are relative to a bootstrapped cluster.
+     *
+     * @param term the term in which the cluster started
+     * @param log the number of entries that it started with, which the view shows as no-ops of term 1
      */
     public ServerView from(long term, int log) {
         return new ServerView(state, server, term, log);
@@ -45,12 +47,12 @@ public final class ServerView {
         return baseTerm + Variables.term(state, server);
     }
 
-    /** Whether it voted in its current term. */
+    /** Whether the server has voted in its current term. */
     public boolean hasVoted() {
         return !votedFor().isEmpty();
     }
 
-    /** The server that it voted for in its current term; empty if none. */
+    /** The candidate that the server voted for in its current term; empty if none. */
     public String votedFor() {
         return Variables.text(value("votedFor"));
     }
