@@ -123,10 +123,7 @@ public final class LogValue extends Value implements Applicable {
         return leaf;
     }
 
-    /**
-     * A copy of a node, extended to {@code size} elements, in which those from {@code from} to before {@code to} come
-     * from copies of a leaf.
-     */
+    /** A copy of a trie node with {@code size} elements, in which the range {@code [from, to)} is filled from {@code leaf}. */
     private static Object[] filled(Object[] node, int level, int from, int to, int size, Value[] leaf) {
         if (level == 0) {
             Value[] copy = resized((Value[]) node, size);
@@ -211,7 +208,7 @@ public final class LogValue extends Value implements Applicable {
                         || record.values[record.values.length - 1] instanceof ModelValue);
     }
 
-    /** The configuration that a model value stands for. */
+    /** The set of sets of voters that a configuration's model value stands for. */
     public static Value configurationSet(ModelValue configuration) {
         return configuration.getData() instanceof Value sets ? sets : configuration;
     }
@@ -436,7 +433,7 @@ public final class LogValue extends Value implements Applicable {
         return element;
     }
 
-    /** A formula reads beyond the end of a log. */
+    /** Thrown if a formula reads beyond the end of a log. */
     public static final class NoSuchEntry extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 

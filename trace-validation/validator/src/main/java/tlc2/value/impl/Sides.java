@@ -10,10 +10,10 @@ import java.util.Set;
 /**
  * Implements {@code Sides(a, b)} of AnyRaft.tla efficiently, for as many servers as a trace may have.
  *
- * <p>The result is a set of sets of servers, the candidates for one side of a partition. If any partition has a quorum
- * of configuration a on one side and a quorum of configuration b on the other, one of these has. Servers that vote in
- * only one configuration stay on its side, where they can only help. Servers that are in the same voter sets of both
- * are interchangeable, so only their number on each side matters.
+ * <p>The result is a set of sets of servers, the candidates for one side of a partition. If some partition has a quorum of
+ * configuration a on one side and a quorum of configuration b on the other, then one of the candidates gives such a
+ * partition. Servers that vote in only one configuration stay on its side, where they can only help. Servers that are in
+ * the same voter sets of both are interchangeable, so only their number on each side matters.
  */
 public final class Sides {
     private Sides() {}
