@@ -1,5 +1,6 @@
 package dev.checkedraft.trace;
 
+import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -38,7 +39,15 @@ final class FileSource extends TraceSource {
             parts.checkNoGapAfter(Path.of(file));
             return null;
         }
-        return new Part(next.toString(), open(next));
+        try {
+            return new Part(next.toString(), open(next));
+        } catch (NoSuchFileException e) {
+            Path compressed = Path.of(next + ".gz"); // since the finder saw the part
+            if (!Files.exists(compressed)) {
+                throw e;
+            }
+            return new Part(compressed.toString(), open(compressed));
+        }
     }
 
     @Override

@@ -69,6 +69,11 @@ public final class PartFinder {
         return neighbor != null && next(file) == null && start(neighbor) == FirstLine.UNKNOWN ? neighbor : null;
     }
 
+    /** The note that tells the user about an {@linkplain #unreadableNeighbor unreadable neighbor} of a trace. */
+    public static String notAPart(Path neighbor, String trace) {
+        return neighbor + " does not start with an event, so it is not read as a part of " + trace;
+    }
+
     private @Nullable Path nextExisting(Path file) throws IOException {
         int number = TraceRotation.number(file.toString());
         if (number == 0 || existing(file, number + 1) != null) {

@@ -37,9 +37,7 @@ final class TraceArguments {
                 later.forEach(part -> laterParts.add(absolute(part.toString())));
                 Path neighbor = parts.unreadableNeighbor(later.isEmpty() ? Path.of(file) : later.get(later.size() - 1));
                 if (neighbor != null && !named.contains(absolute(neighbor.toString()))) {
-                    System.err.println("raft: "
-                            + PrintableText.of(neighbor + " does not start with an event, so it is"
-                                    + " not read as a part of " + file));
+                    System.err.println("raft: " + PrintableText.of(PartFinder.notAPart(neighbor, file)));
                 }
             }
         }

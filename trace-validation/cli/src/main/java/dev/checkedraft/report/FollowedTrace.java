@@ -47,6 +47,8 @@ final class FollowedTrace extends TraceSource implements Closeable {
 
     private @Nullable Path lastFinishedPart;
 
+    private volatile @Nullable Path unreadNeighbor;
+
     /** Null until the stop. */
     private volatile @Nullable End end;
 
@@ -127,6 +129,7 @@ final class FollowedTrace extends TraceSource implements Closeable {
             }
         }
         if (next == null) {
+            unreadNeighbor = parts.unreadableNeighbor(file);
             for (Path part : List.copyOf(finishedParts.keySet())) {
                 checkNotGrown(part);
             }
@@ -137,6 +140,12 @@ final class FollowedTrace extends TraceSource implements Closeable {
             opened.file.end(next.equals(last.part) ? last.size : Long.MAX_VALUE);
         }
         return new Part(next.toString(), startReading(opened));
+    }
+
+    /** The file that is named like the next part after the end of the trace, but does not start like one; null if there is none. */
+    @Nullable
+    Path unreadNeighbor() {
+        return unreadNeighbor;
     }
 
     @Override

@@ -23,6 +23,9 @@ final class LivePipe extends PipeSource {
     /** After the stop, the pipe counts as empty once a read has waited for this many polls. */
     private static final int SILENT_POLLS = 10;
 
+    /** After the stop, a writer that keeps the pipe from falling silent is given up on after this many polls in total. */
+    private static final int MAX_POLLS_SINCE_STOP = 40;
+
     private final Opener opener;
     private final boolean awaitsWriters;
     private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
@@ -36,6 +39,7 @@ final class LivePipe extends PipeSource {
 
     private volatile boolean isStopped;
     private long readSinceStop;
+    private int pollsSinceStop;
 
     /**
      * @param awaitsWriters whether to wait for another writer when one closes the pipe
@@ -64,7 +68,11 @@ final class LivePipe extends PipeSource {
 
     @Override
     protected @Nullable String whyEndedEarly() {
-        return readSinceStop > CAPACITY ? "stopped while more input was arriving" : null;
+        return keepsArriving() ? "stopped while more input was arriving" : null;
+    }
+
+    private boolean keepsArriving() {
+        return readSinceStop > CAPACITY || pollsSinceStop > MAX_POLLS_SINCE_STOP;
     }
 
     @Override
@@ -78,7 +86,7 @@ final class LivePipe extends PipeSource {
 
             @Override
             public int read(byte[] buffer, int from, int length) throws IOException {
-                return readSinceStop > CAPACITY || reader.isShutdown() ? -1 : readOrWait(buffer, from, length);
+                return keepsArriving() || reader.isShutdown() ? -1 : readOrWait(buffer, from, length);
             }
 
             @Override
@@ -96,7 +104,10 @@ final class LivePipe extends PipeSource {
             try {
                 int count = reading.get(LiveValidation.POLL_NANOS, TimeUnit.NANOSECONDS);
                 System.arraycopy(chunk, 0, buffer, from, Math.max(0, count));
-                readSinceStop += isStopped ? count : 0;
+                if (isStopped && count > 0) {
+                    readSinceStop += count;
+                    pollsSinceStop += polls;
+                }
                 return count;
             } catch (TimeoutException e) {
                 if (!hasPaused) {

@@ -57,9 +57,13 @@ final class MissedFiles implements Closeable {
      */
     void lookForSiblings(List<Object> opened) throws IOException {
         Map<Version, Path> before = known;
+        Map<Path, Object> identities = new HashMap<>();
+        before.forEach((version, file) -> identities.put(file, version.identity));
         known = siblings(path, rotatedName);
         for (Map.Entry<Version, Path> sibling : known.entrySet()) {
-            if (!before.containsKey(sibling.getKey()) && !opened.contains(sibling.getKey().identity)) {
+            Object identity = sibling.getKey().identity;
+            boolean isKnown = before.containsKey(sibling.getKey()) || identity.equals(identities.get(sibling.getValue()));
+            if (!isKnown && !opened.contains(identity)) {
                 watch(sibling.getValue(), opened);
             }
         }

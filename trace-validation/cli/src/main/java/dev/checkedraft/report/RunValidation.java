@@ -1,5 +1,7 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.safety.rules.Acceptance.Outcome;
+import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.Verdict;
@@ -145,8 +147,15 @@ final class RunValidation {
                 rules.add(next, reader.where(), reader.time());
             }
         }
-        boolean hasEnded = sources.stream().allMatch(source -> source.unreadEnd() == null);
-        Judgement judgement = judge.ofMessages(rules.verdict(hasEnded));
+        Judgement judgement = judge.ofMessages(rules.verdict(true));
+        if (judgement.outcome() == Outcome.FAILED && sources.stream().anyMatch(TraceSource::isStopped)) {
+            // The header may promise that the log is complete, but the stop has broken that promise.
+            judgement = judge.ofMessages(rules.verdict(false));
+            if (judgement.outcome() != Outcome.FAILED) {
+                return TraceReport.undecided(
+                        name, "stopped while a rule was waiting for more messages; if the log is complete, validate it as a file", seconds());
+            }
+        }
         return TraceReport.ofMessages(name, rules.messages(), judgement, judge.goesOn(), seconds());
     }
 
@@ -165,6 +174,8 @@ final class RunValidation {
             Loss end = source.unreadEnd();
             if (end != null && isOpen) {
                 return undecided(end, "", report);
+            } else if (end != null && end.where().equals(new TraceLocation(name, 1))) {
+                return TraceReport.unreadable(name, name + ": no complete header so far", seconds());
             }
         }
         return report;

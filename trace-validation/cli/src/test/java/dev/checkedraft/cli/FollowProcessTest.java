@@ -220,6 +220,21 @@ class FollowProcessTest {
         assertEquals(RIGHT.size() + 1, lastReport().path("line").asInt());
     }
 
+    @Example
+    void signalEndsAPipeWhoseWriterGoesOnSlowly() throws IOException, InterruptedException {
+        Path pipe = data.resolve("pipe");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        follow(pipe);
+        Process writer = new ProcessBuilder("sh", "-c", "{ echo \"$0\"; while echo; do sleep 0.2; done; } >pipe", RIGHT.get(0))
+                .directory(data.toFile())
+                .start();
+        try {
+            assertEquals("stopped while more input was arriving", stop("TERM").path("limit").asText());
+        } finally {
+            writer.destroyForcibly();
+        }
+    }
+
     /** The trace of n3 stays silent after its last event, which must not hold up the others. */
     @Example
     void mergesTracesThatAreWrittenInAnyOrder() throws IOException, InterruptedException {

@@ -23,6 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 class LiveValidationTest {
     private static final List<String> LINES = SampleTrace.correct(8, 300);
 
+    /** With this little memory, a reader cannot get far ahead of the validation. */
+    private static final ValidatorOptions OPTIONS =
+            new ValidatorOptions(ValidatorOptions.DEFAULT.frontier(), ValidatorOptions.DEFAULT.messages(), 24 << 20, false);
+
     @TempDir
     private Path dir;
 
@@ -33,7 +37,7 @@ class LiveValidationTest {
             files.add(Files.writeString(dir.resolve(files.size() + ".ndjson"), text)
                     .toString());
         }
-        Judge judge = new Judge(ValidatorOptions.DEFAULT, Acceptance.NOTHING, false);
+        Judge judge = new Judge(OPTIONS, Acceptance.NOTHING, false);
         LiveValidation validation = LiveValidation.of(files, merge, follow, judge);
         validation.stop();
         List<TraceReport> reports = new ArrayList<>();
@@ -75,6 +79,31 @@ class LiveValidationTest {
     @Test
     void stopNamesAnEventThatWaitsForAnotherServer() throws Exception {
         assertMerged(ExitCode.UNDECIDED, "waiting for another server", LINES.get(0), eventsOf("n1"), "");
+    }
+
+    /** The event of b may handle any message, so it waits. Meanwhile, the reader of b is still far from the end. */
+    @Test
+    void stopDoesNotAcceptAWaitingEventWhileAnotherTraceIsStillRead() throws Exception {
+        String header = "{\"format\":\"checked-raft-trace\",\"version\":1,\"servers\":[\"a\",\"b\",\"c\"]}\n";
+        assertMerged(
+                ExitCode.UNDECIDED,
+                "waiting for another server",
+                header + "{\"event\":\"StartElection\",\"node\":\"a\"}\n",
+                header + "{\"event\":\"HandleRequestVote\",\"node\":\"b\"}\n"
+                        + "{\"event\":\"Restart\",\"node\":\"b\"}\n".repeat(20_000),
+                header + "{\"event\":\"HandleRequestVote\",\"node\":\"c\",\"msg\":{\"type\":\"RequestVote\",\"term\":7,"
+                        + "\"from\":\"a\",\"to\":\"c\",\"lastLogIndex\":0,\"lastLogTerm\":0}}\n");
+    }
+
+    @Test
+    void stoppedLogOfMessagesIsNotTakenForComplete() throws Exception {
+        String log = """
+            {"format":"checked-raft-messages","version":1,"servers":["a","b","c"],"complete":"run"}
+            {"type":"RequestVote","term":1,"from":"a","to":"b","lastLogIndex":0,"lastLogTerm":0}
+            {"type":"AppendEntries","term":1,"from":"a","to":"b","prevLogIndex":0,"prevLogTerm":0,"entries":[],"leaderCommit":0}
+            """;
+        assertEquals(ExitCode.FAILED, validate(false, false, List.of(log)).get(0).exit());
+        assertEquals(ExitCode.UNDECIDED, validate(false, true, List.of(log)).get(0).exit());
     }
 
     @Test

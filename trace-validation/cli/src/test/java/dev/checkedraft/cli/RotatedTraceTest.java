@@ -1,5 +1,10 @@
 package dev.checkedraft.cli;
 
+import java.io.OutputStream;
+import java.util.zip.GZIPOutputStream;
+import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.validate.TraceValidator;
+import dev.checkedraft.replay.ValidatorOptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -86,6 +91,17 @@ class RotatedTraceTest {
         Files.writeString(part(2), vote);
         Files.writeString(part(3), vote.replace("\"b\"", "\"c\""));
         assertSays(1, part(3) + ":1", node);
+    }
+
+    @Test
+    void readsAPartThatIsCompressedDuringTheValidation() throws IOException {
+        try (TraceReader reader = TraceReader.open(part(1))) {
+            try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(part(2) + ".gz")))) {
+                Files.copy(part(2), out);
+            }
+            Files.delete(part(2));
+            assertEquals(119, TraceValidator.validate(reader, ValidatorOptions.DEFAULT).evidence().events());
+        }
     }
 
     @Test

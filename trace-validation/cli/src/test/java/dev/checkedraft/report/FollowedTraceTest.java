@@ -97,6 +97,14 @@ class FollowedTraceTest {
     }
 
     @Test
+    void growingNeighborIsNoMissedFile() throws IOException {
+        Path neighbor = Files.writeString(folder.resolve("t-2"), EVENT);
+        Path file = Files.writeString(folder.resolve("t"), "a");
+        assertEquals("ab", follow(file, () -> append(neighbor, EVENT), () -> rotate(file, "t.1", "b")));
+        assertNull(trace.gap());
+    }
+
+    @Test
     void reportsLinesThatASecondWriterAddsToARenamedFile() throws IOException {
         Path file = Files.writeString(folder.resolve("t"), "a");
         follow(file, () -> rotate(file, "t.1", "b"), () -> append(folder.resolve("t.1"), "late"));

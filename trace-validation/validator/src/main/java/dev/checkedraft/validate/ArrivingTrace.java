@@ -35,8 +35,11 @@ final class ArrivingTrace implements MergedTrace {
 
     private boolean hasEnded;
 
-    /** Whether a stop has ended the trace, and the run must not see that end yet. */
-    private boolean isEndHeldBack;
+    /** Whether a stop has ended the trace, and not its writer or an error. */
+    private boolean isCutOff;
+
+    /** Whether the run may see an end that a stop has caused. */
+    private boolean isEndReleased;
 
     /** What the thread has thrown after the queued events; null if nothing. */
     private @Nullable Throwable failure;
@@ -71,7 +74,7 @@ final class ArrivingTrace implements MergedTrace {
         } finally {
             update(() -> {
                 hasEnded = true;
-                isEndHeldBack = source.isStopped() && (failure == null || isCutOffBeforeHeader());
+                isCutOff = source.isStopped() && (failure == null || isCutOffBeforeHeader());
             });
         }
     }
@@ -134,20 +137,20 @@ final class ArrivingTrace implements MergedTrace {
     /** Whether {@link #next} can return at once. */
     boolean isReady() {
         synchronized (lock) {
-            return !queue.isEmpty() || (hasEnded && !isEndHeldBack);
+            return !queue.isEmpty() || (hasEnded && (!isCutOff || isEndReleased));
         }
     }
 
     /** Waits while the thread is still reading, so that the speed of the threads does not decide the order of the events. */
     @Override
     public boolean hasArrived() throws IOException {
-        await(lock, () -> !queue.isEmpty() || hasEnded || isPaused);
+        await(lock, () -> !queue.isEmpty() || hasEnded || (isPaused && !isEndReleased));
         return isReady();
     }
 
-    /** Lets the run see the end of a stopped trace. */
+    /** Lets the run see the end of a stopped trace. From now on, every event and the end count as arrived, and are waited for. */
     void releaseEnd() {
-        update(() -> isEndHeldBack = false);
+        update(() -> isEndReleased = true);
     }
 
     @Override
