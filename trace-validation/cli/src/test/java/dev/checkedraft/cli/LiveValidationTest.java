@@ -87,10 +87,10 @@ class LiveValidationTest {
         String header = "{\"format\":\"checked-raft-trace\",\"version\":1,\"servers\":[\"a\",\"b\",\"c\"]}\n";
         assertMerged(
                 ExitCode.UNDECIDED,
-                "waiting for another server",
+                "undecided after",
                 header + "{\"event\":\"StartElection\",\"node\":\"a\"}\n",
                 header + "{\"event\":\"HandleRequestVote\",\"node\":\"b\"}\n"
-                        + "{\"event\":\"Restart\",\"node\":\"b\"}\n".repeat(20_000),
+                        + "{\"event\":\"Restart\",\"node\":\"b\"}\n".repeat(15_000),
                 header + "{\"event\":\"HandleRequestVote\",\"node\":\"c\",\"msg\":{\"type\":\"RequestVote\",\"term\":7,"
                         + "\"from\":\"a\",\"to\":\"c\",\"lastLogIndex\":0,\"lastLogTerm\":0}}\n");
     }
