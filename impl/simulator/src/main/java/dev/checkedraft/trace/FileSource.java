@@ -1,9 +1,9 @@
 package dev.checkedraft.trace;
 
-import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.checkerframework.checker.nullness.qual.Nullable;
 

@@ -127,7 +127,8 @@ record ConformOutput(
     /** Returns whether the schedule was saved. If not, only warns, so that the verdict is not lost. */
     private static boolean save(Schedule schedule, Path file, String headline, List<StepRecord.Line> steps) {
         try {
-            // For a message that the adapter does not describe, the schedule only guesses the kind, so save its raw form
+            // For a message that the adapter does not describe, the schedule only guesses the kind, so save its raw
+            // form
             // too.
             schedule.save(
                     file,

@@ -62,7 +62,8 @@ final class MissedFiles implements Closeable {
         known = siblings(path, rotatedName);
         for (Map.Entry<Version, Path> sibling : known.entrySet()) {
             Object identity = sibling.getKey().identity;
-            boolean isKnown = before.containsKey(sibling.getKey()) || identity.equals(identities.get(sibling.getValue()));
+            boolean isKnown =
+                    before.containsKey(sibling.getKey()) || identity.equals(identities.get(sibling.getValue()));
             if (!isKnown && !opened.contains(identity)) {
                 watch(sibling.getValue(), opened);
             }

@@ -1,15 +1,15 @@
 package dev.checkedraft.report;
 
-import dev.checkedraft.safety.rules.Acceptance.Outcome;
-import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.recorded.MessageLogRules;
+import dev.checkedraft.safety.rules.Acceptance.Outcome;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceInput;
+import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceSource;
 import dev.checkedraft.trace.TraceSource.Loss;
 import dev.checkedraft.validate.LiveMerge;
@@ -153,7 +153,9 @@ final class RunValidation {
             judgement = judge.ofMessages(rules.verdict(false));
             if (judgement.outcome() != Outcome.FAILED) {
                 return TraceReport.undecided(
-                        name, "stopped while a rule was waiting for more messages; if the log is complete, validate it as a file", seconds());
+                        name,
+                        "stopped while a rule was waiting for more messages; if the log is complete, validate it as a file",
+                        seconds());
             }
         }
         return TraceReport.ofMessages(name, rules.messages(), judgement, judge.goesOn(), seconds());

@@ -225,11 +225,14 @@ class FollowProcessTest {
         Path pipe = data.resolve("pipe");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
         follow(pipe);
-        Process writer = new ProcessBuilder("sh", "-c", "{ echo \"$0\"; while echo; do sleep 0.2; done; } >pipe", RIGHT.get(0))
+        Process writer = new ProcessBuilder(
+                        "sh", "-c", "{ echo \"$0\"; while echo; do sleep 0.2; done; } >pipe", RIGHT.get(0))
                 .directory(data.toFile())
                 .start();
         try {
-            assertEquals("stopped while more input was arriving", stop("TERM").path("limit").asText());
+            assertEquals(
+                    "stopped while more input was arriving",
+                    stop("TERM").path("limit").asText());
         } finally {
             writer.destroyForcibly();
         }

@@ -24,8 +24,8 @@ class LiveValidationTest {
     private static final List<String> LINES = SampleTrace.correct(8, 300);
 
     /** With this little memory, a reader cannot get far ahead of the validation. */
-    private static final ValidatorOptions OPTIONS =
-            new ValidatorOptions(ValidatorOptions.DEFAULT.frontier(), ValidatorOptions.DEFAULT.messages(), 24 << 20, false);
+    private static final ValidatorOptions OPTIONS = new ValidatorOptions(
+            ValidatorOptions.DEFAULT.frontier(), ValidatorOptions.DEFAULT.messages(), 24 << 20, false);
 
     @TempDir
     private Path dir;
@@ -102,8 +102,10 @@ class LiveValidationTest {
             {"type":"RequestVote","term":1,"from":"a","to":"b","lastLogIndex":0,"lastLogTerm":0}
             {"type":"AppendEntries","term":1,"from":"a","to":"b","prevLogIndex":0,"prevLogTerm":0,"entries":[],"leaderCommit":0}
             """;
-        assertEquals(ExitCode.FAILED, validate(false, false, List.of(log)).get(0).exit());
-        assertEquals(ExitCode.UNDECIDED, validate(false, true, List.of(log)).get(0).exit());
+        assertEquals(
+                ExitCode.FAILED, validate(false, false, List.of(log)).get(0).exit());
+        assertEquals(
+                ExitCode.UNDECIDED, validate(false, true, List.of(log)).get(0).exit());
     }
 
     @Test

@@ -1,20 +1,20 @@
 package dev.checkedraft.cli;
 
-import java.io.OutputStream;
-import java.util.zip.GZIPOutputStream;
-import dev.checkedraft.trace.TraceReader;
-import dev.checkedraft.validate.TraceValidator;
-import dev.checkedraft.replay.ValidatorOptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +100,11 @@ class RotatedTraceTest {
                 Files.copy(part(2), out);
             }
             Files.delete(part(2));
-            assertEquals(119, TraceValidator.validate(reader, ValidatorOptions.DEFAULT).evidence().events());
+            assertEquals(
+                    119,
+                    TraceValidator.validate(reader, ValidatorOptions.DEFAULT)
+                            .evidence()
+                            .events());
         }
     }
 

@@ -149,7 +149,8 @@ final class AssumedTerms implements Assumption {
                     ? correctEntries(node, change.from(), change.entries(), most, corrected)
                     : correctEntries(node, 1, log, most, corrected);
             if (isAppend && succeeds) {
-                // The leader's entries may now replace those after prevLogIndex, so stop treating them as initial entries.
+                // The leader's entries may now replace those after prevLogIndex, so stop treating them as initial
+                // entries.
                 ownTerms.end = Math.min(ownTerms.end, lastSame);
                 ownTerms.terms.tailMap(ownTerms.end, false).clear();
             }

@@ -65,7 +65,8 @@ public final class LiveMerge {
         }
         Verdict verdict = run.verdict();
         if (!run.isDecided() && merger.firstWaiting().isPresent()) {
-            throw new IllegalStateException("the merge has ended before " + merger.firstWaiting().orElseThrow());
+            throw new IllegalStateException(
+                    "the merge has ended before " + merger.firstWaiting().orElseThrow());
         }
         if (waiting != null && run.isDecided() && !(verdict instanceof Verdict.Undecided)) {
             verdict = new Verdict.Undecided(waiting, WAITING, verdict.evidence());

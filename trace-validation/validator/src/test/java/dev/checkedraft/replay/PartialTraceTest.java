@@ -62,8 +62,7 @@ class PartialTraceTest {
         twoLeaders.add(new TraceEvent(Action.PROPOSE, "n1", null, null, "x", Map.of()));
         twoLeaders.add(new TraceEvent(Action.RESTART, "n1", null, null, null, Map.of()));
         twoLeaders.add(new TraceEvent(Action.PROPOSE, "n1", null, null, "x", Map.of()));
-        assertInstanceOf(
-                Verdict.Diverged.class, Validations.validate(header(3, Set.of(), Set.of()), twoLeaders));
+        assertInstanceOf(Verdict.Diverged.class, Validations.validate(header(3, Set.of(), Set.of()), twoLeaders));
     }
 
     @Test

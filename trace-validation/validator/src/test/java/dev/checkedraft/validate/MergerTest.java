@@ -74,8 +74,7 @@ class MergerTest {
                 rejected += verdict instanceof Verdict.Diverged ? 1 : 0;
             }
             assertTrue(rejected == 0 || rejected == 4, "corruption " + k + " was rejected " + rejected + " times of 4");
-            boolean inOneOrder =
-                    Validations.validate(TestRuns.header(servers), events) instanceof Verdict.Diverged;
+            boolean inOneOrder = Validations.validate(TestRuns.header(servers), events) instanceof Verdict.Diverged;
             // A merge may find an order that explains more events than the given one, but never fewer.
             assertTrue(inOneOrder || rejected == 0, "corruption " + k);
             corrupted += rejected > 0 ? 1 : 0;

@@ -32,7 +32,8 @@ public final class RuleTranslator {
      */
     public Position sends(ServerFacts server, ReportedMessage message, @Nullable ReportedMessage request) {
         long term = termOf(message, server);
-        // The receiver of a response may use the response's term or the request's. In most implementations they are equal.
+        // The receiver of a response may use the response's term or the request's. In most implementations they are
+        // equal.
         long asked = request == null || termOf(request, server) == UNKNOWN ? term : termOf(request, server);
         term = term == UNKNOWN ? asked : term;
         if (term == UNKNOWN) {
