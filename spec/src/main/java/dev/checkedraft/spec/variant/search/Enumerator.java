@@ -4,7 +4,6 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.variant.VariantReplay;
 import java.util.List;
-import java.util.Random;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.SemanticNode;
@@ -13,15 +12,13 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
 
-/** A {@link Sampler} that tries every disjunct and witness in order, so that it can find all solutions. */
-class Enumerator extends Sampler {
+/** A {@link Solver} that tries every disjunct and witness in order, so that it can find all solutions. */
+class Enumerator extends Solver {
     /** The most alternatives of one step. */
     private static final int MAX_ALTERNATIVES = 1_000_000;
 
-    private static final Random UNUSED = new Random(0);
-
     Enumerator(LoadedSpec spec, @Nullable TLCState before, TLCState target) {
-        super(spec, UNUSED, Move.ANY, before, target);
+        super(spec, before, target);
     }
 
     /**
@@ -43,9 +40,6 @@ class Enumerator extends Sampler {
             throw new NotEvaluated(Stepper.describe(e, this), e);
         }
     }
-
-    @Override
-    final void shuffle(List<Value> disjuncts) {}
 
     @Override
     final boolean givesUp(int alternatives, SemanticNode site) {

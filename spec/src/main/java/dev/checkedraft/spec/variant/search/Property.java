@@ -112,7 +112,7 @@ final class Property {
                     || holds(Nodes.arguments(node)[1], context, always, run);
         } else if (operator.equals("$BoundedForall")
                 && Nodes.bounds((OpApplNode) node).stream().allMatch(Property::isConstant)) {
-            return Sampler.instances(spec.tool.contexts(
+            return Solver.instances(spec.tool.contexts(
                             (OpApplNode) node, context, run.state, TLCState.Empty, EvalControl.Clear))
                     .stream()
                     .allMatch(inner -> holds(Nodes.arguments(node)[0], inner, always, run));

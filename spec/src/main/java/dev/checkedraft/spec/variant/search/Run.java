@@ -16,7 +16,7 @@ final class Run {
     final Disjunct disjunct;
 
     /** How the last step was found. */
-    final Sampler step;
+    final Solver step;
 
     /** The positions of the variables that the last step changed. */
     final BitSet changed = new BitSet();
@@ -36,7 +36,7 @@ final class Run {
 
     private @Nullable Outline outline;
 
-    Run(@Nullable Run parent, Constants.Setting setting, TLCState state, Disjunct disjunct, Sampler step) {
+    Run(@Nullable Run parent, Constants.Setting setting, TLCState state, Disjunct disjunct, Solver step) {
         this.parent = parent;
         this.setting = setting;
         this.state = state;

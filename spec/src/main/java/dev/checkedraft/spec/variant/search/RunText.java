@@ -85,7 +85,7 @@ final class RunText {
     }
 
     /** The action of a step, followed by any that it delegates to. Definitions that only dispatch are left out. */
-    static List<Sampler.Call> actions(Sampler step) {
+    static List<Sampler.Call> actions(Solver step) {
         List<Sampler.Call> named = step.calls.stream()
                 .filter(call -> !Set.of("Next", "Receive", "Send").contains(LoadedSpec.nameOf(call.node)))
                 .toList();
@@ -102,7 +102,7 @@ final class RunText {
                 : actions;
     }
 
-    private static boolean isAction(Sampler.Call call, Sampler step) {
+    private static boolean isAction(Sampler.Call call, Solver step) {
         // A call has no end if an error occurred in it.
         return call.endAssigned < 0
                 || step.assigned.stream()

@@ -257,7 +257,7 @@ final class Stepper {
         }
     }
 
-    static void requireAssigned(TLCState state, List<UniqueString> variables, Sampler sampler) {
+    static void requireAssigned(TLCState state, List<UniqueString> variables, Solver sampler) {
         for (UniqueString variable : variables) {
             if (!state.containsKey(variable)) {
                 RunText.actions(sampler).forEach(call -> sampler.evaluated = call.node.getOperator());
@@ -267,7 +267,7 @@ final class Stepper {
         }
     }
 
-    static String describe(Throwable error, Sampler sampler) {
+    static String describe(Throwable error, Solver sampler) {
         SemanticNode at = sampler.evaluated;
         String reason = LoadedSpec.reason(error);
         boolean hasPlace = reason.matches("\\w+\\.tla:\\d.*");
