@@ -261,4 +261,43 @@ class FormulaProofTest {
                         .filter(proof::isProved)
                         .toList());
     }
+
+    @Test
+    void aMaximumOrMinimumMayBeWrittenInAnyWay() throws IOException, InterruptedException {
+        List<String> conditions = List.of(
+                "\\A u \\in S : u <= t",
+                "\\A u \\in S : ~(t < u)",
+                "~\\E u \\in S : u > t",
+                "~\\E u \\in S : u # t /\\ u >= t",
+                "\\A u \\in S \\ {t} : u < t",
+                "\\A u \\in S : t > u \\/ t = u",
+                "\\A u \\in S : u # t => u < t");
+        StringBuilder text = new StringBuilder();
+        for (int k = 0; k < conditions.size(); k++) {
+            String greatest = conditions.get(k);
+            String least = greatest.replaceAll("([tu]) ([<>]=?) ([tu])", "$3 $2 $1");
+            text.append("""
+                    Bounds%d == \\A i \\in Server : LET S == {k \\in DOMAIN log[i] : log[i][k].term = currentTerm[i]} IN
+                        S # {} => (CHOOSE t \\in S : %s) \\in S /\\ (CHOOSE t \\in S : %s) \\in S
+                    """.formatted(k, greatest, least));
+        }
+        FormulaProof proof = prove(text.toString());
+        for (int k = 0; k < conditions.size(); k++) {
+            assertTrue(proof.isProved("Bounds" + k), conditions.get(k));
+        }
+    }
+
+    /** In the initial state, no element satisfies these conditions. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\\A u \\in S : u < t",
+                "~\\E u \\in S : u >= t",
+                "\\A u \\in S : u # t \\/ u < t",
+                "\\A u \\in S \\ {t} : 0 * u < 0 * t"
+            })
+    void aStrictComparisonIsNoMaximum(String condition) throws IOException, InterruptedException {
+        String formula = "False == LET S == {0, 1} IN (CHOOSE t \\in S : " + condition + ") \\in S";
+        assertFalse(prove(formula).isProved("False"));
+    }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.SemanticNode;
 
 /**
  * Translates CHOOSE, with two axioms: an integer function on a finite, nonempty set attains its maximum, and a nonempty
@@ -45,7 +46,7 @@ final class ChooseExpression {
     /**
      * Translates {@code CHOOSE x \in S : P} to a new symbol, which satisfies P if any element does. That one exists is
      * also known if the greatest element of a finite, nonempty set is chosen, {@code \A y \in S : f(x) >= f(y)}, or the
-     * least natural number of a set, {@code \A y \in S : x <= y}.
+     * least natural number of a set, {@code \A y \in S : x <= y}. {@link Extremum} lists other ways to write these.
      */
     Translation translate() {
         Term listed = listedExtremum();
@@ -92,7 +93,7 @@ final class ChooseExpression {
             elements.add(sides.get(1));
         }
         boolean isLeast = isLeast();
-        if (elements.size() > MAX_LISTED || (!isLeast && !(isGreatest() && comparesElements()))) {
+        if (elements.size() > MAX_LISTED || (!isLeast && !(isGreatest() && isChosenName(Extremum::greater)))) {
             return null;
         }
         return elements.stream()
@@ -109,7 +110,7 @@ final class ChooseExpression {
     }
 
     private boolean isGreatest() {
-        return set.finite() && isExtremum(List.of(">=", "\\geq"));
+        return set.finite() && isExtremum(Extremum::greater, Extremum::lesser);
     }
 
     /** The formula that a value satisfies P. */
@@ -117,46 +118,42 @@ final class ChooseExpression {
         return translator.formula(node.getArgs()[0], SetTranslator.with(node, new Scalar(value, kind), env));
     }
 
-    /** Whether P has the form {@code \A y \in S : x <= y}. */
+    /** Whether P says {@code \A y \in S : x <= y}. */
     private boolean isLeast() {
-        return isExtremum(List.of("<=", "\\leq", "=<")) && comparesElements();
+        return isChosenName(Extremum::lesser) && isExtremum(Extremum::lesser, Extremum::greater);
     }
 
-    /** Whether f is the identity, if P {@linkplain #isExtremum compares} {@code f(x)} with {@code f(y)}. */
-    @SuppressWarnings("ReferenceEquality") // a symbol is one object in SANY's tree
-    private boolean comparesElements() {
-        return Nodes.arguments(Nodes.arguments(node.getArgs()[0])[0])[0] instanceof OpApplNode first
-                && first.getOperator() == node.getBdedQuantSymbolLists()[0][0];
+    /** Whether this side of P's comparison is x itself, and not some {@code f(x)}. */
+    private boolean isChosenName(Function<Extremum, SemanticNode> side) {
+        Extremum form = Extremum.of(node);
+        return form != null
+                && side.apply(form) instanceof OpApplNode name
+                && name.getOperator().equals(node.getBdedQuantSymbolLists()[0][0]);
     }
 
-    /** Whether P has the form {@code \A y \in S : f(x) R f(y)}, where R is one of these comparisons. */
-    private boolean isExtremum(List<String> comparisons) {
-        if (!(node.getArgs()[0] instanceof OpApplNode all)
-                || !Nodes.operator(all).equals("$BoundedForall")
-                || all.getBdedQuantSymbolLists().length != 1
-                || all.getBdedQuantSymbolLists()[0].length != 1
-                || !(all.getArgs()[0] instanceof OpApplNode comparison)
-                || !comparisons.contains(Nodes.operator(comparison))
-                || Nodes.definition(comparison) == null
-                || Nodes.ownDefinition(comparison) != null) {
+    /** Whether P compares {@code f(x)}, on the chosen side, with {@code f(y)} for every y in S, on the other side. */
+    private boolean isExtremum(
+            Function<Extremum, SemanticNode> chosenSide, Function<Extremum, SemanticNode> otherSide) {
+        Extremum form = Extremum.of(node);
+        if (form == null) {
             return false;
         }
         Variable x = translator.symbols.variable("x", kind);
         Variable y = translator.symbols.variable("y", kind);
         Environment both = env.with(node.getBdedQuantSymbolLists()[0][0], new Scalar(x, kind))
-                .with(all.getBdedQuantSymbolLists()[0][0], new Scalar(y, kind));
-        Translation.Set others = translator.set(all.getBdedQuantBounds()[0], both);
+                .with(form.y(), new Scalar(y, kind));
+        Translation.Set others = translator.set(form.others(), both);
         // Among servers, Server \cup {Nil} looks like Server.
         if (!kind.equals(others.element())) {
             return false;
         }
         Term other = others.has(new Scalar(y, kind));
-        Term left = translator.integer(comparison.getArgs()[0], both);
-        Term right = translator.integer(comparison.getArgs()[1], both);
+        Term ofX = translator.integer(chosenSide.apply(form), both);
+        Term ofY = translator.integer(otherSide.apply(form), both);
         return other.equals(set.has(new Scalar(y, kind)))
                 && !other.free().contains(x)
-                && !left.free().contains(y)
-                && Term.substitute(left, Map.of(x, y)).equals(right);
+                && !ofX.free().contains(y)
+                && Term.substitute(ofX, Map.of(x, y)).equals(ofY);
     }
 
     /**
