@@ -7,9 +7,11 @@ import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * TLC's evaluator for one module. TLC keeps the variables of a module in global state, and the validator has its own
@@ -46,26 +48,40 @@ public interface Evaluator {
      */
     static Evaluator of(Path folder, String module, String init, String next, List<String> constants)
             throws IOException {
-        return (Evaluator) new Loader(Loader.INSIDE).load("Evaluator", folder, module, init, next, constants);
+        return (Evaluator) new Loader().load(TlcEvaluator.class.getName(), folder, module, init, next, constants);
     }
 
-    /** Defines its own copies of TLC's classes, and of those that use them. */
+    /** Defines its own copies of TLC's classes, and of the packages that use them. */
     final class Loader extends ClassLoader {
-        /** How the name of each class in this package that uses TLC must begin. */
-        static final String INSIDE = "dev.checkedraft.spec.evaluation.Tlc";
+        private static final List<String> USE_TLC = List.of(
+                "tlc2.",
+                "tla2sany.",
+                "util.",
+                "pcal.",
+                "dev.checkedraft.spec.evaluation.",
+                "dev.checkedraft.spec.proof.syntax.");
 
-        private static final List<String> OWN =
-                List.of("tlc2.", "tla2sany.", "util.", "pcal.", INSIDE, "dev.checkedraft.spec.proof.syntax.");
+        /** The types in those packages that pass between the loader and its caller, and so must not be copied. */
+        private final Set<String> shared = Stream.of(
+                        Evaluator.class, State.class, Step.class, Premise.class, FailingPart.class)
+                .map(Class::getName)
+                .collect(Collectors.toCollection(HashSet::new));
 
-        private final String prefix;
+        private final List<String> packages;
 
-        /** @param prefix how the names of the caller's classes that use TLC begin */
-        public Loader(String prefix) {
+        /** @param packages further packages to copy completely, each with its subpackages and a final dot */
+        public Loader(String... packages) {
             super(Evaluator.class.getClassLoader());
-            this.prefix = prefix;
+            this.packages = List.of(packages);
         }
 
-        /** Creates an instance of the class {@code prefix + type} for a module. A loader can do so only once. */
+        /** Shares another type of this package with the caller, together with its nested types. */
+        Loader sharing(Class<?> type) {
+            shared.add(type.getName());
+            return this;
+        }
+
+        /** Creates an instance of the named class for a module. A loader can do so only once. */
         public Object load(String type, Path folder, String module, String init, String next, List<String> constants)
                 throws IOException {
             Path config = Files.createTempFile("checked-raft-", ".cfg");
@@ -76,7 +92,7 @@ public interface Evaluator {
                         constants.stream()
                                 .map(name -> "CONSTANT " + name + " = " + name + "\n")
                                 .collect(Collectors.joining("", "INIT " + init + "\nNEXT " + next + "\n", "")));
-                return loadClass(prefix + type)
+                return loadClass(type)
                         .getConstructor(Path.class, String.class, Path.class)
                         .newInstance(folder, module, config);
             } catch (InvocationTargetException e) {
@@ -90,7 +106,9 @@ public interface Evaluator {
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith(prefix) && OWN.stream().noneMatch(name::startsWith)) {
+            boolean isCopied = packages.stream().anyMatch(name::startsWith)
+                    || (USE_TLC.stream().anyMatch(name::startsWith) && !shared.contains(name.split("\\$", 2)[0]));
+            if (!isCopied) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {

@@ -113,8 +113,9 @@ public final class VariantCheck {
                         "Unused_ == FALSE /\\ UNCHANGED " + properties.nameOf("elected"),
                         "Numbers_ == " + WalkModel.NUMBERS,
                         "===="));
-        return (Search) new Evaluator.Loader(VariantCheck.class.getPackageName() + ".search.")
-                .load("VariantSearch", folder, MODULE, "Unused_", "Unused_", properties.constants());
+        String search = VariantCheck.class.getPackageName() + ".search.";
+        return (Search) new Evaluator.Loader(search)
+                .load(search + "VariantSearch", folder, MODULE, "Unused_", "Unused_", properties.constants());
     }
 
     private static boolean proofParses(Path folder) {

@@ -48,8 +48,9 @@ public interface Stepper {
     /** Loads a module with its own copy of TLC, like an {@link Evaluator}. */
     static Stepper of(Path folder, String module) throws IOException {
         List<String> constants = SpecTree.read(folder, module).constants();
-        return (Stepper) new Evaluator.Loader(Evaluator.Loader.INSIDE)
-                .load("Stepper", folder, module, "Init", "Next", constants);
+        return (Stepper) new Evaluator.Loader()
+                .sharing(Stepper.class)
+                .load(TlcStepper.class.getName(), folder, module, "Init", "Next", constants);
     }
 
     /** Begins a behaviour in the state of {@code Init}. */
