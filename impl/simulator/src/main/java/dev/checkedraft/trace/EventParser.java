@@ -89,7 +89,20 @@ final class EventParser extends StateParser {
     }
 
     TraceEvent event() throws IOException {
-        return line("an event", this::readEvent);
+        try {
+            return line("an event", this::readEvent);
+        } catch (TraceFormatException e) {
+            boolean listsSent = firstToken("sent") == JsonToken.START_ARRAY;
+            TraceFormatException error = listsSent
+                    ? VariantReader.withNote(e, "only a variant's trace may list its messages: see docs/VARIANTS.md")
+                    : e;
+            TraceAction action = event.action;
+            error.hasVariantSyntax = listsSent
+                    || hasKey("args")
+                    || firstToken("state", "log") == JsonToken.START_ARRAY
+                    || (action != null && action.isSend() && hasKey("sent"));
+            throw error;
+        }
     }
 
     private TraceEvent readEvent() throws IOException {

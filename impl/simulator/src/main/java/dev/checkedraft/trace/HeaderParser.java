@@ -70,6 +70,9 @@ final class HeaderParser extends StateParser {
     /** The values of an edited spec's constants. */
     Map<String, Object> constants = Map.of();
 
+    /** Whether the header of an edited spec's trace lists its servers as numbers. */
+    boolean hasNumberedServers;
+
     /** The variables of an edited spec. */
     private List<String> variables = List.of();
 
@@ -78,7 +81,12 @@ final class HeaderParser extends StateParser {
     }
 
     TraceHeader header() throws IOException {
-        return header(HEADER);
+        try {
+            return header(HEADER);
+        } catch (TraceFormatException e) {
+            e.hasVariantSyntax = hasKey("constants");
+            throw e;
+        }
     }
 
     /** Reads the header of an edited spec's trace. */
@@ -226,7 +234,9 @@ final class HeaderParser extends StateParser {
         int most = version >= ANY_RAFT ? MAX_SERVERS : MAX_SERVERS_OF_1;
         List<String> names = new ArrayList<>();
         distinct("an array of 1 to " + most + " server names", "server ", () -> {
-            String name = string("a server name");
+            boolean isNumber = is(JsonToken.VALUE_NUMBER_INT) && !variables.isEmpty();
+            hasNumberedServers |= isNumber;
+            String name = isNumber ? String.valueOf(integer()) : string("a server name");
             if (!TraceHeader.isServerName(name)) {
                 throw expected(TraceHeader.SERVER_NAME);
             }

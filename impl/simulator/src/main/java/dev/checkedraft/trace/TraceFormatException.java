@@ -14,6 +14,9 @@ public final class TraceFormatException extends IOException {
     private final int column;
     private final String problem;
 
+    /** Whether the line has syntax that only {@link VariantReader} knows. */
+    boolean hasVariantSyntax;
+
     TraceFormatException(String file, long line, int column, String problem) {
         super(file + ":" + line + ":" + column + ": " + problem);
         this.file = file;

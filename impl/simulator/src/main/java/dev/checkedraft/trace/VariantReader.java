@@ -3,6 +3,7 @@ package dev.checkedraft.trace;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class VariantReader extends StateParser {
     private static final ObjectFormat<VariantReader> EVENT = new ObjectFormat<VariantReader>("an event")
             .key("event", in -> in.event)
-            .key("node", StateParser::server)
+            .key("node", VariantReader::node)
             .key("args", in -> in.object("an object of arguments", in.arguments(), Set.of()))
             .key("msg", VariantReader::message)
             .key("sent", in -> in.is(JsonToken.START_ARRAY) ? in.list("messages", in::message) : in.message())
@@ -41,7 +42,10 @@ public final class VariantReader extends StateParser {
         this.names = names;
         HeaderParser parser = new HeaderParser(input.lines, input.name, input.limits);
         header = parser.header(names);
-        constants = parser.constants;
+        constants = new HashMap<>(parser.constants);
+        if (parser.hasNumberedServers) {
+            constants.put("Server", header.servers());
+        }
         servers = header.servers();
     }
 
@@ -49,6 +53,7 @@ public final class VariantReader extends StateParser {
         return header;
     }
 
+    /** The header's constants. They include Server only if the header lists the servers as numbers. */
     public Map<String, Object> constants() {
         return constants;
     }
@@ -106,6 +111,16 @@ public final class VariantReader extends StateParser {
 
     private Map<String, Object> message() throws IOException {
         return object("a message, an object", names.fields(), BUILT_IN_FIELDS);
+    }
+
+    /** Whether {@link TraceReader} stopped at a line with syntax that only this class knows, such as {@code args}. */
+    public static boolean hasVariantSyntax(TraceFormatException error) {
+        return error.hasVariantSyntax;
+    }
+
+    /** A numbered server may be written without quotation marks. */
+    private String node() throws IOException {
+        return is(JsonToken.VALUE_NUMBER_INT) && servers.contains(in.getText()) ? in.getText() : server();
     }
 
     /** The same error, with advice. */

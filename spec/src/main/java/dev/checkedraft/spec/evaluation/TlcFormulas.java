@@ -22,7 +22,7 @@ import tlc2.tool.EvalControl;
 import tlc2.tool.IContextEnumerator;
 import tlc2.tool.TLCState;
 import tlc2.tool.coverage.CostModel;
-import tlc2.tool.impl.FastTool;
+import tlc2.tool.impl.Tool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.TupleValue;
@@ -39,7 +39,7 @@ public final class TlcFormulas {
     /** A longer value is not shown, and a longer error is cut. */
     private static final int LONGEST = 200;
 
-    private final FastTool tool;
+    private final Tool tool;
     private final SourceText sources;
     private final TLCState before;
     private final TLCState after;
@@ -50,7 +50,7 @@ public final class TlcFormulas {
     /** Whether a failure has the values of all subexpressions, and the witnesses of a negated {@code \E}. */
     private boolean isDetailed;
 
-    public TlcFormulas(FastTool tool, SourceText sources, TLCState before, TLCState after) {
+    public TlcFormulas(Tool tool, SourceText sources, TLCState before, TLCState after) {
         this.tool = tool;
         this.sources = sources;
         this.before = before;
@@ -269,7 +269,7 @@ public final class TlcFormulas {
     }
 
     /** The context of an instance's body. */
-    public static Context within(FastTool tool, SubstInNode instance, Context context) {
+    public static Context within(Tool tool, SubstInNode instance, Context context) {
         Context inner = context;
         for (Subst substitution : instance.getSubsts()) {
             inner = inner.cons(substitution.getOp(), tool.getVal(substitution.getExpr(), context, false));

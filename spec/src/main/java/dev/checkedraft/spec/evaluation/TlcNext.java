@@ -15,7 +15,7 @@ import tla2sany.semantic.SemanticNode;
 import tlc2.tool.Action;
 import tlc2.tool.StateVec;
 import tlc2.tool.TLCState;
-import tlc2.tool.impl.FastTool;
+import tlc2.tool.impl.Tool;
 import tlc2.util.Context;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.SetEnumValue;
@@ -27,10 +27,10 @@ final class TlcNext {
 
     private record Disjunct(List<Bound> bounds, SemanticNode action) {}
 
-    private final FastTool tool;
+    private final Tool tool;
     private final Map<String, List<Disjunct>> disjuncts = new LinkedHashMap<>();
 
-    TlcNext(FastTool tool) {
+    TlcNext(Tool tool) {
         this.tool = tool;
     }
 

@@ -15,7 +15,7 @@ import tlc2.tool.EvalControl;
 import tlc2.tool.IContextEnumerator;
 import tlc2.tool.TLCState;
 import tlc2.tool.coverage.CostModel;
-import tlc2.tool.impl.FastTool;
+import tlc2.tool.impl.Tool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 
@@ -24,10 +24,10 @@ import tlc2.value.impl.BoolValue;
  * and the definitions of the formula's own module.
  */
 final class TlcPremises {
-    private final FastTool tool;
+    private final Tool tool;
     private final Set<Place> met;
 
-    TlcPremises(FastTool tool, Set<Place> met) {
+    TlcPremises(Tool tool, Set<Place> met) {
         this.tool = tool;
         this.met = met;
     }

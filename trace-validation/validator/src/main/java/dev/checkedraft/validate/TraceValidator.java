@@ -10,6 +10,7 @@ import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.TraceValues;
 import dev.checkedraft.safety.recorded.TraceRules;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.TraceAction;
@@ -53,6 +54,7 @@ public final class TraceValidator {
     private final @Nullable String doubt;
     private final TlcValues cluster;
     private final UnknownValues unknownValues;
+    private final TraceValues clientValues;
     private final RepeatedVoters repeatedVoters = new RepeatedVoters();
     private final int likely;
     private Replay replay;
@@ -100,6 +102,7 @@ public final class TraceValidator {
         this.spec = spec;
         cluster = spec.cluster();
         unknownValues = new UnknownValues(header);
+        clientValues = new TraceValues(spec, header);
         this.likely = likely;
         this.lacksServers = lacksServers;
         if (!header.initial().isEmpty()) {
@@ -323,7 +326,9 @@ public final class TraceValidator {
         rules = rules == null ? null : new TraceRules(header, name, true, lacksServers);
     }
 
+    /** Passes an event to the checks that see each event once, however often it is replayed. */
     void addToRules(TraceEvent event, TraceLocation where) {
+        clientValues.check(event);
         if (rules != null) {
             rules.add(event, where);
         }

@@ -58,15 +58,15 @@ public final class VariantValidator {
     /** Whether this class takes over a trace whose first replay ended with this exception. */
     public static boolean takesOver(TraceSpec spec, Exception stop) {
         boolean isOfModule = stop instanceof UncheckedIOException && stop.getCause() instanceof SpecTree.Unreadable;
-        return stop instanceof TraceFormatException
-                ? spec.isVariant()
+        return stop instanceof TraceFormatException unreadable
+                ? spec.isVariant() || (VariantReader.hasVariantSyntax(unreadable) && spec.mayReplayNext())
                 : (stop instanceof Unreplayable || stop.getCause() instanceof Unreplayable || isOfModule)
                         && spec.isEdited();
     }
 
     /** How many bytes of a stream to keep for a second replay. */
     public static int bytesToKeep(TraceSpec spec) {
-        return spec.isEdited() ? MAX_KEPT : 0;
+        return spec.mayReplayNext() ? MAX_KEPT : 0;
     }
 
     /** The exception for something that only the first replay supports. */

@@ -13,7 +13,6 @@ import tla2sany.semantic.SemanticNode;
 import tlc2.tool.Action;
 import tlc2.tool.BuiltInOPs;
 import tlc2.tool.EvalControl;
-import tlc2.tool.IActionItemList;
 import tlc2.tool.INextStateFunctor;
 import tlc2.tool.StateVec;
 import tlc2.tool.TLCState;
@@ -35,7 +34,7 @@ import util.FilenameToStream;
  *
  * <p>It is in this package because {@code Tool} cannot be extended elsewhere.
  */
-public final class ReplayTool extends Tool {
+public final class ReplayTool extends ChoosingTool {
     private static final long serialVersionUID = 1L;
 
     /**
@@ -51,6 +50,7 @@ public final class ReplayTool extends Tool {
 
     public ReplayTool(String dir, String module, String config, FilenameToStream resolver) {
         super(dir, module, config, resolver);
+        delegateChoices();
         override("Append", LogValue.class, "append", 2);
         override("SubSeq", LogValue.class, "subSeq", 3);
         override("Len", LogValue.class, "len", 1);
@@ -264,32 +264,6 @@ public final class ReplayTool extends Tool {
     }
 
     @Override
-    protected TLCState getNextStatesAppl(
-            Action action,
-            OpApplNode pred,
-            ActionItemList acts,
-            Context c,
-            TLCState s0,
-            TLCState s1,
-            INextStateFunctor nss,
-            CostModel cm) {
-        return getNextStatesApplImpl(action, pred, acts, c, s0, s1, nss, cm);
-    }
-
-    @Override
-    protected TLCState processUnchanged(
-            Action action,
-            SemanticNode expr,
-            ActionItemList acts,
-            Context c,
-            TLCState s0,
-            TLCState s1,
-            INextStateFunctor nss,
-            CostModel cm) {
-        return processUnchangedImpl(action, expr, acts, c, s0, s1, nss, cm);
-    }
-
-    @Override
     public Value eval(SemanticNode expr, Context c, TLCState s0, TLCState s1, int control, CostModel cm) {
         visit(expr, cm);
         Value value = evalImpl(expr, c, s0, s1, control, cm);
@@ -307,7 +281,7 @@ public final class ReplayTool extends Tool {
                 return applicable.apply(eval(args[1], c, s0, s1, control, cm), control);
             }
         }
-        Value value = evalApplImpl(expr, c, s0, s1, control, cm);
+        Value value = super.evalAppl(expr, c, s0, s1, control, cm);
         if (value instanceof RecordValue record) {
             for (int k = 0; k < record.names.length; k++) {
                 if (record.values[k] instanceof SetEnumValue && record.names[k].equals("value")) {
@@ -316,28 +290,5 @@ public final class ReplayTool extends Tool {
             }
         }
         return value;
-    }
-
-    @Override
-    protected Value setSource(SemanticNode expr, Value value) {
-        return value;
-    }
-
-    @Override
-    public TLCState enabled(
-            SemanticNode pred, IActionItemList acts, Context c, TLCState s0, TLCState s1, CostModel cm) {
-        return enabledImpl(pred, (ActionItemList) acts, c, s0, s1, cm);
-    }
-
-    @Override
-    protected TLCState enabledAppl(
-            OpApplNode pred, ActionItemList acts, Context c, TLCState s0, TLCState s1, CostModel cm) {
-        return enabledApplImpl(pred, acts, c, s0, s1, cm);
-    }
-
-    @Override
-    protected TLCState enabledUnchanged(
-            SemanticNode expr, ActionItemList acts, Context c, TLCState s0, TLCState s1, CostModel cm) {
-        return enabledUnchangedImpl(expr, acts, c, s0, s1, cm);
     }
 }

@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import java.time.Duration;
@@ -230,7 +231,7 @@ final class BoundedSearch {
                                 .map(one -> one.formula)
                                 .toList())
                 .<SemanticNode>flatMap(List::stream)
-                .flatMap(formula -> LoadedSpec.nodesIn(formula).stream())
+                .flatMap(formula -> Subformulas.of(formula).stream())
                 .filter(node -> Nodes.operator(node).equals("$BoundedChoose"))
                 .map(node -> spec.sources.line(Nodes.range(node)))
                 .anyMatch(text ->

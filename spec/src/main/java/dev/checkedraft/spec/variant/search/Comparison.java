@@ -82,7 +82,7 @@ final class Comparison {
             }
         } else if (json instanceof List && Values.asTuple(value) instanceof TupleValue sequence) {
             suffix(field, sequence.elems, 0, JsonValues.items(json));
-        } else if (!json.equals(values.scalar(value))) {
+        } else if (!values.matches(value, json)) {
             differs(field, value, json);
         }
     }

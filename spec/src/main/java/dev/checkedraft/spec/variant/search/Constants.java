@@ -1,8 +1,11 @@
 package dev.checkedraft.spec.variant.search;
 
+import dev.checkedraft.spec.evaluation.TlcChoices;
 import dev.checkedraft.spec.evaluation.TlcConversion;
+import dev.checkedraft.spec.evaluation.TlcValueSet;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.substitute.NotEvaluated;
@@ -51,6 +54,14 @@ final class Constants {
         private final Map<SymbolNode, Value> values = new LinkedHashMap<>();
         final List<Value> servers = new ArrayList<>();
 
+        /** The value of a constant, or of a definition that was evaluated in advance. */
+        Optional<Value> valueOf(String name) {
+            return values.entrySet().stream()
+                    .filter(one -> one.getKey().getName().equals(name))
+                    .map(Map.Entry::getValue)
+                    .findFirst();
+        }
+
         Stream<Value> constants() {
             return values.entrySet().stream()
                     .filter(one -> one.getKey() instanceof OpDeclNode)
@@ -63,7 +74,7 @@ final class Constants {
 
     private final LoadedSpec spec;
     private final Random random;
-    private final List<SemanticNode> assumptions = new ArrayList<>();
+    final List<SemanticNode> assumptions = new ArrayList<>();
     private final List<OpDefNode> definitions;
 
     /** Each constant after those that its range mentions. */
@@ -113,14 +124,7 @@ final class Constants {
     }
 
     private void addAssumption(SemanticNode assumption) {
-        for (SemanticNode part : Nodes.conjuncts(assumption)) {
-            OpDefNode definition = Nodes.ownDefinition(part);
-            if (definition != null && definition.getArity() == 0) {
-                addAssumption(definition.getBody());
-            } else {
-                assumptions.add(part);
-            }
-        }
+        Subformulas.conjuncts(assumption).forEach(assumptions::add);
     }
 
     private void findRanges() {
@@ -166,13 +170,14 @@ final class Constants {
     }
 
     /**
-     * Makes TLC use the constants of a trace. Value may be left open, so nothing that depends on it is evaluated.
+     * Makes TLC use the constants of a trace.
      *
      * @param given returns the value for a constant's name and range, or null
+     * @param isValueOpen whether the trace shows Value only bit by bit, so that nothing that depends on it is evaluated
      * @throws NotEvaluated if a constant with a range has no value, or an assumption is false
      */
-    Setting fix(BiFunction<String, @Nullable Value, @Nullable Value> given) {
-        Predicate<SemanticNode> isClosed = node -> !UsedVariables.of(node).contains("Value");
+    Setting fix(BiFunction<String, @Nullable Value, @Nullable Value> given, boolean isValueOpen) {
+        Predicate<SemanticNode> isClosed = node -> !isValueOpen || !TlcValueSet.mentionsValue(node);
         Setting setting = assign(
                 constant -> fix(constant, given),
                 assumptions.stream().filter(isClosed).toList());
@@ -180,7 +185,11 @@ final class Constants {
             throw new NotEvaluated(
                     "the ASSUME at " + rejection + " does not hold for the header's \"servers\" and \"constants\"");
         }
-        definitions.stream().filter(isClosed).forEach(definition -> precompute(definition, setting));
+        definitions.stream()
+                .filter(isClosed)
+                .filter(definition ->
+                        new TlcChoices(definition.getBody()).sites().isEmpty())
+                .forEach(definition -> precompute(definition, setting));
         use(setting);
         return setting;
     }
@@ -191,7 +200,10 @@ final class Constants {
         if (assumption == null) {
             return Objects.requireNonNullElse(given.apply(name, null), atom(name));
         }
-        Value bound = spec.constant(Nodes.arguments(assumption)[1]);
+        SemanticNode expression = Nodes.arguments(assumption)[1];
+        Value bound = new TlcChoices(expression)
+                .steps(() -> List.of(spec.constant(expression)))
+                .get(0);
         Value range = switch (Nodes.operator(assumption)) {
             case "=" -> Draws.setOf(List.of(bound));
             case "\\in" -> bound;
@@ -204,6 +216,11 @@ final class Constants {
                             + name + "\":...} to the trace's header, or ASSUME " + name + " = ... to the spec");
         }
         return value != null ? value : Draws.elements(range).get(0);
+    }
+
+    /** Whether an assumption has the form {@code C = e} for this constant. */
+    boolean isDetermined(OpDeclNode constant) {
+        return Nodes.operator(ranges.getOrDefault(constant, constant)).equals("=");
     }
 
     /** The names that may stand for model values. */

@@ -2,8 +2,8 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,15 +15,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.OpApplNode;
-import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.SubstInNode;
-import tla2sany.semantic.SymbolNode;
 import tlc2.tool.TLCState;
 import tlc2.util.Context;
-import tlc2.value.impl.LazyValue;
+import tlc2.value.impl.IntervalValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.UserValue;
 import tlc2.value.impl.Value;
 
 /** Finds all steps of Next from one state that agree with an event. The event makes the choices that a walk leaves to chance. */
@@ -34,6 +32,9 @@ final class EventStep extends Enumerator {
     private final Candidate from;
     /** Collects the reasons for a rejection; null in the first attempt, which must be fast. */
     private final @Nullable Mismatch mismatch;
+
+    /** The bound names that range over numbers such as indexes, which are no servers even if the servers are numbered. */
+    private final Set<SemanticNode> numbers = new HashSet<>();
 
     // These describe the current alternative, and are restored when it is abandoned.
     private boolean hasCalled;
@@ -101,7 +102,7 @@ final class EventStep extends Enumerator {
 
     @Override
     boolean guard(SemanticNode node, Context context) {
-        boolean holds = super.guard(node, context);
+        boolean holds = super.guard(node, context) || holdsWithAllMessages(node, context);
         Mismatch reasons = mismatch;
         if (!holds && reasons != null) {
             reasons.falseConjunct(
@@ -125,6 +126,9 @@ final class EventStep extends Enumerator {
 
     @Override
     List<Value> witnesses(SemanticNode site, Value set) {
+        if ((set instanceof IntervalValue || set instanceof UserValue) && !isServerSet(set)) {
+            numbers.add(site);
+        }
         Object json = given(site);
         List<Value> found;
         if (isReceiver(site)
@@ -142,6 +146,18 @@ final class EventStep extends Enumerator {
                         .toList();
     }
 
+    private boolean isServerSet(Value set) {
+        return set instanceof IntervalValue range
+                && range.size() == values.servers.size()
+                && Draws.elements(range).stream().allMatch(values::isServer);
+    }
+
+    private boolean isServer(SemanticNode site, Value value) {
+        boolean isDisjunction =
+                site instanceof OpApplNode && !Nodes.operator(site).equals("\\in");
+        return values.isServer(value) && !numbers.contains(site) && !isDisjunction;
+    }
+
     /** What the event reports for a bound name. If an action binds a name several times, that is its first value. */
     private @Nullable Object given(SemanticNode site) {
         String key = reported.keyOf(site);
@@ -151,7 +167,10 @@ final class EventStep extends Enumerator {
 
     /** The servers that the current alternative has chosen. */
     List<Value> chosenServers() {
-        return choices.stream().map(Choice::value).filter(values::isServer).toList();
+        return choices.stream()
+                .filter(choice -> isServer(choice.site(), choice.value()))
+                .map(Choice::value)
+                .toList();
     }
 
     private boolean isChosen(String key) {
@@ -183,7 +202,7 @@ final class EventStep extends Enumerator {
     private List<Value> ofNode(SemanticNode site, Value set) {
         Value node = reported.route.passed().getOrDefault(site, -1) == 0 ? cluster.node(reported.event) : null;
         List<Value> found = new ArrayList<>(super.witnesses(site, set));
-        found.removeIf(one -> node != null && !Values.same(one, node) && values.isServer(one));
+        found.removeIf(one -> node != null && !Values.same(one, node) && isServer(site, one));
         if (found.isEmpty()) {
             noteOutside(site, node, set);
         }
@@ -246,67 +265,37 @@ final class EventStep extends Enumerator {
     boolean relate(OpApplNode node, Context context, BooleanSupplier rest) {
         if (cluster.isIndexed
                 || !Nodes.operator(node).equals("=")
-                || !isMessages(spec.tool.getPrimedVar(node.getArgs()[0], context, false))
+                || !SentMessages.isMessages(spec.tool.getPrimedVar(node.getArgs()[0], context, false))
                 || target.containsKey(MessageUses.MESSAGES)) {
             return super.relate(node, context, rest);
         }
-        added = addedBy(node.getArgs()[1], context);
+        boolean isReported = hasCalled && (reported.event.sent() != null || reported.outgoing != null);
+        added = new SentMessages(this, Values.of(from.state(), MessageUses.MESSAGES), isReported)
+                .of(node.getArgs()[1], context);
         boolean isSolved = super.relate(node, context, rest);
         added = null;
         return isSolved;
     }
 
-    private static boolean isMessages(@Nullable SymbolNode variable) {
-        return variable != null && variable.getName().equals(MessageUses.MESSAGES);
+    /** An action may send, and then require that this has not changed {@code messages}. */
+    @Override
+    boolean isUnchanged(SemanticNode node, Context context) {
+        return cluster.isIndexed && MessageUses.isSet(node) && target.containsKey(MessageUses.MESSAGES)
+                ? sent().stream().allMatch(message -> cluster.wasSent(message, from))
+                : super.isUnchanged(node, context);
     }
 
-    /** The X of {@code messages \cup X}. The new set alone would not show a message that is sent again. */
-    private List<Value> addedBy(SemanticNode set, Context context) {
-        OpDefNode definition = Nodes.ownDefinition(set);
-        List<SemanticNode> parts = Nodes.children(set);
-        if (isMessages(variable(set, context))) {
-            return List.of();
-        } else if (set instanceof SubstInNode instance) {
-            return addedBy(instance.getBody(), TlcFormulas.within(spec.tool, instance, context));
-        } else if (Nodes.operator(set).equals("UNION")
-                && Nodes.operator(parts.get(0)).equals("$SetEnumerate")) {
-            return Nodes.children(parts.get(0)).stream()
-                    .flatMap(part -> addedBy(part, context).stream())
-                    .toList();
-        } else if (set instanceof LetInNode let) {
-            return addedBy(let.getBody(), context);
-        } else if (set instanceof OpApplNode name && context.lookup(name.getOperator()) instanceof LazyValue argument) {
-            return addedBy(argument.expr, argument.con);
-        } else if (definition != null) {
-            return addedBy(
-                    definition.getBody(),
-                    spec.tool.getOpContext(definition, ((OpApplNode) set).getArgs(), context, false));
+    /** Evaluates a condition that comes after Send, such as a second Send, with the messages that are in the index. */
+    private boolean holdsWithAllMessages(SemanticNode node, Context context) {
+        if (!cluster.isIndexed || !target.containsKey(MessageUses.MESSAGES) || !MessageUses.mentions(node)) {
+            return false;
         }
-        return switch (Nodes.operator(set)) {
-            case "\\union" ->
-                parts.stream().flatMap(part -> addedBy(part, context).stream()).toList();
-            case "$IfThenElse" -> addedBy(parts.get(LoadedSpec.isTrue(value(parts.get(0), context)) ? 1 : 2), context);
-            case "$Case" -> addedBy(arm((OpApplNode) set, context), context);
-            case "\\", "\\intersect", "$SubsetOf" -> {
-                Value kept = value(set, context);
-                yield addedBy(parts.get(0), context).stream()
-                        .filter(one -> Move.isIn(one, kept))
-                        .toList();
-            }
-            case "$SetEnumerate" -> Values.elements(value(set, context));
-            default -> addedByOther(set, Values.elements(value(set, context)));
-        };
-    }
-
-    private List<Value> addedByOther(SemanticNode set, List<Value> elements) {
-        if (hasCalled
-                && (reported.event.sent() != null || reported.outgoing != null)
-                && MessageUses.mentions(set)
-                && elements.stream().anyMatch(Values.of(from.state(), MessageUses.MESSAGES)::member)) {
-            throw new NotEvaluated("the set at " + Nodes.place(set)
-                    + " may keep a message or send it again: omit \"sent\" from this event");
-        }
-        return elements;
+        Value sent = Values.of(target, MessageUses.MESSAGES);
+        return LoadedSpec.isTrue(spec.value(
+                node,
+                context,
+                from.state().copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, SetEnumValue.EmptySet)),
+                target.copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, sent))));
     }
 
     /** The messages that the current solution sends. */
@@ -332,7 +321,9 @@ final class EventStep extends Enumerator {
         Value first = node.getArgs().length > 0 && !Disjunct.isAction(node.getArgs()[0])
                 ? value(node.getArgs()[0], context)
                 : null;
-        hasNode = first != null && values.isServer(first);
+        hasNode = first != null
+                && values.isServer(first)
+                && numbers.stream().noneMatch(site -> reported.route.passed().getOrDefault(site, -1) == 0);
         if (first != null && hasNode) {
             cluster.compareNode(reported.event, first, comparison);
         }

@@ -1,17 +1,20 @@
 package dev.checkedraft.spec.variant.search;
 
+import dev.checkedraft.spec.evaluation.TlcChoices;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.variant.VariantReplay;
 import dev.checkedraft.spec.variant.VariantReplay.Event;
 import dev.checkedraft.spec.variant.VariantReplay.Rejection;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.SemanticNode;
 import tlc2.tool.TLCState;
@@ -28,18 +31,21 @@ final class Frontier {
     private final TracedCluster cluster;
     private final LoadedSpec spec;
     private final Stepper stepper;
-    private final Constants.Setting setting;
+    private final TlcChoices choices;
     private final int limit;
     private List<Candidate> candidates = List.of();
 
     // The distinct steps that explain the current event, and the states after them.
     private final List<Run> steps = new ArrayList<>();
+    /** The state from which each of those steps starts. */
+    private final IdentityHashMap<Run, Candidate> origins = new IdentityHashMap<>();
+
     private final Map<List<Object>, Candidate> successors = new LinkedHashMap<>();
 
-    Frontier(TracedCluster cluster, Stepper stepper, Constants.Setting setting, TraceProperties properties, int limit) {
+    Frontier(TracedCluster cluster, Stepper stepper, TlcChoices choices, TraceProperties properties, int limit) {
         this.cluster = cluster;
         this.stepper = stepper;
-        this.setting = setting;
+        this.choices = choices;
         this.properties = properties;
         this.limit = limit;
         spec = cluster.spec;
@@ -47,10 +53,12 @@ final class Frontier {
 
     @Nullable
     Rejection start() {
-        Enumerator init = new Enumerator(spec, null, TLCState.Empty.createEmpty());
-        init.forEach(stepper.raft.init(), spec.ownVariables, () -> {
-            Stepper.requireMessageSet(init.target, spec);
-            add(null, init, null);
+        findSteps(() -> {
+            Enumerator init = new Enumerator(spec, null, TLCState.Empty.createEmpty());
+            init.forEach(stepper.raft.init(), spec.ownVariables, () -> {
+                Stepper.requireMessageSet(init.target, spec);
+                add(null, init, null);
+            });
         });
         if (steps.isEmpty()) {
             throw new NotEvaluated("Init allows no state for these servers and constants");
@@ -66,18 +74,32 @@ final class Frontier {
             throw new VariantReplay.Malformed("expected no \"msg\" in " + event.name()
                     + ", which handles no message: report what it sends in \"sent\"");
         }
-        calls.clear();
-        search(readings, null);
-        if (steps.isEmpty()) {
-            readings = readings(event, routes, false);
-            search(readings, null);
+        findSteps(() -> search(readings, null));
+        if (!steps.isEmpty()) {
+            return advance();
         }
+        List<ReportedStep> literal = readings(event, routes, false);
+        findSteps(() -> search(literal, null));
         if (!steps.isEmpty()) {
             return advance();
         }
         Mismatch mismatch = new Mismatch(cluster, event, candidates.get(0).state());
-        search(readings, mismatch);
+        search(literal, mismatch);
         return mismatch.rejection(routes.get(0).action());
+    }
+
+    /** Runs a search, and checks that its result does not depend on a CHOOSE. */
+    private void findSteps(Runnable search) {
+        choices.steps(() -> {
+            calls.clear();
+            steps.clear();
+            origins.clear();
+            successors.clear();
+            search.run();
+            return choices.sites().isEmpty()
+                    ? Set.of()
+                    : successors.values().stream().map(this::key).collect(Collectors.toSet());
+        });
     }
 
     private static List<ReportedStep> readings(Event event, List<Route> routes, boolean guesses) {
@@ -105,7 +127,7 @@ final class Frontier {
     }
 
     private void add(@Nullable Candidate from, Enumerator solution, @Nullable Mismatch mismatch) {
-        Run step = stepper.lastStep(from == null ? null : from.state(), setting, solution);
+        Run step = stepper.lastStep(from == null ? null : before(from, solution.target), cluster.setting, solution);
         Property constraint = stepper.violatedConstraint(step);
         if (constraint != null) {
             if (mismatch != null) {
@@ -130,7 +152,39 @@ final class Frontier {
         }
         if (addSuccessor(new Candidate(state, sent)) || candidates.size() > 1) {
             steps.add(step);
+            if (from != null && cluster.isIndexed) {
+                origins.put(step, from);
+            }
         }
+    }
+
+    /**
+     * The state before a step. If the messages are indexed, {@code messages} holds only those that the step sends again,
+     * which is enough to tell whether the step changes that variable.
+     */
+    private TLCState before(Candidate from, TLCState after) {
+        List<Value> repeated = cluster.isIndexed
+                ? Draws.elements(Values.of(after, MessageUses.MESSAGES)).stream()
+                        .filter(message -> cluster.wasSent(message, from))
+                        .toList()
+                : List.of();
+        return repeated.isEmpty()
+                ? from.state()
+                : from.state().copy().bind(MessageUses.MESSAGES, Draws.setOf(repeated));
+    }
+
+    /** A step of the current event, with every message that was ever sent in both of its states. */
+    private Run withAllMessages(Run step) {
+        Candidate from = origins.get(step);
+        if (from == null) {
+            return step;
+        }
+        Value sent = Values.of(step.state, MessageUses.MESSAGES);
+        TLCState before =
+                step.before().copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, SetEnumValue.EmptySet));
+        TLCState after = step.state.copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, sent));
+        Run parent = new Run(null, step.setting, before, step.disjunct, step.step);
+        return new Run(parent, step.setting, after, step.disjunct, step.step);
     }
 
     /** Returns whether the state is new. Most events have one successor, so the first is hashed only if there is a second. */
@@ -174,10 +228,8 @@ final class Frontier {
     }
 
     private @Nullable Rejection advance() {
-        Rejection violation = properties.check(steps);
+        Rejection violation = properties.check(steps, this::withAllMessages);
         candidates = List.copyOf(successors.values());
-        steps.clear();
-        successors.clear();
         Set<Values.Key> common = new LinkedHashSet<>(candidates.get(0).sent());
         candidates.stream().skip(1).forEach(candidate -> common.retainAll(candidate.sent()));
         common.forEach(cluster.messages::add);

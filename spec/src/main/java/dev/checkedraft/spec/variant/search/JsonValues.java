@@ -2,14 +2,18 @@ package dev.checkedraft.spec.variant.search;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.checkedraft.spec.evaluation.TlcConversion;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -22,11 +26,12 @@ import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
-import tlc2.value.impl.UserObj;
-import tlc2.value.impl.UserValue;
 import tlc2.value.impl.Value;
 
-/** Converts between the values of a spec and the JSON of one trace. Servers and clients' values are model values, as in a model. */
+/**
+ * Converts between the values of a spec and the JSON of one trace. A server or a client's value is a model value, as in a
+ * model, unless the spec has a string literal with its text, or an assumption says that it is a number or a string.
+ */
 final class JsonValues {
     static final Object NULL = Optional.empty();
 
@@ -41,34 +46,88 @@ final class JsonValues {
 
     /** The servers by name, in the header's order. */
     final Map<String, Value> servers = new LinkedHashMap<>();
-    /** The constant Value in an action: the set of all nonempty strings, which cannot be listed. */
-    final Value anyValue = new UserValue(new ClientValues());
+
+    final ClientValues clientValues;
 
     private final Set<String> strings;
     private final Set<String> symbols;
     private final IdentityHashMap<Value, Object> written = new IdentityHashMap<>();
-    private final List<Value> clientValues = new ArrayList<>(List.of(Constants.atom("another value")));
-    private Value seen = SetEnumValue.EmptySet;
+
+    /** The numbers and strings that a trace may write in another way: numbered servers by name, Nil as null, NoOp as "". */
+    private final Map<Object, Value> aliases = new HashMap<>();
 
     /**
      * @param strings the spec's string literals
      * @param symbols the names that may stand for model values
      */
+    @SuppressWarnings("nullness:method.invocation") // the fields that these calls read are set first
     JsonValues(List<String> names, Set<String> strings, Set<String> symbols) {
-        this.strings = strings;
+        this.strings = new HashSet<>(strings);
         this.symbols = symbols;
+        clientValues = new ClientValues(value -> matches(value, NULL) || matches(value, ""));
         written.put(Constants.atom("Nil"), NULL);
         written.put(Constants.atom("NoOp"), "");
-        for (String name : names) {
-            Value server = Constants.atom(symbols.contains(name) ? "server " + name : name);
-            servers.put(name, server);
-            written.put(server, name);
+        names.forEach(name -> servers.put(name, usualServer(name)));
+        servers.forEach((name, server) -> written.put(server, name));
+    }
+
+    private Value usualServer(String name) {
+        return strings.contains(name)
+                ? new StringValue(name)
+                : Constants.atom(symbols.contains(name) ? "server " + name : name);
+    }
+
+    /**
+     * Decides what the header's names stand for, and returns the set of servers.
+     *
+     * @param range the sets that the spec allows for Server; null for any
+     * @param areNumbers whether the header lists numbers instead of names
+     */
+    Value readServers(@Nullable Value range, boolean areNumbers) {
+        List<Function<String, Value>> readings = List.of(
+                areNumbers ? this::numbered : this::usualServer, this::numbered, StringValue::new, Constants::atom);
+        Function<String, Value> fitting = readings.stream()
+                .filter(reading -> range == null || Move.isIn(setOfServers(reading), range))
+                .findFirst()
+                .orElse(readings.get(0));
+        servers.replaceAll((name, usual) -> fitting.apply(name));
+        servers.forEach(this::alias);
+        return setOfServers(fitting);
+    }
+
+    private Value numbered(String name) {
+        return servers.keySet().stream().allMatch(each -> each.matches("0|[1-9]\\d{0,8}"))
+                ? IntValue.gen(Integer.parseInt(name))
+                : usualServer(name);
+    }
+
+    private Value setOfServers(Function<String, Value> reading) {
+        return Draws.setOf(servers.keySet().stream().map(reading).toList());
+    }
+
+    /** Lets some JSON stand for a value of the spec. */
+    void alias(Object json, Value value) {
+        Object scalar = scalar(value);
+        if (scalar != null && !scalar.equals(json)) {
+            aliases.put(json, value);
         }
     }
 
+    /** The same JSON for all ways to write a number, Boolean, string or model value. */
+    Object canonical(Object json) {
+        return aliases.isEmpty() ? json : Objects.requireNonNullElse(scalar(aliases.get(json)), json);
+    }
+
+    /** Whether some JSON stands for this number, Boolean, string or model value. */
+    boolean matches(Value value, Object json) {
+        Object scalar = scalar(value);
+        return json.equals(scalar) || canonical(json).equals(scalar);
+    }
+
     boolean isServer(Value value) {
-        return written.get(value) instanceof String name
-                && Values.same(value, servers.getOrDefault(name, BoolValue.ValFalse));
+        Object scalar = scalar(value);
+        Value server = scalar == null ? null : servers.get(scalar.toString());
+        return server != null && server.getKind() == value.getKind() && Values.same(server, value);
     }
 
     /** Whether a string is the name of a server or of something in the spec. */
@@ -76,19 +135,25 @@ final class JsonValues {
         return servers.containsKey(name) || strings.contains(name) || symbols.contains(name);
     }
 
-    /** The constant Value in a property: those seen so far, and one more, so that no quantifier is vacuous. */
-    Value seenValues() {
-        if (seen.size() < clientValues.size()) {
-            seen = Draws.setOf(clientValues);
+    /** Treats the strings in a constant's value as literals of the spec. */
+    void addLiterals(Value value) {
+        if (value instanceof StringValue text) {
+            strings.add(text.val.toString());
+        } else if (value instanceof SetEnumValue) {
+            Values.elements(value).forEach(this::addLiterals);
+        } else if (scalar(value) == null && value.toFcnRcd() instanceof FcnRcdValue function) {
+            Stream.of(function.values).forEach(this::addLiterals);
         }
-        return seen;
     }
 
-    Value clientValue(String text) {
-        Value value = Constants.atom(text.isEmpty() ? "NoOp" : '"' + text + '"');
-        if (written.putIfAbsent(value, text) == null) {
-            clientValues.add(value);
+    private Value clientValue(String text) {
+        if (text.isEmpty()) {
+            return aliases.getOrDefault(text, Constants.atom("NoOp"));
+        } else if (strings.contains(text)) {
+            return new StringValue(text);
         }
+        Value value = Constants.atom('"' + text + '"');
+        written.putIfAbsent(value, text);
         return value;
     }
 
@@ -186,10 +251,21 @@ final class JsonValues {
     /** The element of a set, which may be infinite, that some JSON stands for; null if none is found. */
     @Nullable
     Value elementOf(Value set, Object json) {
-        for (Reading reading : Reading.values()) {
-            for (boolean hasSets : List.of(true, false)) {
+        Value known = reading(json, List.of(Reading.values()), value -> Move.isIn(value, set));
+        return known != null
+                ? known
+                : reading(
+                        json,
+                        List.of(Reading.CLIENT_VALUE, Reading.BY_NAME, Reading.STRING),
+                        value -> clientValues.draw(value, set));
+    }
+
+    /** The first meaning of some JSON that fits; null if none does. */
+    private @Nullable Value reading(Object json, List<Reading> readings, Predicate<Value> fits) {
+        for (Reading reading : readings) {
+            for (boolean hasSets : isScalar(json) ? List.of(true) : List.of(true, false)) {
                 Value value = value(json, reading, hasSets);
-                if (Move.isIn(value, set)) {
+                if (fits.test(value)) {
                     return value;
                 }
             }
@@ -205,7 +281,7 @@ final class JsonValues {
         } else if (json instanceof String text) {
             return string(text, reading);
         } else if (json.equals(NULL)) {
-            return Constants.atom("Nil");
+            return aliases.getOrDefault(json, Constants.atom("Nil"));
         }
         Value[] parts = (json instanceof List ? items(json) : fields(json).values())
                 .stream().map(part -> value(part, reading, hasSets)).toArray(Value[]::new);
@@ -234,30 +310,5 @@ final class JsonValues {
             return clientValue(text);
         }
         return servers.getOrDefault(text, strings.contains(text) ? new StringValue(text) : Constants.atom(text));
-    }
-
-    private static final class ClientValues extends UserObj {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        public boolean member(Value element) {
-            return element instanceof ModelValue atom && atom.val.toString().endsWith("\"");
-        }
-
-        @Override
-        public int compareTo(Value other) {
-            throw new IllegalStateException("a trace does not determine the set Value");
-        }
-
-        @Override
-        public boolean isFinite() {
-            return false;
-        }
-
-        @Override
-        @SuppressWarnings("JdkObsolete") // TLC's signature
-        public StringBuffer toString(StringBuffer buffer, int offset, boolean swallow) {
-            return buffer.append("Value (to list it, add it to \"constants\" in the header)");
-        }
     }
 }

@@ -33,6 +33,11 @@ final class MessageIndex {
         return known.contains(message);
     }
 
+    /** All messages, oldest first. */
+    List<Value> all() {
+        return all;
+    }
+
     void add(Values.Key message) {
         if (known.add(message)) {
             all.add(message.value());
@@ -51,7 +56,8 @@ final class MessageIndex {
         while (index.size < all.size()) {
             addTo(index, fields, all.get(index.size++));
         }
-        return index.byFields.getOrDefault(List.copyOf(scalars.values()), List.of());
+        return index.byFields.getOrDefault(
+                scalars.values().stream().map(values::canonical).toList(), List.of());
     }
 
     private void addTo(Index index, List<String> fields, Value message) {
@@ -61,7 +67,7 @@ final class MessageIndex {
             if (scalar == null) {
                 return;
             }
-            key.add(scalar);
+            key.add(values.canonical(scalar));
         }
         index.byFields.computeIfAbsent(key, first -> new ArrayList<>(1)).add(message);
     }

@@ -23,6 +23,7 @@ import tlc2.tool.TLCState;
 import tlc2.value.impl.IntervalValue;
 import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /** Explains why an event is no step of Next, by the alternative that came closest. */
@@ -170,7 +171,9 @@ final class Mismatch {
         }
         Object json = difference.trace();
         if (json instanceof String name) {
-            return !values.isKnown(name) && (values.isServer(value) || !(value instanceof ModelValue));
+            boolean mayBeAnyName =
+                    value instanceof ModelValue || (value instanceof StringValue && cluster.isClientValue(value));
+            return !values.isKnown(name) && (values.isServer(value) || !mayBeAnyName);
         }
         Object expected = values.json(value);
         return !(value instanceof ModelValue)

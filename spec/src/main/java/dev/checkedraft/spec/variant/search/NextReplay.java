@@ -1,6 +1,9 @@
 package dev.checkedraft.spec.variant.search;
 
+import dev.checkedraft.spec.evaluation.TlcChoices;
+import dev.checkedraft.spec.evaluation.TlcValueSet;
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.variant.VariantReplay;
 import dev.checkedraft.spec.variant.VariantText;
@@ -15,9 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
-import tla2sany.semantic.SymbolNode;
+import tlc2.util.Context;
 import tlc2.value.impl.SubsetValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
@@ -39,7 +43,8 @@ final class NextReplay implements VariantReplay {
     /** The actions that reports count, by the nodes that call them. */
     private final Map<SemanticNode, String> actions = new LinkedHashMap<>();
 
-    private final Set<String> strings = new HashSet<>();
+    private final TlcChoices choices;
+    private final Set<String> strings;
     private final Set<String> fields = new TreeSet<>();
 
     private final Map<String, Long> taken = new LinkedHashMap<>();
@@ -50,17 +55,26 @@ final class NextReplay implements VariantReplay {
         theorems = Theorems.of(spec, text);
         stepper = new Stepper(spec, text, new Random(0), theorems.unchecked);
         constants = Constants.of(spec, new Random(0));
+        spec.tool.delegateChoices();
+        choices = new TlcChoices(spec.behaviors());
+        strings = Subformulas.strings(Stream.of(
+                        List.of(spec.behaviors()),
+                        stepper.history.init(),
+                        stepper.history.next(),
+                        constants.assumptions,
+                        theorems.properties.stream().map(one -> one.formula).toList())
+                .flatMap(List::stream));
         routes = Route.of(stepper.raft.next());
         incremental = new HashSet<>(text.incrementalProperties());
         incremental.retainAll(
                 theorems.properties.stream().map(property -> property.name).toList());
         parts = TraceProperties.split(spec, theorems.properties, incremental);
-        isIndexed = MessageUses.other(stepper, theorems.properties).isEmpty();
-        for (SemanticNode node : LoadedSpec.nodesIn(spec.behaviors())) {
+        isIndexed = MessageUses.other(stepper, theorems.properties).isEmpty()
+                && Stream.concat(stepper.history.next().stream(), stepper.raft.constraints().stream())
+                        .noneMatch(formula -> LoadedSpec.namesIn(formula).contains("messages"));
+        for (SemanticNode node : Subformulas.of(spec.behaviors())) {
             receivers.addAll(MessageUses.drawnBy(node));
-            if (node instanceof StringNode string) {
-                strings.add(string.getRep().toString());
-            } else if (Set.of("$RcdConstructor", "$SetOfRcds").contains(Nodes.operator(node))) {
+            if (Set.of("$RcdConstructor", "$SetOfRcds").contains(Nodes.operator(node))) {
                 fields.addAll(Nodes.fields(node).keySet());
             } else if (Nodes.operator(node).equals(":>") && Nodes.arguments(node)[0] instanceof StringNode key) {
                 fields.add(key.getRep().toString());
@@ -109,35 +123,62 @@ final class NextReplay implements VariantReplay {
     @Override
     public @Nullable Rejection start(Header header, Predicate<ServerStep> isSafe) {
         JsonValues values = new JsonValues(header.servers(), strings, constants.symbols());
-        Constants.Setting setting = constants.fix((name, range) -> constant(name, range, header, values));
+        OpDeclNode openValues = Stream.of(spec.tool.getRootModule().getConstantDecls())
+                .filter(constant -> constant.getName().equals("Value")
+                        && !header.constants().containsKey("Value")
+                        && !constants.isDetermined(constant))
+                .findFirst()
+                .orElse(null);
+        Constants.Setting setting = constants.fix(
+                (name, range) -> name.equals("Value") && openValues != null
+                        ? openSet(range, values.clientValues)
+                        : constant(name, range, header, values),
+                openValues != null);
+        if (spec.find("Server").isPresent()) {
+            values.readServers(Draws.setOf(List.of(Draws.setOf(setting.servers))), false);
+        }
         if (setting.servers.size() != values.servers.size()
                 || !setting.servers.stream().allMatch(values::isServer)) {
             throw new NotEvaluated("Server is not the set of the header's servers: declare it as a CONSTANT");
         }
-        SymbolNode openValues = Stream.of(spec.tool.getRootModule().getConstantDecls())
-                .filter(constant -> constant.getName().equals("Value")
-                        && !header.constants().containsKey("Value"))
-                .findFirst()
-                .orElse(null);
-        TracedCluster cluster = new TracedCluster(spec, values, receivers, isIndexed, header.observes());
+        setting.valueOf("Nil").ifPresent(nil -> values.alias(JsonValues.NULL, nil));
+        setting.valueOf("NoOp").ifPresent(noOp -> values.alias("", noOp));
+        if (openValues != null) {
+            values.clientValues.open(new TlcValueSet(spec.tool, openValues, constants.assumptions, Context.Empty));
+        }
+        TracedCluster cluster = new TracedCluster(spec, values, setting, receivers, isIndexed, header.observes());
         TraceProperties properties = new TraceProperties(parts, cluster, isSafe, openValues);
         properties.unchecked.putAll(theorems.unchecked);
         actions.values().forEach(action -> taken.put(action, 0L));
-        frontier = new Frontier(cluster, stepper, setting, properties, header.frontier());
+        frontier = new Frontier(cluster, stepper, choices, properties, header.frontier());
         return frontier.start();
+    }
+
+    private static Value openSet(@Nullable Value range, ClientValues clientValues) {
+        if (range instanceof SubsetValue subsets) {
+            clientValues.isInRange = value -> Move.isIn(value, subsets.set);
+        }
+        return clientValues.asSet();
     }
 
     /** The value of a constant in a trace; null if the header gives none. */
     private static @Nullable Value constant(String name, @Nullable Value range, Header header, JsonValues values) {
         Object json = header.constants().get(name);
         if (name.equals("Server")) {
-            return Draws.setOf(List.copyOf(values.servers.values()));
+            return values.readServers(range, json != null);
         } else if (json == null) {
-            return name.equals("Value") ? values.anyValue : null;
+            return null;
         }
-        Value set = range == null && name.equals("Value") ? new SubsetValue(values.anyValue) : range;
+        Value set = range;
+        if (range == null && name.equals("Value")) {
+            set = new SubsetValue(values.clientValues.asSet());
+        } else if (range == null && json instanceof String text && !values.isKnown(text)) {
+            set = values.clientValues.asSet();
+        }
         Value element = set == null ? null : values.elementOf(set, json);
-        return element != null ? element : values.value(json);
+        Value value = element != null ? element : values.value(json);
+        values.addLiterals(value);
+        return value;
     }
 
     @Override

@@ -55,6 +55,10 @@ final class Property {
                 .toList();
     }
 
+    boolean readsMessages() {
+        return reads.stream().anyMatch(k -> spec.variables.get(k).equals(MessageUses.MESSAGES));
+    }
+
     boolean readsHistory() {
         return reads.stream().anyMatch(k -> !spec.ownVariables.contains(spec.variables.get(k)));
     }

@@ -320,7 +320,7 @@ abstract class Solver {
         return isUnchanged(node, context);
     }
 
-    private boolean isUnchanged(SemanticNode node, Context context) {
+    boolean isUnchanged(SemanticNode node, Context context) {
         // That flag keeps TLC from using values that it has cached for the current state.
         return value(node, context).equals(spec.tool.eval(node, context, next, TLCState.Empty, EvalControl.Enabled));
     }

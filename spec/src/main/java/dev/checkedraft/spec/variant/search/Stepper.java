@@ -234,9 +234,13 @@ final class Stepper {
         return found.get(0);
     }
 
+    static boolean hasMessageSet(TLCState initial, LoadedSpec spec) {
+        return spec.ownVariables.contains(MessageUses.MESSAGES)
+                && initial.lookup(MessageUses.MESSAGES) instanceof SetEnumValue;
+    }
+
     static void requireMessageSet(TLCState initial, LoadedSpec spec) {
-        if (!spec.ownVariables.contains(MessageUses.MESSAGES)
-                || !(initial.lookup(MessageUses.MESSAGES) instanceof SetEnumValue)) {
+        if (!hasMessageSet(initial, spec)) {
             throw new NotEvaluated("Raft.tla: expected a variable `messages` that holds a set of records");
         }
     }

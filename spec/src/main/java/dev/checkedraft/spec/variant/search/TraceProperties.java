@@ -3,26 +3,25 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.substitute.NotEvaluated;
-import dev.checkedraft.spec.variant.VariantReplay;
 import dev.checkedraft.spec.variant.VariantReplay.Rejection;
 import dev.checkedraft.spec.variant.VariantReplay.ServerStep;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SymbolNode;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.FcnRcdValue;
-import tlc2.value.impl.IntValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
@@ -33,11 +32,6 @@ import util.UniqueString;
  */
 final class TraceProperties {
     private static final UniqueString LOG = UniqueString.uniqueStringOf("log");
-    private static final UniqueString TERM = UniqueString.uniqueStringOf("currentTerm");
-    private static final UniqueString ROLE = UniqueString.uniqueStringOf("role");
-    private static final UniqueString COMMIT = UniqueString.uniqueStringOf("commitIndex");
-    private static final UniqueString MATCH = UniqueString.uniqueStringOf("matchIndex");
-    private static final List<UniqueString> CHECKED = List.of(LOG, TERM, ROLE, COMMIT, MATCH);
 
     /**
      * A conjunct of a property, which is evaluated only when its own variables change.
@@ -52,34 +46,30 @@ final class TraceProperties {
     private final List<Part> parts;
     private final TracedCluster cluster;
     private final List<Value> servers;
-    private final Predicate<ServerStep> isSafe;
+    private final IncrementalCheck incremental;
     /** The constant Value, unless the header lists its elements. */
     private final @Nullable SymbolNode openValues;
 
+    private final Value anyValue;
     private boolean isVouchedFor = true;
 
     TraceProperties(
             List<Part> parts, TracedCluster cluster, Predicate<ServerStep> isSafe, @Nullable SymbolNode openValues) {
         this.parts = new ArrayList<>(parts);
         this.cluster = cluster;
-        this.isSafe = isSafe;
+        incremental = new IncrementalCheck(cluster, isSafe);
         this.openValues = openValues;
+        anyValue = cluster.values.clientValues.asSet();
         servers = List.copyOf(cluster.values.servers.values());
     }
 
     static List<Part> split(LoadedSpec spec, List<Property> properties, Set<String> incremental) {
-        boolean isLogOfEntries = spec.find("Entry").filter(Property::isConstant).isPresent()
-                && spec.find("IsLog")
-                        .filter(body -> hasText(spec, body, "\\A k \\in DOMAIN entries : entries[k] \\in Entry"))
-                        .isPresent();
         List<Part> parts = new ArrayList<>();
         for (Property whole : properties) {
             boolean isIncremental = incremental.contains(whole.name)
                     && spec.find(whole.name).filter(whole.formula::equals).isPresent();
             for (Property part : whole.conjuncts()) {
-                boolean isEntryType = isLogOfEntries
-                        && whole.name.equals("TypeOK")
-                        && hasText(spec, part.formula, "\\A i \\in Server : IsLog(log[i])");
+                boolean isEntryType = isEntryType(part.formula);
                 parts.add(new Part(
                         part,
                         isIncremental,
@@ -90,25 +80,79 @@ final class TraceProperties {
         return parts;
     }
 
-    private static boolean hasText(LoadedSpec spec, SemanticNode node, String text) {
-        return spec.sources.line(Nodes.range(node)).equals(text);
+    /**
+     * Whether a formula has the form {@code \A i \in S : IsLog(log[i])}, where IsLog has the form {@code \A k \in DOMAIN
+     * entries : entries[k] \in E}, for constant sets S and E.
+     */
+    private static boolean isEntryType(SemanticNode formula) {
+        SymbolNode server = quantified(formula);
+        if (server == null || !isClosed(Nodes.children(formula).get(0))) {
+            return false;
+        }
+        SemanticNode call = Nodes.arguments(formula)[0];
+        OpDefNode isLog = Nodes.ownDefinition(call);
+        SymbolNode index = isLog == null || isLog.getArity() != 1 ? null : quantified(isLog.getBody());
+        if (isLog == null || index == null) {
+            return false;
+        }
+        Predicate<SemanticNode> isEntries = node -> isName(node, isLog.getParams()[0]);
+        SemanticNode domain = Nodes.children(isLog.getBody()).get(0);
+        SemanticNode membership = Nodes.arguments(isLog.getBody())[0];
+        return isElement(Nodes.arguments(call)[0], node -> "log".equals(Nodes.variable(node)), server)
+                && Nodes.operator(domain).equals("DOMAIN")
+                && isEntries.test(Nodes.arguments(domain)[0])
+                && Nodes.operator(membership).equals("\\in")
+                && isElement(Nodes.arguments(membership)[0], isEntries, index)
+                && isClosed(Nodes.arguments(membership)[1]);
+    }
+
+    /** The name that {@code \A x \in S : P} binds; null for any other formula. */
+    private static @Nullable SymbolNode quantified(SemanticNode formula) {
+        return formula instanceof OpApplNode all
+                        && Nodes.operator(all).equals("$BoundedForall")
+                        && all.getBdedQuantSymbolLists().length == 1
+                        && all.getBdedQuantSymbolLists()[0].length == 1
+                ? all.getBdedQuantSymbolLists()[0][0]
+                : null;
+    }
+
+    /** Whether a node is {@code function[index]}. */
+    private static boolean isElement(SemanticNode node, Predicate<SemanticNode> isFunction, SymbolNode index) {
+        return Nodes.operator(node).equals("$FcnApply")
+                && isFunction.test(Nodes.arguments(node)[0])
+                && isName(Nodes.arguments(node)[1], index);
+    }
+
+    private static boolean isName(SemanticNode node, SymbolNode name) {
+        return node instanceof OpApplNode use && use.getOperator().equals(name);
+    }
+
+    /** Whether a node is the name of a constant or a constant definition, so that it mentions no bound name. */
+    private static boolean isClosed(SemanticNode node) {
+        return node instanceof OpApplNode use
+                && !(use.getOperator() instanceof FormalParamNode)
+                && Nodes.children(use).isEmpty()
+                && Property.isConstant(use);
     }
 
     /**
      * Checks the steps that explain an event, or the initial states.
      *
+     * @param withAllMessages adds to both states of a step the messages that are kept in the index
      * @throws NotEvaluated if only some of them violate a property
      */
     @Nullable
-    Rejection check(List<Run> steps) {
-        isVouchedFor = isVouchedFor && passesIncrementally(steps);
+    Rejection check(List<Run> steps, UnaryOperator<Run> withAllMessages) {
+        isVouchedFor = isVouchedFor && incremental.passes(steps);
         Rejection first = null;
         int violating = 0;
         for (Run step : steps) {
-            Property violated = violatedBy(step);
+            Property violated = violatedBy(step, withAllMessages);
             String historyError = step.historyError;
             if (violated != null && violating++ == 0) {
-                String what = String.join(" ", violated.explain(step)).replaceAll("\\s+", " ");
+                String what = String.join(
+                                " ", violated.explain(violated.readsMessages() ? withAllMessages.apply(step) : step))
+                        .replaceAll("\\s+", " ");
                 first = new Rejection(
                         violated.name,
                         what.isEmpty() ? "see " + Nodes.place(violated.formula) : what,
@@ -118,7 +162,7 @@ final class TraceProperties {
                 throw new NotEvaluated(historyError);
             }
         }
-        useValues(cluster.values.anyValue);
+        useValues(anyValue);
         if (first != null && violating < steps.size()) {
             throw new NotEvaluated(first.property() + " does not hold in " + violating + " of the " + steps.size()
                     + " states that explain the trace: report more fields, and run `raft check hunt`");
@@ -126,7 +170,7 @@ final class TraceProperties {
         return first;
     }
 
-    private @Nullable Property violatedBy(Run step) {
+    private @Nullable Property violatedBy(Run step, UnaryOperator<Run> withAllMessages) {
         if (step.length > 0 && step.changed.isEmpty()) {
             return null;
         }
@@ -139,8 +183,10 @@ final class TraceProperties {
                 continue;
             }
             try {
-                useValues(part.usesValues ? cluster.values.seenValues() : cluster.values.anyValue);
-                if (!property.holds(part.isEntryType && step.length > 0 ? withOnlyNewEntries(step) : step)) {
+                useValues(part.usesValues ? cluster.values.clientValues.soFar() : anyValue);
+                // A property can only require that messages' has certain messages, so more of them cannot break it.
+                if (!property.holds(part.isEntryType && step.length > 0 ? withOnlyNewEntries(step) : step)
+                        && !(property.readsMessages() && property.holds(withAllMessages.apply(step)))) {
                     return property;
                 }
             } catch (RuntimeException | StackOverflowError e) {
@@ -160,8 +206,8 @@ final class TraceProperties {
     private Run withOnlyNewEntries(Run step) {
         Value[] logs = new Value[servers.size()];
         for (int k = 0; k < logs.length; k++) {
-            Value[] old = Values.sequence(at(step.before(), LOG, k));
-            Value[] now = Values.sequence(at(step.state, LOG, k));
+            Value[] old = Values.sequence(Values.at(Values.of(step.before(), LOG), servers.get(k)));
+            Value[] now = Values.sequence(Values.at(Values.of(step.state, LOG), servers.get(k)));
             if (old == null || now == null) {
                 return step;
             }
@@ -170,73 +216,5 @@ final class TraceProperties {
         }
         TLCState state = step.state.copy().bind(LOG, new FcnRcdValue(servers.toArray(Value[]::new), logs, false));
         return new Run(step.parent, step.setting, state, step.disjunct, step.step);
-    }
-
-    /** The incremental check follows one run, in which each step changes one server, and nothing is committed at first. */
-    private boolean passesIncrementally(List<Run> steps) {
-        Run step = steps.get(0);
-        try {
-            if (!cluster.spec.ownVariables.containsAll(CHECKED)
-                    || steps.stream()
-                            .skip(1)
-                            .anyMatch(
-                                    other -> !differing(step.state, other.state).isEmpty())) {
-                return false;
-            } else if (step.length == 0) {
-                return IntStream.range(0, servers.size())
-                        .mapToObj(k -> serverStep(step, k))
-                        .allMatch(server -> server.commitIndex() == 0 && isSafe.test(server));
-            }
-            BitSet changed = differing(step.before(), step.state);
-            return changed.isEmpty()
-                    || (changed.cardinality() == 1 && isSafe.test(serverStep(step, changed.nextSetBit(0))));
-        } catch (RuntimeException otherTypes) {
-            return false;
-        }
-    }
-
-    /** The servers that differ in a variable of the incremental check. */
-    private BitSet differing(TLCState a, TLCState b) {
-        BitSet found = new BitSet();
-        for (UniqueString variable : CHECKED) {
-            if (!Values.same(Values.of(a, variable), Values.of(b, variable))) {
-                IntStream.range(0, servers.size())
-                        .filter(k -> !Values.same(at(a, variable, k), at(b, variable, k)))
-                        .forEach(found::set);
-            }
-        }
-        return found;
-    }
-
-    private ServerStep serverStep(Run step, int k) {
-        Value[] log = ((TupleValue) at(step.state, LOG, k).toTuple()).elems;
-        int kept = step.length == 0
-                ? 0
-                : Values.commonPrefix(((TupleValue) at(step.before(), LOG, k).toTuple()).elems, log);
-        return new ServerStep(
-                k,
-                natural(at(step.state, TERM, k)),
-                ((StringValue) at(step.state, ROLE, k)).val.equals("Leader"),
-                natural(at(step.state, COMMIT, k)),
-                servers.stream()
-                        .map(peer -> (long) natural(Values.at(at(step.state, MATCH, k), peer)))
-                        .toList(),
-                kept,
-                Arrays.stream(log, kept, log.length)
-                        .map(entry -> new VariantReplay.LogEntry(
-                                natural(Outline.field(entry, "term")),
-                                entry.normalize().toString()))
-                        .toList());
-    }
-
-    private Value at(TLCState state, UniqueString variable, int server) {
-        return Values.at(Values.of(state, variable), servers.get(server));
-    }
-
-    private static int natural(@Nullable Value value) {
-        if (value instanceof IntValue number && number.val >= 0) {
-            return number.val;
-        }
-        throw new IllegalStateException("expected a natural number, found " + value);
     }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.variant.VariantReplay.Event;
 import dev.checkedraft.spec.variant.VariantReplay.Malformed;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +18,10 @@ import util.UniqueString;
 final class TracedCluster {
     final LoadedSpec spec;
     final JsonValues values;
+    final Constants.Setting setting;
+    /** The set Server. */
+    final Value servers;
+
     final MessageIndex messages;
     /** The names that Next binds to messages. */
     final Set<SemanticNode> receivers;
@@ -31,10 +36,17 @@ final class TracedCluster {
     private final Set<UniqueString> plain = new HashSet<>();
 
     TracedCluster(
-            LoadedSpec spec, JsonValues values, Set<SemanticNode> receivers, boolean isIndexed, Set<String> observes) {
+            LoadedSpec spec,
+            JsonValues values,
+            Constants.Setting setting,
+            Set<SemanticNode> receivers,
+            boolean isIndexed,
+            Set<String> observes) {
         this.spec = spec;
         this.values = values;
+        this.setting = setting;
         this.receivers = receivers;
+        servers = Draws.setOf(List.copyOf(values.servers.values()));
         this.isIndexed = isIndexed;
         this.observes = observes;
         messages = new MessageIndex(values);
@@ -42,17 +54,34 @@ final class TracedCluster {
 
     void noteTypes(TLCState initial) {
         first = initial;
-        Value servers = Draws.setOf(List.copyOf(values.servers.values()));
         for (UniqueString variable : spec.ownVariables) {
             Value value = Values.of(initial, variable);
             if (value.toFcnRcd() instanceof FcnRcdValue function && Values.same(servers, function.getDomain())) {
                 perServer.add(variable);
                 value = function.values[0];
             }
-            if (values.scalar(value) != null && !(value instanceof ModelValue)) {
+            if (values.scalar(value) != null && !(value instanceof ModelValue) && !variable.equals("votedFor")) {
                 plain.add(variable);
             }
         }
+    }
+
+    boolean isClientValue(Value value) {
+        return setting.valueOf("Value").filter(set -> Move.isIn(value, set)).isPresent();
+    }
+
+    /** Whether a message was sent on the way to a state, if the messages are indexed. */
+    boolean wasSent(Value message, Candidate state) {
+        Values.Key key = new Values.Key(message);
+        return messages.contains(key) || state.sent().contains(key);
+    }
+
+    /** The value of {@code messages} in a state, if the messages are indexed, with some more. It takes linear time. */
+    Value allMessages(Candidate state, Value more) {
+        List<Value> all = new ArrayList<>(messages.all());
+        state.sent().forEach(message -> all.add(message.value()));
+        all.addAll(Draws.elements(more));
+        return Draws.setOf(all);
     }
 
     @Nullable
@@ -108,11 +137,11 @@ final class TracedCluster {
     }
 
     /** A reported node must be one of these servers, if there are any. */
-    void compareNodeWithAny(Event event, List<Value> servers, Comparison comparison) {
+    void compareNodeWithAny(Event event, List<Value> actors, Comparison comparison) {
         Value node = node(event);
 
-        if (node != null && !servers.isEmpty() && servers.stream().noneMatch(one -> Values.same(one, node))) {
-            compareNode(event, servers.get(0), comparison);
+        if (node != null && !actors.isEmpty() && actors.stream().noneMatch(one -> Values.same(one, node))) {
+            compareNode(event, actors.get(0), comparison);
         }
     }
 }

@@ -9,11 +9,11 @@ import dev.checkedraft.spec.variant.VariantVerdict;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.IntConsumer;
-import tlc2.tool.impl.FastTool;
+import tlc2.tool.impl.ChoosingTool;
 
 /** The entry point of this package. */
 public final class VariantSearch implements VariantCheck.Search {
-    private final FastTool tool;
+    private final ChoosingTool tool;
 
     public VariantSearch(Path folder, String module, Path config) {
         tool = TlcEvaluator.load(folder, module, config);

@@ -1,6 +1,7 @@
 package dev.checkedraft.replay.eval;
 
 import dev.checkedraft.replay.eval.CompiledAction.NotCompiled;
+import dev.checkedraft.spec.evaluation.TlcChoices;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -382,7 +383,7 @@ final class Compiler {
     /** Compiles a quantifier, a CHOOSE, or a set or function constructor. Only one bound identifier is supported. */
     private ExpressionTree loop(String kind, OpApplNode node) {
         FormalParamNode[][] bound = node.getBdedQuantSymbolLists();
-        if (bound.length != 1 || bound[0].length != 1 || node.isBdedQuantATuple()[0]) {
+        if (bound.length != 1 || bound[0].length != 1 || node.isBdedQuantATuple()[0] || TlcChoices.mayPickName(node)) {
             throw unsupported(node);
         }
         ExpressionTree set = state(node.getBdedQuantBounds()[0]);

@@ -38,7 +38,7 @@ public final class PropertyMonitor {
         needsMessages =
                 properties.formulas().anyMatch(one -> UsedVariables.of(one).contains("messages"));
         State constants = properties.evaluator().newState();
-        variables = new ReplayedVariables(constants, spec, initial);
+        variables = new ReplayedVariables(constants, spec, properties.literals(), initial);
         state = initialState(constants);
     }
 

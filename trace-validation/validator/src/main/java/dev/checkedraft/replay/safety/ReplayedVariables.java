@@ -25,7 +25,7 @@ import tlc2.value.impl.Value;
 
 /**
  * Copies the states of a replay to the evaluator of the {@link EditedProperties}, which has its own copy of TLC. Servers
- * and values become model values, as in a model. {@code Value} and {@code Configurations} hold those seen so far.
+ * and values become model values, as in a model, unless the spec has their text as a string. {@code Value} and {@code Configurations} hold those seen so far.
  */
 final class ReplayedVariables {
 
@@ -35,11 +35,13 @@ final class ReplayedVariables {
 
     private final State constants;
     private final TlcValues cluster;
+    private final Set<String> literals;
     private TLCState copied;
     private boolean hasNewConstants;
 
     @SuppressWarnings("nullness:method.invocation") // all fields are set first
-    ReplayedVariables(State constants, SpecEvaluator spec, TLCState initial) {
+    ReplayedVariables(State constants, SpecEvaluator spec, Set<String> literals, TLCState initial) {
+        this.literals = literals;
         this.constants = constants;
         cluster = spec.cluster();
         copied = initial;
@@ -136,25 +138,28 @@ final class ReplayedVariables {
             return NO_OP;
         }
         // The quotation marks keep a value distinct from a server of that name.
-        TlaValue value = voters == null ? new TlaValue.Atom('"' + entry.value() + '"') : configuration(voters);
+        TlaValue value = voters == null ? name(entry.value(), '"' + entry.value() + '"') : configuration(voters);
         hasNewConstants |= constants.add(voters == null ? "Value" : "Configurations", value);
         return value;
     }
 
-    private static TlaValue configuration(Voters voters) {
-        return new TlaValue.Set(
-                voters.sets().stream().map(ReplayedVariables::servers).collect(Collectors.toSet()));
+    private TlaValue configuration(Voters voters) {
+        return new TlaValue.Set(voters.sets().stream().map(this::servers).collect(Collectors.toSet()));
     }
 
-    private static TlaValue servers(List<String> names) {
-        return new TlaValue.Set(names.stream().map(ReplayedVariables::server).collect(Collectors.toSet()));
+    private TlaValue servers(List<String> names) {
+        return new TlaValue.Set(names.stream().map(this::server).collect(Collectors.toSet()));
     }
 
-    private static TlaValue server(Value name) {
+    private TlaValue server(Value name) {
         return server(Variables.text(name));
     }
 
-    private static TlaValue server(String name) {
-        return new TlaValue.Atom(name.equals("Nil") || name.equals("NoOp") ? "server " + name : name);
+    private TlaValue server(String name) {
+        return name(name, name.equals("Nil") || name.equals("NoOp") ? "server " + name : name);
+    }
+
+    private TlaValue name(String text, String modelValue) {
+        return literals.contains(text) ? new TlaValue.Str(text) : new TlaValue.Atom(modelValue);
     }
 }

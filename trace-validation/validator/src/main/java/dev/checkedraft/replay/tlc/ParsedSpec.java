@@ -4,8 +4,13 @@ import static dev.checkedraft.core.Action.CHANGE_VOTERS;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.eval.CompiledAction;
+import dev.checkedraft.spec.evaluation.TlcChoices;
+import dev.checkedraft.spec.evaluation.TlcConversion;
+import dev.checkedraft.spec.evaluation.TlcValueSet;
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
+import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.StateField;
 import java.util.ArrayList;
@@ -17,11 +22,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SymbolNode;
 import tla2sany.st.Location;
 import tlc2.tool.EvalControl;
 import tlc2.tool.StateVec;
@@ -31,6 +41,7 @@ import tlc2.tool.impl.ReplayTool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Value;
+import util.UniqueString;
 
 /**
  * {@code RaftTrace.tla} as TLC parses it. It evaluates actions that are not compiled, and explains why a step does not
@@ -56,6 +67,7 @@ final class ParsedSpec {
      */
     private final Map<String, SemanticNode> comparisons = new LinkedHashMap<>();
 
+    private final Map<Action, TlcChoices> choices = new ConcurrentHashMap<>();
     private final List<Branch> branches;
     private final OpDefNode next;
     private final boolean isInterpreted;
@@ -102,35 +114,38 @@ final class ParsedSpec {
 
     /** @throws NotEvaluated unless there is exactly one initial state, and it has no messages */
     TLCState initial() {
-        StateVec states;
+        List<TLCState> states;
         try {
-            states = tool.getInitStates();
+            states = new TlcChoices(tool.definition(CompiledSpec.INITIAL)).steps(() -> {
+                StateVec all = tool.getInitStates();
+                return IntStream.range(0, all.size()).mapToObj(all::elementAt).toList();
+            });
         } catch (RuntimeException e) {
             throw EditedSteps.failure("Init", e);
         }
         if (states.size() != 1
-                || !states.elementAt(0).allAssigned()
-                || Variables.messages(states.elementAt(0)).size() > 0) {
+                || !states.get(0).allAssigned()
+                || Variables.messages(states.get(0)).size() > 0) {
             throw new Unreplayable(
                     "Init in Raft.tla has changed, but the validator needs exactly one initial state, without messages: "
                             + TraceSpec.ADVICE);
         }
         try {
-            EditedSteps.checkTypes(states.elementAt(0));
+            EditedSteps.checkTypes(states.get(0));
         } catch (RuntimeException e) {
             throw EditedSteps.failure("Init", e);
         }
-        return states.elementAt(0);
+        return states.get(0);
     }
 
-    /** @throws NotEvaluated if an ASSUME is false for this cluster. A trace does not determine those about its values. */
+    /** @throws NotEvaluated if an ASSUME is false for this cluster. {@link #newValueSet} covers those about Value. */
     void checkAssumptions() {
-        for (ExprNode assumption : tool.getAssumptions()) {
+        for (SemanticNode assumption : assumptions()) {
             String name = "the ASSUME at " + Nodes.place(assumption);
             boolean holds;
             try {
                 holds = !Collections.disjoint(UsedVariables.of(assumption), TraceConstants.OPEN)
-                        || tool.isValid(assumption);
+                        || tool.isValid((ExprNode) assumption);
             } catch (RuntimeException e) {
                 throw EditedSteps.failure(name, e);
             }
@@ -138,6 +153,36 @@ final class ParsedSpec {
                 throw new NotEvaluated(name + " does not hold for these servers, so the spec says nothing about them");
             }
         }
+    }
+
+    private List<SemanticNode> assumptions() {
+        return Stream.of(tool.getAssumptions()).flatMap(Subformulas::conjuncts).toList();
+    }
+
+    /** A new check of one trace's values against the assumptions about Value; null if there are none. */
+    @Nullable
+    TlcValueSet newValueSet() {
+        List<SemanticNode> assumptions = assumptions().stream()
+                .filter(one ->
+                        TlcValueSet.mentionsValue(one) && !UsedVariables.of(one).contains("Configurations"))
+                .toList();
+        // In this replay, NoOp is the same string as Nil.
+        Context context = Context.Empty.cons(constant("NoOp"), TlcConversion.of(new TlaValue.Atom("NoOp")));
+        return assumptions.isEmpty() ? null : new TlcValueSet(tool, constant("Value"), assumptions, context);
+    }
+
+    private SymbolNode constant(String name) {
+        return tool.getRootModule().getContext().getSymbol(UniqueString.uniqueStringOf(name));
+    }
+
+    /**
+     * Evaluates the steps of an action.
+     *
+     * @throws NotEvaluated if they depend on a CHOOSE
+     */
+    List<TLCState> checkingChoices(Action action, Supplier<List<TLCState>> steps) {
+        return choices.computeIfAbsent(action, first -> new TlcChoices(definition(action)))
+                .steps(steps);
     }
 
     CompiledAction any(String action) {

@@ -1,5 +1,6 @@
 package dev.checkedraft.replay.tlc;
 
+import dev.checkedraft.spec.evaluation.TlcChoices;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import java.util.Collections;
@@ -29,7 +30,7 @@ final class TraceConstants {
 
     private TraceConstants() {}
 
-    /** Replaces the empty sets of RaftTrace.cfg, and discards the values that TLC has computed from them. */
+    /** Replaces the empty sets of RaftTrace.cfg, and discards the values that TLC has computed from them, or with a CHOOSE. */
     static void bind(ReplayTool tool) {
         for (OpDeclNode constant : tool.getRootModule().getConstantDecls()) {
             Value set = SETS.get(constant.getName().toString());
@@ -41,7 +42,8 @@ final class TraceConstants {
             for (OpDefNode definition : Nodes.definitions(module)) {
                 if (definition.getArity() == 0
                         && definition.getLevel() == LevelConstants.ConstantLevel
-                        && !Collections.disjoint(UsedVariables.of(definition), SETS.keySet())) {
+                        && (!Collections.disjoint(UsedVariables.of(definition), SETS.keySet())
+                                || !new TlcChoices(definition).sites().isEmpty())) {
                     definition.setToolObject(tool.getId(), definition);
                 }
             }

@@ -1,0 +1,96 @@
+package dev.checkedraft.replay.tlc;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.spec.evaluation.TlcValueSet;
+import dev.checkedraft.spec.proof.syntax.Subformulas;
+import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceMessage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.SemanticNode;
+import tlc2.value.impl.StringValue;
+
+/**
+ * Watches the client values of one trace, and stops the compiled replay at a value to which an edited spec gives a
+ * meaning. That replay treats all values alike, so the replay against Next has to take over if an action has the value as
+ * a literal, or an assumption excludes it.
+ */
+public final class TraceValues {
+    private final Set<String> literals;
+    private final @Nullable TlcValueSet assumed;
+
+    /** @throws Unreplayable if no set of strings satisfies the assumptions, or an initial log has such a value */
+    @SuppressWarnings("nullness:method.invocation") // all fields are set first
+    public TraceValues(SpecEvaluator spec, TraceHeader header) {
+        literals = spec.literals();
+        try {
+            assumed = spec.newValueSet();
+        } catch (NotEvaluated e) {
+            throw new Unreplayable(e.reason(), e);
+        }
+        if (!literals.isEmpty() || assumed != null) {
+            header.initial().values().forEach(this::checkLog);
+        }
+    }
+
+    /** The strings in these formulas that a value could equal, which leaves out the original names of fields. */
+    public static Set<String> literalsIn(Stream<? extends SemanticNode> formulas) {
+        Set<String> strings = new HashSet<>(Subformulas.strings(formulas));
+        Stream.of(TraceMessage.values()).forEach(kind -> kind.fields().forEach(strings::remove));
+        strings.remove("value");
+        return strings;
+    }
+
+    /** @throws Unreplayable if the event has a value that the compiled replay would misjudge */
+    public void check(TraceEvent event) {
+        if (literals.isEmpty() && assumed == null) {
+            return;
+        }
+        String proposed = event.value();
+        if (proposed != null && event.action().is(Action.PROPOSE)) {
+            check(proposed);
+        }
+        checkLog(event.state());
+        Map<String, Object> message = event.msg();
+        if (message != null && message.get("entries") instanceof List<?> entries) {
+            checkEntries(entries);
+        }
+    }
+
+    private void checkLog(Map<String, Object> state) {
+        if (state.get("log") instanceof LogChange log) {
+            checkEntries(log.entries());
+        }
+    }
+
+    private void checkEntries(List<?> entries) {
+        for (Object each : entries) {
+            if (each instanceof Entry entry) {
+                check(entry.value());
+            }
+        }
+    }
+
+    private void check(String value) {
+        if (value.equals(Entry.NO_OP) || value.equals(Entries.OMITTED)) {
+            return;
+        } else if (literals.contains(value)) {
+            throw new Unreplayable("the value \"" + value + "\" is also a string in the spec: " + TraceSpec.ADVICE);
+        }
+        try {
+            if (assumed != null) {
+                assumed.add(new StringValue(value));
+            }
+        } catch (NotEvaluated e) {
+            throw new Unreplayable(e.reason(), e);
+        }
+    }
+}
