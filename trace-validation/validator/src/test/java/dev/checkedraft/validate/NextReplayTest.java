@@ -36,6 +36,7 @@ class NextReplayTest {
             .replace("Spec == Init /\\ [][Next]_vars", """
                 CONSTANTS Limit, Hidden
                 ASSUME Limit \\in 1..3
+                ASSUME "x" \\notin Value /\\ Cardinality(Value) <= 2
                 Note(type, i, j) == [type |-> type, from |-> i, to |-> j]
                 Ping(i) == \\E j \\in Server : j # i /\\ peer' = [peer EXCEPT ![i] = j]
                     /\\ messages' = messages \\cup {Note("Ping", i, j)} /\\ UNCHANGED <<serverVars, clock, waits>>
@@ -48,6 +49,8 @@ class NextReplayTest {
                     /\\ UNCHANGED <<serverVars, messages, peer, clock>>
                 Beat == \\E i, j \\in Server : role[i] = Candidate /\\ Send({Note("Pong", i, j)})
                     /\\ UNCHANGED <<serverVars, peer, clock, waits>>
+                Hail(i) == UNCHANGED <<serverVars, peer, clock, waits>>
+                    /\\ Send({Note("Pong", i, CHOOSE j \\in Server : j # i /\\ peer[i] \\in {Nil, j})})
                 Grow(i) == waits' = [waits EXCEPT ![i] = Append(@, 0)] /\\ UNCHANGED <<serverVars, messages, peer, clock>>
                 Usurp(i) == BecomeLeader(i, currentTerm[i]) /\\ UNCHANGED <<currentTerm, votedFor, messages>>
                 Commit(i, n) == commitIndex' = [commitIndex EXCEPT ![i] = n]
@@ -57,7 +60,7 @@ class NextReplayTest {
                     \\/ \\E i \\in Server : (Forget(i) \\/ Hide(i)) /\\ UNCHANGED <<serverVars, messages, clock, waits>>
                     \\/ \\E i \\in Server : Ping(i) \\/ \\E t \\in Nat : Wait(i, t)
                     \\/ \\E p \\in messages : p.type = "Ping" /\\ Pong(p)
-                    \\/ Tick \\/ Beat \\/ \\E i \\in Server : Grow(i)
+                    \\/ Tick \\/ Beat \\/ \\E i \\in Server : Grow(i) \\/ Hail(i)
                 Spec == Init /\\ [][Next]_vars
                 ShortWaits == \\A i \\in Server : waits[i][1] < 100
                 THEOREM Spec => []ShortWaits
@@ -111,6 +114,24 @@ class NextReplayTest {
         {'event':'HandleRequestVote','node':'b'}
         {'event':'HandleRequestVoteResponse','node':'a'}
         {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':1,'entries':[]}}""");
+    }
+
+    @Test
+    @Tag("long") // loads a second spec
+    void aNetworkThatLosesMessagesSendsNone() throws IOException {
+        ValidatorOptions options = optionsFor(VARIANT.replace("\nNext ==\n", """
+
+                Lose == UNCHANGED <<serverVars, peer, clock, waits>> /\\ \\E rest \\in {messages} : messages' = rest
+                Mix == UNCHANGED <<serverVars, peer, clock, waits>>
+                    /\\ messages' = (messages \\ {}) \\cup {m \\in messages : m.type = "Ping"}
+                Next ==
+                    \\/ Lose \\/ Mix
+                """));
+        check(options, """
+        > Undecided: may keep a message or send it again
+        {'event':'Ping','node':'a','args':{'j':'b'}}
+        {'event':'Lose','sent':[]}
+        {'event':'Mix','sent':[]}""");
     }
 
     private static ValidatorOptions optionsFor(String raft) {
