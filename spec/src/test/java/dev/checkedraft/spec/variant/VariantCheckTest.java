@@ -10,6 +10,7 @@ import dev.checkedraft.spec.variant.VariantVerdict.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -247,6 +248,30 @@ class VariantCheckTest {
         edit("m \\in messages", "m \\in DOMAIN messages");
         edit("m.lastLogIndex >= Len(log[i])", "TRUE");
         assertVerdict(Kind.VIOLATED, "LeaderCompleteness is violated");
+    }
+
+    @Test
+    @Tag("long") // takes three searches
+    void notesWhatLaterStagesRefuse() throws IOException {
+        assertTrue(assertVerdict(Kind.NO_VIOLATION).lines().stream().noneMatch(line -> line.contains("note:")));
+        addAction(
+                "Skip(i) == \\E n \\in Nat : i = (CHOOSE j \\in Server : TRUE) /\\ Cardinality(messages) >= n /\\ Restart(i)",
+                "Skip(i)");
+        append("Past == \\A n \\in Nat, i \\in Server : n + currentTerm[i] >= n\nTHEOREM Spec => []Past");
+        assertVerdict(
+                Kind.NO_VIOLATION,
+                "note: `bounded` will refuse",
+                "note: `bounded` cannot list the infinite set at Raft.tla",
+                "the CHOOSE at Raft.tla",
+                "note: `validate` cannot check Past");
+        edit("FiniteSets\n", "FiniteSets, Bags\n");
+        edit("messages \\cup new", "messages (+) SetToBag(new)");
+        edit("messages     = {}", "messages = EmptyBag");
+        edit("m \\in messages", "m \\in DOMAIN messages");
+        edit("Cardinality(messages)", "1");
+        List<String> lines =
+                VariantCheck.run(spec, WalkedSpec.RAFT, 1, 200, steps -> {}).lines();
+        assertTrue(lines.stream().anyMatch(line -> line.contains("note: `validate` and `bounded`")), lines.toString());
     }
 
     @Test

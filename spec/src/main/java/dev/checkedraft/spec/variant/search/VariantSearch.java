@@ -8,6 +8,8 @@ import dev.checkedraft.spec.variant.VariantText;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
 import tlc2.tool.impl.ChoosingTool;
 
@@ -24,7 +26,9 @@ public final class VariantSearch implements VariantCheck.Search {
             PropertiesModule properties, VariantText text, long seed, int steps, IntConsumer progress) {
         Walks walks = new Walks(new LoadedSpec(tool, properties), text, seed, 2);
         walks.search(steps, progress);
-        return new Report(walks, "No violation found. Random walks can miss one.", walks.describe()).verdict();
+        List<String> searched = new ArrayList<>(walks.describe());
+        searched.addAll(LaterStages.notes(walks));
+        return new Report(walks, "No violation found. Random walks can miss one.", searched).verdict();
     }
 
     @Override
