@@ -4,8 +4,9 @@ import java.util.Set;
 import tlc2.tool.TLCState;
 
 /**
- * A state that explains the events so far.
+ * A state of the spec that explains the events so far.
  *
- * @param sent the messages that were sent on the way to it, but are not in the {@link MessageIndex}
+ * @param sent the messages that were sent on the way to this state, but not to all others. The rest are in the {@link
+ *     MessageIndex}
  */
 record Candidate(TLCState state, Set<Values.Key> sent) {}

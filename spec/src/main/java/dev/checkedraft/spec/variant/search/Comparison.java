@@ -18,7 +18,7 @@ import tlc2.value.impl.Value;
 
 /** Compares values of the spec with what an event reports. The spec's value says whether an array is a set or a sequence. */
 final class Comparison {
-    /** Words in place of a value. */
+    /** Text to show in place of a value, such as "has none". */
     private record Note(String text) {
         @Override
         public String toString() {
@@ -29,7 +29,7 @@ final class Comparison {
     private static final Note ABSENT = new Note("has none");
 
     /**
-     * A field that differs. Each side is a value of TLC, some JSON, or a note.
+     * A field that differs. Each side is a TLC value, a JSON value, or a {@link Note}.
      *
      * @param isImplied whether the trace implies its value by not reporting a change
      */
@@ -172,7 +172,7 @@ final class Comparison {
         }
     }
 
-    /** Compares an observed value that the event does not report. */
+    /** Checks that a value is unchanged, because the trace observes it and the event does not report it. */
     void unchanged(String field, @Nullable Value old, Value now) {
         if (old == null || !Values.same(old, now)) {
             differences.add(new Difference(field, now, old == null ? ABSENT : old, true));
@@ -213,7 +213,7 @@ final class Comparison {
         return ofMessage(values, "", message, json).differences.size();
     }
 
-    /** A maximum bipartite matching, as the position of the item for that of each matched element. */
+    /** Finds a maximum bipartite matching. The result maps the position of each matched element to that of its item. */
     private static Map<Integer, Integer> pair(
             List<Value> elements, List<Object> items, BiPredicate<Value, Object> fits) {
         Map<Integer, Integer> pairs = new HashMap<>();

@@ -14,7 +14,7 @@ import util.UniqueString;
 
 /** A {@link Solver} that tries every disjunct and witness in order, so that it can find all solutions. */
 class Enumerator extends Solver {
-    /** The most alternatives of one step. */
+    /** The maximum number of alternatives to try for one step. */
     private static final int MAX_ALTERNATIVES = 1_000_000;
 
     Enumerator(LoadedSpec spec, @Nullable TLCState before, TLCState target) {
@@ -24,7 +24,7 @@ class Enumerator extends Solver {
     /**
      * Calls {@code found} while the target state holds each solution.
      *
-     * @param variables those that each solution must assign
+     * @param variables the variables that each solution must assign
      * @throws NotEvaluated if a conjunct has no value
      */
     final void forEach(List<SemanticNode> conjuncts, List<UniqueString> variables, Runnable found) {
@@ -72,7 +72,7 @@ class Enumerator extends Solver {
         return new NotEvaluated(Nodes.place(site) + ": " + name + " has too many values to try: " + remedy(site));
     }
 
-    /** What to do about a choice with too many values. */
+    /** The advice to the user if a choice has too many values to try. */
     String remedy(SemanticNode site) {
         return "choose it from a small, finite set";
     }

@@ -24,19 +24,22 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.UserValue;
 import tlc2.value.impl.Value;
 
-/** Finds all steps of Next from one state that agree with an event. The event makes the choices that a walk leaves to chance. */
+/**
+ * Finds all steps of Next from one state that agree with an event. It follows only the branches of Next that lead to the
+ * event's action, and tries only the witnesses that match the event's server, arguments and message.
+ */
 final class EventStep extends Enumerator {
     private final TracedCluster cluster;
     private final JsonValues values;
     private final ReportedStep reported;
     private final Candidate from;
-    /** Collects the reasons for a rejection; null in the first attempt, which must be fast. */
+    /** Collects the reasons for a rejection. It is null in the first search, which is repeated if it finds no step. */
     private final @Nullable Mismatch mismatch;
 
     /** The bound names that range over numbers such as indexes, which are no servers even if the servers are numbered. */
     private final Set<SemanticNode> numbers = new HashSet<>();
 
-    // These describe the current alternative, and are restored when it is abandoned.
+    // These fields describe the alternative that is being tried, and are restored on backtracking.
     private boolean hasCalled;
     private boolean hasNode;
     private @Nullable List<Value> added;
@@ -85,7 +88,10 @@ final class EventStep extends Enumerator {
         }
     }
 
-    /** TLC would evaluate a condition such as {@code \E k \in S : P} as a whole, with any witness. */
+    /**
+     * Also searches within a condition such as {@code \E k \in S : P} if the event reports k. TLC would evaluate the
+     * condition as a whole, and accept any witness.
+     */
     @Override
     boolean isSearched(OpApplNode formula, Context context) {
         return super.isSearched(formula, context) || bindsReported(formula);
@@ -158,7 +164,7 @@ final class EventStep extends Enumerator {
         return values.isServer(value) && !numbers.contains(site) && !isDisjunction;
     }
 
-    /** What the event reports for a bound name. If an action binds a name several times, that is its first value. */
+    /** The JSON that the event reports for a bound name, or null. It applies only to the first binding of that name. */
     private @Nullable Object given(SemanticNode site) {
         String key = reported.keyOf(site);
         Object json = key == null ? null : reported.args.get(key);
@@ -198,7 +204,7 @@ final class EventStep extends Enumerator {
         return found;
     }
 
-    /** All elements, except other servers in place of the event's. */
+    /** The elements of a set. If the bound name is the action's first argument, the only server among them is the node. */
     private List<Value> ofNode(SemanticNode site, Value set) {
         Value node = reported.route.passed().getOrDefault(site, -1) == 0 ? cluster.node(reported.event) : null;
         List<Value> found = new ArrayList<>(super.witnesses(site, set));
@@ -233,7 +239,7 @@ final class EventStep extends Enumerator {
         return cluster.receivers.contains(site) && received() == null;
     }
 
-    /** The first message that the step has drawn. */
+    /** The message that the step handles, which is the first that it draws from {@code messages}; null if none. */
     private @Nullable Value received() {
         for (Choice choice : choices) {
             if (cluster.receivers.contains(choice.site()) && isMessage(choice.value())) {
@@ -339,7 +345,7 @@ final class EventStep extends Enumerator {
         return isSolved;
     }
 
-    /** Whether the current solution is a step of the event's action that agrees with all that it reports. */
+    /** Whether the current solution is a step of the event's action, and agrees with everything that the event reports. */
     boolean matchesEvent() {
         if (!hasCalled) {
             return false;
@@ -371,7 +377,7 @@ final class EventStep extends Enumerator {
         return agrees(comparison);
     }
 
-    /** The servers that may have taken a step that names none: its senders, or else those that it chooses. */
+    /** The possible nodes of an action without a server parameter: the senders of its messages, or else its chosen servers. */
     private List<Value> actors() {
         List<Value> senders = new ArrayList<>();
         for (Value message : sent()) {

@@ -21,9 +21,12 @@ import tlc2.tool.TLCState;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
-/** All states of the spec that explain the events of one trace so far. */
+/**
+ * The replay loop for one trace. It keeps all states of the spec that explain the events so far, and replaces them by their
+ * matching successors at each event. A trace that omits fields may leave several states.
+ */
 final class Frontier {
-    /** The calls in the last step. */
+    /** The calls of actions in a step that explains the last event, for the report's counts. */
     final Set<SemanticNode> calls = new HashSet<>();
 
     final TraceProperties properties;
@@ -37,7 +40,7 @@ final class Frontier {
 
     // The distinct steps that explain the current event, and the states after them.
     private final List<Run> steps = new ArrayList<>();
-    /** The state from which each of those steps starts. */
+    /** The state from which each of the {@link #steps} starts, if the messages are indexed. */
     private final IdentityHashMap<Run, Candidate> origins = new IdentityHashMap<>();
 
     private final Map<List<Object>, Candidate> successors = new LinkedHashMap<>();
@@ -187,7 +190,7 @@ final class Frontier {
         return new Run(parent, step.setting, after, step.disjunct, step.step);
     }
 
-    /** Returns whether the state is new. Most events have one successor, so the first is hashed only if there is a second. */
+    /** Adds a successor state, and returns whether it is new. Hashing is slow, so it starts only at the second successor. */
     private boolean addSuccessor(Candidate next) {
         if (successors.isEmpty()) {
             successors.put(List.of(), next);

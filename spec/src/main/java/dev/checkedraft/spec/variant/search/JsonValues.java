@@ -243,12 +243,12 @@ final class JsonValues {
         return (Map<String, Object>) object;
     }
 
-    /** The likeliest meaning of some JSON, in which arrays are sets. */
+    /** Converts JSON whose type the spec does not give. Arrays become sets. */
     Value value(Object json) {
         return value(json, Reading.BY_NAME, true);
     }
 
-    /** The element of a set, which may be infinite, that some JSON stands for; null if none is found. */
+    /** Converts JSON to an element of a set, which may be infinite; null if no reading of the JSON is in the set. */
     @Nullable
     Value elementOf(Value set, Object json) {
         Value known = reading(json, List.of(Reading.values()), value -> Move.isIn(value, set));

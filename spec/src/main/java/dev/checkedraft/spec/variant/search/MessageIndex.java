@@ -9,14 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import tlc2.value.impl.Value;
 
-/** The messages that were sent on the way to all states of a replay, indexed by the fields that events report. */
+/**
+ * The messages that were sent on the way to every state of a replay, indexed by the fields that events report. Keeping them
+ * out of the variable {@code messages} lets an event find its message without scanning all earlier ones.
+ */
 final class MessageIndex {
-    /** A trace usually reports one combination of fields for each type of message. */
+    /** There is one index for each combination of reported fields. A trace usually has one for each message type. */
     private static final int MAX_INDEXES = 64;
 
     private static final class Index {
         final Map<List<Object>, List<Value>> byFields = new HashMap<>();
-        /** How many of the messages it has seen. */
+        /** The number of messages that have been added to this index. */
         int size;
     }
 
@@ -44,7 +47,7 @@ final class MessageIndex {
         }
     }
 
-    /** The messages that agree with the numbers, flags and strings among these fields, oldest first. */
+    /** The messages that agree with the reported numbers, Booleans and strings, oldest first. Other fields are ignored. */
     List<Value> like(Map<String, Object> reported) {
         Map<String, Object> scalars = new TreeMap<>(reported);
         scalars.values().removeIf(json -> !JsonValues.isScalar(json) || json.equals(JsonValues.NULL));

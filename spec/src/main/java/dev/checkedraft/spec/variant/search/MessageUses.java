@@ -27,7 +27,7 @@ final class MessageUses {
 
     private MessageUses() {}
 
-    /** A part of the spec or its properties that reads or shrinks the set in another way. */
+    /** The first part of the spec or its properties that uses {@code messages} other than to send or to receive one. */
     static Optional<SemanticNode> other(Stepper stepper, List<Property> properties) {
         MessageUses uses = new MessageUses();
         stepper.raft.next().forEach(conjunct -> uses.visit(conjunct, true));
@@ -41,7 +41,7 @@ final class MessageUses {
         return uses.others.stream().findFirst();
     }
 
-    /** Whether an invariant is {@code messages \subseteq S} for a constant S, which can be checked as each is sent. */
+    /** Whether an invariant is {@code messages \subseteq S} for a constant S, which can be checked one message at a time. */
     private static boolean isType(SemanticNode node) {
         return Nodes.operator(node).equals("\\subseteq")
                 && isSet(Nodes.arguments(node)[0])
@@ -91,7 +91,7 @@ final class MessageUses {
         }
     }
 
-    /** Whether an expression has the set at most as an element of tuples, like {@code vars}. */
+    /** Whether an expression mentions {@code messages} only as an element of a tuple, as {@code vars} does. */
     private static boolean onlyLists(SemanticNode node) {
         OpDefNode definition = Nodes.ownDefinition(node);
         if (definition != null && definition.getArity() == 0 && !definition.getInRecursive()) {

@@ -26,11 +26,14 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
-/** Explains why an event is no step of Next, by the alternative that came closest. */
+/**
+ * Explains why an event is not a step of Next. {@link EventStep} reports each alternative that fails, and this class
+ * describes the alternative that came closest to matching the event.
+ */
 final class Mismatch {
     private static final int MAX_CONJUNCTS = 4;
 
-    /** How far an alternative got. */
+    /** How far an alternative got before it failed. A later stage gives a better explanation. */
     private enum Stage {
         NONE,
         OTHER_BRANCH,
@@ -74,7 +77,7 @@ final class Mismatch {
         before = first;
     }
 
-    /** Whether no alternative got further. */
+    /** Records that an alternative has reached a stage, and returns whether no other alternative got further. */
     private boolean reaches(Stage reached) {
         if (reached.compareTo(stage) > 0) {
             if (stage != Stage.FALSE_IN_ACTION) {
@@ -94,7 +97,7 @@ final class Mismatch {
         }
     }
 
-    /** @param set the expression from which the message is drawn; null if that has all messages ever sent */
+    /** @param set the expression from which the message is drawn; null if the set has every message ever sent */
     void noMessage(Map<String, Object> msg, List<Value> sent, @Nullable SemanticNode set) {
         if (!reaches(Stage.NO_MESSAGE)) {
             return;
@@ -196,7 +199,7 @@ final class Mismatch {
                     new TreeMap<>(Map.of("field", one.field(), "spec", spec, "trace", trace)));
         }
         List<Conjunct> guards = new ArrayList<>(conjuncts.values());
-        // An alternative with other servers than the closest one explains nothing.
+        // A false guard is irrelevant if its alternative chose other servers than the closest alternative did.
         guards.removeIf(guard -> !differing.isEmpty()
                 && !servers.isEmpty()
                 && Collections.indexOfSubList(servers, guard.servers) != 0

@@ -28,7 +28,8 @@ import util.UniqueString;
 
 /**
  * Validates traces against the spec's own Next, by the constrained search of Cirstea, Kuppe, Loillier and Merz
- * (arXiv:2404.16075), but without a hand-written trace spec. This class has what all traces of one spec share.
+ * (arXiv:2404.16075), but without a hand-written trace spec. This class holds what all traces of one spec share,
+ * and starts a {@link Frontier} for each trace.
  */
 final class NextReplay implements VariantReplay {
     private final LoadedSpec spec;
@@ -40,7 +41,7 @@ final class NextReplay implements VariantReplay {
     private final List<TraceProperties.Part> parts;
     private final boolean isIndexed;
     private final Set<SemanticNode> receivers = new HashSet<>();
-    /** The actions that reports count, by the nodes that call them. */
+    /** The name under which a report counts each call of an action. */
     private final Map<SemanticNode, String> actions = new LinkedHashMap<>();
 
     private final TlcChoices choices;
@@ -161,7 +162,7 @@ final class NextReplay implements VariantReplay {
         return clientValues.asSet();
     }
 
-    /** The value of a constant in a trace; null if the header gives none. */
+    /** Converts the header's value for a constant to an element of its range; null if the header has no value for it. */
     private static @Nullable Value constant(String name, @Nullable Value range, Header header, JsonValues values) {
         Object json = header.constants().get(name);
         if (name.equals("Server")) {

@@ -16,11 +16,11 @@ final class ReportedStep {
     final Event event;
     final Route route;
     final List<String> parameters;
-    /** The reported parameters and inner names. */
+    /** The reported values of the action's parameters, and of the names that {@code \E} binds within the action. */
     final Map<String, Object> args;
     /** The reported fields of the message that the step handles; null if the event has none. */
     final @Nullable Map<String, Object> received;
-    /** The {@code msg} of an event such as SendAppendEntries; null for other events. */
+    /** The reported fields of the message that an event such as SendAppendEntries sends; null for other events. */
     final @Nullable Map<String, Object> outgoing;
 
     /** @param guesses whether a renamed parameter of SendAppendEntries is assumed to have kept its meaning */
@@ -58,7 +58,7 @@ final class ReportedStep {
         return route.parameters().get(1);
     }
 
-    /** The arguments that an AppendEntries shows. Trying all would take time cubic in the log's length. */
+    /** Derives the arguments of SendAppendEntries from its message. Trying all arguments is cubic in the log's length. */
     private static Map<String, Object> sendArguments(Map<?, ?> message, List<String> parameters, boolean guesses) {
         Map<String, Object> arguments = new HashMap<>();
         for (int k = 1; k < SEND_PARAMETERS.size(); k++) {

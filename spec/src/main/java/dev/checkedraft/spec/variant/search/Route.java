@@ -18,11 +18,11 @@ import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * A way from Next to the call that an event names. Events name the calls from Next down to the first definition with
- * parameters that itself contains {@code '} or UNCHANGED. Anything below that is a helper.
+ * The path through the text of Next to one call of an action. An event may name any call from Next down to the first
+ * definition that has parameters and its own {@code '} or UNCHANGED. The definitions below that one are helpers.
  *
- * @param deadEnds the branches that lead elsewhere
- * @param passed for each name that is bound on the way and passed to the action, the parameter's position
+ * @param deadEnds the branches beside the path, which cannot lead to this call
+ * @param passed for each name that is bound on the path and passed to the action, the position of that argument
  * @param inner the names that {@code \E} binds within the action
  * @param receives whether a message may be drawn from {@code messages}
  */
@@ -35,7 +35,7 @@ record Route(
         boolean receives) {
     private static final Set<String> BRANCHES = Set.of("$DisjList", "\\lor", "$IfThenElse", "$Case");
 
-    /** All routes by their event, in the order of the text. */
+    /** All routes by the name of their event, in the order of the spec's text. */
     static Map<String, List<Route>> of(List<SemanticNode> next) {
         Map<String, List<Route>> routes = new LinkedHashMap<>();
         next.forEach(conjunct -> find(conjunct, new ArrayList<>(), routes));

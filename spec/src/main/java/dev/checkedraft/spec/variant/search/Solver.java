@@ -62,7 +62,7 @@ abstract class Solver {
     final List<SemanticNode> arms = new ArrayList<>();
     final List<UniqueString> assigned = new ArrayList<>();
 
-    /** The expression that was evaluated last, which is the place of any error. */
+    /** The expression that was evaluated last, to which an error message points. */
     @Nullable
     SemanticNode evaluated;
 
@@ -85,12 +85,12 @@ abstract class Solver {
         next = before == null ? TLCState.Empty : target;
     }
 
-    /** Looks for a solution of all conjuncts that {@code accepts} is content with. */
+    /** Looks for a solution of all conjuncts for which {@code accepts} returns true. */
     boolean solve(List<SemanticNode> conjuncts, BooleanSupplier accepts) {
         return all(conjuncts.toArray(SemanticNode[]::new), 0, Context.Empty, accepts);
     }
 
-    /** Solves a formula and then the rest. On failure, it takes back what it has chosen and assigned. */
+    /** Solves a formula, and then calls {@code rest} for what follows. On failure, it undoes its choices and assignments. */
     boolean solve(SemanticNode node, Context context, BooleanSupplier rest) {
         if (node instanceof LetInNode let) {
             return solve(let.getBody(), withDefinitions(let, context), rest);
@@ -125,7 +125,7 @@ abstract class Solver {
         return mayAssign(formula, context);
     }
 
-    /** The level of a formula ignores its parameters, which may be primed variables or actions. */
+    /** Whether a formula may assign a variable. Its level alone does not tell: a parameter may stand for an action. */
     private boolean mayAssign(LevelNode formula, Context context) {
         if (formula.getLevel() >= (isInitial ? LevelConstants.VariableLevel : LevelConstants.ActionLevel)) {
             return true;
@@ -330,7 +330,7 @@ abstract class Solver {
         assigned.add(variable);
     }
 
-    /** Takes back all but the first assignments, and fails. */
+    /** Undoes all assignments after the first {@code kept}, and returns false. */
     private boolean unassign(int kept) {
         while (assigned.size() > kept) {
             target.unbind(assigned.remove(assigned.size() - 1));

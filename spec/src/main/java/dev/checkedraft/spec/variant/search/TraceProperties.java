@@ -27,8 +27,9 @@ import tlc2.value.impl.Value;
 import util.UniqueString;
 
 /**
- * Checks the theorems along one trace. The unedited properties that read whole logs are skipped for as long as an
- * incremental check vouches for them, so a violation is always found by evaluating the spec's text.
+ * Checks the spec's theorems after each event of one trace. Evaluating a property that reads whole logs would make that
+ * quadratic, so the unedited ones are skipped while the {@link IncrementalCheck} passes. Once it fails, they are evaluated
+ * too, so every reported violation comes from the spec's own text.
  */
 final class TraceProperties {
     private static final UniqueString LOG = UniqueString.uniqueStringOf("log");
@@ -36,11 +37,11 @@ final class TraceProperties {
     /**
      * A conjunct of a property, which is evaluated only when its own variables change.
      *
-     * @param isEntryType whether it only says that each log entry is in a constant set, so that new entries decide it
+     * @param isEntryType whether the conjunct says that each log entry is in a constant set, so only new entries are checked
      */
     record Part(Property property, boolean isIncremental, boolean isEntryType, boolean usesValues) {}
 
-    /** What could not be evaluated, and why. */
+    /** The properties that could not be evaluated, each with the reason. */
     final Map<String, String> unchecked = new LinkedHashMap<>();
 
     private final List<Part> parts;
@@ -139,7 +140,7 @@ final class TraceProperties {
      * Checks the steps that explain an event, or the initial states.
      *
      * @param withAllMessages adds to both states of a step the messages that are kept in the index
-     * @throws NotEvaluated if only some of them violate a property
+     * @throws NotEvaluated if only some of the steps violate a property
      */
     @Nullable
     Rejection check(List<Run> steps, UnaryOperator<Run> withAllMessages) {
@@ -184,7 +185,8 @@ final class TraceProperties {
             }
             try {
                 useValues(part.usesValues ? cluster.values.clientValues.soFar() : anyValue);
-                // A property can only require that messages' has certain messages, so more of them cannot break it.
+                // With an index, a property can only require that a message was sent. So if it holds without the
+                // indexed messages, it also holds with them.
                 if (!property.holds(part.isEntryType && step.length > 0 ? withOnlyNewEntries(step) : step)
                         && !(property.readsMessages() && property.holds(withAllMessages.apply(step)))) {
                     return property;

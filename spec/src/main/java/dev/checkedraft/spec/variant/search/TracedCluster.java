@@ -32,7 +32,7 @@ final class TracedCluster {
     private TLCState first = TLCState.Empty;
     /** The variables that start as functions on Server. */
     private final Set<UniqueString> perServer = new HashSet<>();
-    /** The variables that start as a number, flag or string. For them, null is a missing key. */
+    /** The variables that start as a number, Boolean or string. A null for such a variable means that it is not reported. */
     private final Set<UniqueString> plain = new HashSet<>();
 
     TracedCluster(
@@ -90,7 +90,7 @@ final class TracedCluster {
         return name == null ? null : values.servers.get(name);
     }
 
-    /** The part of a variable that an event describes: its server's value, or else all of it. */
+    /** The part of a variable that an event describes: the value at the event's node, or else the whole variable. */
     Value described(Event event, TLCState state, UniqueString variable) {
         Value node = node(event);
         return node != null && perServer.contains(variable)
@@ -136,7 +136,7 @@ final class TracedCluster {
         comparison.value("node", server, node);
     }
 
-    /** A reported node must be one of these servers, if there are any. */
+    /** Checks that the event's node, if it has one, is among the servers that may have acted, if there are any. */
     void compareNodeWithAny(Event event, List<Value> actors, Comparison comparison) {
         Value node = node(event);
 
