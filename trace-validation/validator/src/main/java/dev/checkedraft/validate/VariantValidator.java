@@ -47,6 +47,9 @@ public final class VariantValidator {
     private Set<String> observes = Set.of();
     private long events;
     private long lastLine;
+    /** Why the first replay stopped; null if there was none. */
+    private @Nullable Exception firstStop;
+
     private @Nullable Verdict decided;
     /** The first property that could not be evaluated. A later event may still be rejected. */
     private Verdict.@Nullable Undecided doubt;
@@ -73,6 +76,14 @@ public final class VariantValidator {
     public static NotEvaluated unsupported(String what) {
         return new NotEvaluated(
                 "this edit needs a replay against Next, which does not support " + what + ": see docs/VARIANTS.md");
+    }
+
+    /** The same, but if a value of the trace has stopped the first replay, the exception also names that value. */
+    private static NotEvaluated unsupported(String what, @Nullable Exception stop) {
+        NotEvaluated limit = unsupported(what);
+        return stop instanceof Unreplayable first && first.isAboutValue()
+                ? new NotEvaluated(limit.reason() + " (" + first.reason() + ")", first)
+                : limit;
     }
 
     /** Validates events in memory, as if they were the lines of a file with this name. */
@@ -108,6 +119,7 @@ public final class VariantValidator {
 
     /** Validates a trace from its start, and closes it. */
     public Verdict validateAfter(Exception stop, TraceInput again) throws IOException {
+        firstStop = stop;
         if (!(stop instanceof TraceFormatException unreadable)) {
             return validate(again, 0);
         }
@@ -128,7 +140,7 @@ public final class VariantValidator {
         // If the original events suffice, an unreadable line is most likely just that.
         if (takesOver(spec, stop) && !(stop instanceof TraceFormatException && spec.hasOriginalEvents())) {
             spec.substitutes().spec().module("Raft"); // reports a syntax error
-            throw unsupported(option);
+            throw unsupported(option, stop);
         }
     }
 
@@ -201,9 +213,9 @@ public final class VariantValidator {
         return note(rejection, reader.where(), "Init", "", replay);
     }
 
-    private static void refuse(boolean isUsed, String feature) {
+    private void refuse(boolean isUsed, String feature) {
         if (isUsed) {
-            throw unsupported(feature);
+            throw unsupported(feature, firstStop);
         }
     }
 

@@ -34,7 +34,7 @@ public final class TraceValues {
         try {
             assumed = spec.newValueSet();
         } catch (NotEvaluated e) {
-            throw new Unreplayable(e.reason(), e);
+            throw Unreplayable.ofValue(e.reason());
         }
         if (!literals.isEmpty() || assumed != null) {
             header.initial().values().forEach(this::checkLog);
@@ -83,14 +83,14 @@ public final class TraceValues {
         if (value.equals(Entry.NO_OP) || value.equals(Entries.OMITTED)) {
             return;
         } else if (literals.contains(value)) {
-            throw new Unreplayable("the value \"" + value + "\" is also a string in the spec: " + TraceSpec.ADVICE);
+            throw Unreplayable.ofValue("the value \"" + value + "\" is also a string in the spec");
         }
         try {
             if (assumed != null) {
                 assumed.add(new StringValue(value));
             }
         } catch (NotEvaluated e) {
-            throw new Unreplayable(e.reason(), e);
+            throw Unreplayable.ofValue(e.reason());
         }
     }
 }

@@ -9,11 +9,25 @@ import dev.checkedraft.spec.substitute.NotEvaluated;
 public final class Unreplayable extends NotEvaluated {
     private static final long serialVersionUID = 1L;
 
+    private boolean isAboutValue;
+
     Unreplayable(String reason) {
         super(reason);
     }
 
     Unreplayable(String reason, Throwable cause) {
         super(reason, cause);
+    }
+
+    /** The exception for a value of the trace to which the spec gives a meaning. */
+    static Unreplayable ofValue(String reason) {
+        Unreplayable stop = new Unreplayable(reason);
+        stop.isAboutValue = true;
+        return stop;
+    }
+
+    /** Whether the cause is a value of the trace, and not the edit as such. */
+    public boolean isAboutValue() {
+        return isAboutValue;
     }
 }
