@@ -30,7 +30,7 @@ public final class PropertyMonitor {
     private final boolean needsMessages;
     private State state;
 
-    /** Why the run is no longer a behavior of the theorems' spec; null if it is one. */
+    /** Why the theorems no longer cover this run, such as a step that only AnyRaft.tla allows; null while they do. */
     private @Nullable String outsideSpec;
 
     private PropertyMonitor(EditedProperties properties, SpecEvaluator spec, TLCState initial) {
@@ -80,7 +80,7 @@ public final class PropertyMonitor {
         return initial;
     }
 
-    /** Notes that the theorems say nothing about the rest of this run, so that a false property is no violation. */
+    /** Records that the theorems do not cover the rest of this run. A false property is then not reported as a violation. */
     public void leaveSpec(String reason) {
         outsideSpec = outsideSpec == null ? reason : outsideSpec;
     }

@@ -25,7 +25,8 @@ import tlc2.value.impl.Value;
 
 /**
  * Copies the states of a replay to the evaluator of the {@link EditedProperties}, which has its own copy of TLC. Servers
- * and values become model values, as in a model, unless the spec has their text as a string. {@code Value} and {@code Configurations} hold those seen so far.
+ * and entry values become model values, unless the spec mentions them as string literals. The constants {@code Value} and
+ * {@code Configurations} collect the entry values and configurations seen so far.
  */
 final class ReplayedVariables {
 
@@ -104,7 +105,7 @@ final class ReplayedVariables {
         return new TlaValue.Function(values);
     }
 
-    /** A server's variable, or a message's field. */
+    /** Converts the value of a server's variable or of a message's field. The name determines the type. */
     private TlaValue convert(String field, Value value) {
         if (value instanceof IntValue number) {
             return new TlaValue.Int(number.val);
