@@ -1,5 +1,6 @@
 package dev.checkedraft.truth;
 
+import dev.checkedraft.trace.PartFinder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StatedHarmTest {
     private static CompleteTraces files(Acceptance acceptance, boolean isStrictAndGoesOn) {
         ValidatorOptions options = isStrictAndGoesOn ? ValidatorOptions.DEFAULT : ValidatorOptions.DEFAULT.anyRaft();
-        return new CompleteTraces(new Judge(options, acceptance, isStrictAndGoesOn), Set.of());
+        return new CompleteTraces(new Judge(options, acceptance, isStrictAndGoesOn), Set.of(), new PartFinder());
     }
 
     @ParameterizedTest
@@ -127,7 +128,7 @@ class StatedHarmTest {
     @Test
     void stateOutsideTheSpecEndsTheReplayWithAReason() {
         Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, true);
-        TraceReport report = new CompleteTraces(judge, Set.of())
+        TraceReport report = new CompleteTraces(judge, Set.of(), new PartFinder())
                 .run(List.of("cli/src/test/resources/stated/commit-index-beyond-an-unreported-log.ndjson"));
         assertEquals(1, report.exit(), report.explanation());
         assertTrue(report.explanation().contains("an index beyond its log"), report.explanation());
@@ -136,7 +137,7 @@ class StatedHarmTest {
     @Test
     void serversThatAreLeftOutMayHaveTheCommittedEntries() {
         Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, false);
-        TraceReport report = new CompleteTraces(judge, Set.of("a", "e"))
+        TraceReport report = new CompleteTraces(judge, Set.of("a", "e"), new PartFinder())
                 .run(List.of("cli/src/test/resources/stated/two-of-five-restart-without-committed-entries.ndjson"));
         assertEquals(0, report.exit(), report.explanation());
     }
