@@ -27,11 +27,19 @@ final class Archive {
     private record Kind(int ofMessage, boolean hasEffect) {}
 
     final LateMessages lateMessages = new LateMessages();
+    final CrashPoints crashPoints = new CrashPoints();
 
     private final Map<Integer, Pool> shapesByLength = new HashMap<>();
     private final Map<Kind, Pool> situationsByKind = new LinkedHashMap<>();
     private final Map<List<Object>, Pool> stepsByEffect = new LinkedHashMap<>();
     private final Map<Property, Pool> failuresByLemma = new LinkedHashMap<>();
+
+    /**
+     * The lemmas that failed after a restart {@linkplain Run#hasLostWork lost work}. A safe variant has many such
+     * failures, such as a term that goes back before it was persisted. They must not crowd out the other failures.
+     */
+    private final Map<Property, Pool> failuresAfterLoss = new LinkedHashMap<>();
+
     private final List<Run> atRisk = new ArrayList<>();
 
     void add(Run run) {
@@ -52,8 +60,12 @@ final class Archive {
 
     /** Adds the situations that the last step brought about. */
     private void addSituations(Run run) {
-        List<Envelope> messages = run.changesServers ? run.allSent() : run.sent;
+        List<Value> changed = run.outline().differingFrom(run.outlineBefore());
+        List<Envelope> messages = changed.isEmpty() ? run.sent : run.allSent();
         for (int k = 0; k < messages.size(); k++) {
+            if (k >= run.sent.size() && !messages.get(k).involvesAny(changed)) {
+                continue;
+            }
             Situation situation = Situation.of(messages.get(k), run.outline());
             if (k < run.sent.size() || !situation.equals(Situation.of(messages.get(k), run.outlineBefore()))) {
                 pool(situationsByKind, new Kind(situation.kind(), lateMessages.hadEffect(situation)))
@@ -64,12 +76,10 @@ final class Archive {
 
     /** Tells steps apart by their actions, the variables that they change, and their parameters. */
     private void addStep(Run run) {
-        List<Integer> actions =
-                run.step.calls.stream().map(call -> call.node.getUid()).toList();
         List<Object> parameters = run.step.choices.stream()
                 .map(choice -> classify(choice.value(), run.outlineBefore()))
                 .toList();
-        pool(stepsByEffect, List.of(actions, run.changed)).add(parameters, run);
+        pool(stepsByEffect, run.kind()).add(parameters, run);
     }
 
     private static Object classify(Value parameter, Outline outline) {
@@ -82,7 +92,8 @@ final class Archive {
 
     void addFailure(Property lemma, Run run) {
         if (run.outline().longestLog() <= Collections.max(LENGTHS)) {
-            pool(failuresByLemma, lemma).add(shape(run), run);
+            pool(run.hasLostWork ? failuresAfterLoss : failuresByLemma, lemma)
+                    .add(run.idle != null ? List.of(shape(run), run.outline().election()) : shape(run), run);
         }
     }
 
@@ -101,6 +112,8 @@ final class Archive {
             return atRisk.remove(atRisk.size() - 1);
         } else if (!failuresByLemma.isEmpty() && random.nextInt(4) == 0) {
             return pickRare(failuresByLemma.values(), random);
+        } else if (!failuresAfterLoss.isEmpty() && random.nextInt(8) == 0) {
+            return pickRare(failuresAfterLoss.values(), random);
         } else if (random.nextInt(3) == 0) {
             Pool shapes = shapesByLength.get(Draws.any(LENGTHS, random));
             return shapes == null ? null : shapes.pick(random);

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
+import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
@@ -40,5 +41,10 @@ record Envelope(
             }
         }
         return new Envelope(message, kind, Outline.field(message, "from"), Outline.field(message, "to"), term, index);
+    }
+
+    /** Whether the sender or the receiver is one of these servers. */
+    boolean involvesAny(List<Value> servers) {
+        return (from != null && Move.hasSame(servers, from)) || (to != null && Move.hasSame(servers, to));
     }
 }

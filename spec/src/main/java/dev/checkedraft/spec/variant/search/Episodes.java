@@ -44,6 +44,18 @@ final class Episodes {
         return first(isByPaper ? majority : (int) Draws.oneOf(random, majority, Math.max(1, majority - 1), anySize));
     }
 
+    /** The servers of an election in which a restarted server votes, beginning with the candidate. */
+    List<Value> rivalry(Run run, Value restarted) {
+        Outline outline = run.outline();
+        Outline.Server voter = outline.server(restarted);
+        Collections.shuffle(servers, random);
+        moveToFront(servers, outline, server -> server.term() < voter.term());
+        moveToFront(servers, outline, server -> !server.leads());
+        servers.removeIf(server -> Move.hasSame(List.of(restarted), server));
+        servers.add(Math.min(1, servers.size()), restarted);
+        return first(servers.size() / 2 + 1);
+    }
+
     /** Moves the acting server to the front. */
     private Outline.Server chooseActor(Run run, boolean isByPaper) {
         Outline outline = run.outline();

@@ -16,6 +16,8 @@ final class Guide {
     private static final int ATTEMPTS = 16;
 
     private final Stepper stepper;
+    private final Backlog backlog;
+    private final Restarts restarts;
     private final LateMessages lateMessages;
     private final Episodes episodes;
     private final Random random;
@@ -39,13 +41,24 @@ final class Guide {
     /** The servers of this episode, beginning with the one that acts. */
     private List<Value> connected = List.of();
 
+    /** The remaining election timeouts of a restarted server's rival. */
+    private final List<Move> campaign = new ArrayList<>();
+
     private final List<Envelope> pending = new ArrayList<>();
 
     /** The last action again, for the episode's other servers. */
     private final List<Move> broadcast = new ArrayList<>();
 
-    Guide(Stepper stepper, List<Disjunct> disjuncts, LateMessages lateMessages, List<Value> servers, Random random) {
-        this.lateMessages = lateMessages;
+    Guide(
+            Stepper stepper,
+            List<Disjunct> disjuncts,
+            FollowUps followUps,
+            Archive archive,
+            List<Value> servers,
+            Random random) {
+        backlog = new Backlog(stepper, followUps, random);
+        restarts = new Restarts(stepper, followUps, archive.crashPoints, random);
+        lateMessages = archive.lateMessages;
         lateness = Draws.oneOf(random, 0, 0.1, 0.4);
         this.stepper = stepper;
         this.random = random;
@@ -69,6 +82,17 @@ final class Guide {
     /** The run with one more step; null if none is found. */
     @Nullable
     Run extend(Run run) {
+        Run longer = chooseStep(run);
+        // A step of the whole of Next may be a restart too.
+        if (longer != null
+                && !longer.hasLostWork
+                && (restarts.restarted(longer) != null || longer.disjunct.equals(Disjunct.WHOLE))) {
+            longer.hasLostWork = backlog.interruptsWork(longer);
+        }
+        return longer;
+    }
+
+    private @Nullable Run chooseStep(Run run) {
         List<Envelope> sent = new ArrayList<>(run.sent);
         Collections.shuffle(sent, random);
         sent.removeIf(message -> isCutOff(message) || random.nextDouble() < (run.sent.size() > 1 ? loss : loss / 3));
@@ -76,22 +100,42 @@ final class Guide {
         if (!isFirstStep || random.nextBoolean()) {
             pending.addAll(sent);
         }
-        Run longer = null;
+        planCampaign(run);
+        Run longer = backlog.extend(run);
+        if (longer == null && !campaign.isEmpty()) {
+            longer = stepper.step(run, campaign.remove(campaign.size() - 1));
+        }
+        if (longer != null) {
+            return longer;
+        }
         while (longer == null && !pending.isEmpty() && random.nextDouble() < eagerness) {
             longer = deliver(run, pending.remove(pending.size() - 1));
         }
         if (longer == null && !broadcast.isEmpty()) {
             longer = stepper.step(run, broadcast.remove(broadcast.size() - 1));
         }
+        if (longer == null) {
+            longer = restarts.extend(run);
+        }
         if (longer == null && random.nextDouble() < (isFirstStep ? 0.5 : lateness)) {
-            longer = lateMessages.deliver(run, message -> deliver(run, message), random);
-            if (longer != null && !longer.sent.isEmpty()) {
-                // Its receiver may be outside the episode, and must get the responses to what it sent.
+            longer = lateMessages.deliver(run, message -> deliver(run, message), backlog::hasLastingEffect, random);
+            if (longer != null && (!longer.sent.isEmpty() || longer.idle != null)) {
+                // The receiver may be outside the episode, and must get the responses to what it sends now or in a
+                // follow-up.
                 connected = List.of();
             }
         }
         isFirstStep = false;
         return longer != null ? longer : act(run);
+    }
+
+    /** After a restart, often starts an episode in which a rival asks for the restarted server's vote. */
+    private void planCampaign(Run run) {
+        Value restarted = restarts.restarted(run);
+        if (restarted != null && campaign.isEmpty() && random.nextBoolean()) {
+            connected = episodes.rivalry(run, restarted);
+            campaign.addAll(restarts.campaign(run, connected.get(0), restarted));
+        }
     }
 
     private boolean isCutOff(Envelope message) {
@@ -126,7 +170,7 @@ final class Guide {
             // Most old messages are only rejected.
             if (longer != null
                     && (disjunct.receiver() == null
-                            || longer.changesServers
+                            || backlog.hasLastingEffect(longer)
                             || !longer.canContinue()
                             || random.nextInt(4) == 0)) {
                 planBroadcast(longer);

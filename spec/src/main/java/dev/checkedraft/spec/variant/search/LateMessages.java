@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Delivers delayed and duplicated messages. A random one is usually ignored, so it prefers rarely tried situations. */
@@ -32,7 +33,7 @@ final class LateMessages {
 
     /** The run after the delivery of a message of any age, usually one that changes a server; null if none is found. */
     @Nullable
-    Run deliver(Run run, Function<Envelope, @Nullable Run> delivery, Random random) {
+    Run deliver(Run run, Function<Envelope, @Nullable Run> delivery, Predicate<Run> changesServers, Random random) {
         Map<Situation, List<Envelope>> messages = new LinkedHashMap<>();
         for (Envelope message : run.allSent()) {
             messages.computeIfAbsent(Situation.of(message, run.outline()), first -> new ArrayList<>())
@@ -42,7 +43,7 @@ final class LateMessages {
         rarest.sort(Comparator.comparingInt(situation -> tries.getOrDefault(situation, 0)));
         for (Situation situation : rarest.subList(0, Math.min(ATTEMPTS, rarest.size()))) {
             Run longer = delivery.apply(Draws.any(messages.getOrDefault(situation, List.of()), random));
-            boolean hasEffect = longer != null && (longer.changesServers || !longer.canContinue());
+            boolean hasEffect = longer != null && (changesServers.test(longer) || !longer.canContinue());
             int count = tries.getOrDefault(situation, 0) + (hasEffect ? 1 : IGNORED);
             tries.put(situation, count);
             if (hasEffect) {

@@ -5,8 +5,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
@@ -24,10 +26,16 @@ final class Outline {
      *
      * @param log the terms of its entries
      * @param isBehind whether it lacks a committed entry
+     * @param inUse a bit for each variable whose value at this server is not the initial one. That shows pending work,
+     *     such as a full outbox. Always 0 in a variant without {@linkplain FollowUps follow-ups}
      */
-    record Server(String role, int term, List<Integer> log, boolean isBehind) {
+    record Server(String role, int term, List<Integer> log, boolean isBehind, long inUse) {
         boolean leads() {
             return role.equals("Leader");
+        }
+
+        boolean follows() {
+            return role.equals("Follower");
         }
 
         int lastTerm() {
@@ -44,7 +52,7 @@ final class Outline {
         }
     }
 
-    private static final Server UNKNOWN = new Server("", 0, List.of(), false);
+    private static final Server UNKNOWN = new Server("", 0, List.of(), false, 0);
 
     final int commits;
     private final List<Value> names;
@@ -61,10 +69,11 @@ final class Outline {
                 log.add(number(field(entry, "term")));
             }
             servers.add(new Server(
-                    ofServer(run, ROLE, k) instanceof StringValue role ? role.val.toString() : "",
+                    name(ofServer(run, ROLE, k)),
                     number(ofServer(run, CURRENT_TERM, k)),
                     log,
-                    commits > log.size() || (commits > 0 && log.get(commits - 1) != committedTerm)));
+                    commits > log.size() || (commits > 0 && log.get(commits - 1) != committedTerm),
+                    inUse(run, k)));
         }
     }
 
@@ -83,6 +92,13 @@ final class Outline {
         return commits == other.commits
                 && IntStream.range(0, servers.size())
                         .allMatch(k -> servers.get(k).log.equals(other.servers.get(k).log));
+    }
+
+    /** The servers whose state is not the same in another outline. */
+    List<Value> differingFrom(Outline other) {
+        return names.stream()
+                .filter(name -> !server(name).equals(other.server(name)))
+                .toList();
     }
 
     int longestLog() {
@@ -123,6 +139,15 @@ final class Outline {
         return commits + " of " + logs;
     }
 
+    /** The role and the variables in use of each server that has the highest term, whatever the servers' names. */
+    List<String> election() {
+        int highest = servers.stream().mapToInt(Server::term).max().orElse(0);
+        return servers.stream()
+                .map(server -> server.term == highest ? server.role + server.inUse : "")
+                .sorted()
+                .toList();
+    }
+
     /** A record's field; null if the value has no such field. */
     static @Nullable Value field(@Nullable Value value, String name) {
         if (value instanceof RecordValue fields) {
@@ -135,6 +160,21 @@ final class Outline {
         return null;
     }
 
+    private static long inUse(Run run, int position) {
+        TLCState idle = run.idle;
+        long bits = 0;
+        List<UniqueString> variables = run.step.spec.ownVariables;
+        for (int k = 0; idle != null && k < variables.size(); k++) {
+            if (idle.lookup(variables.get(k)) instanceof FcnRcdValue initial
+                    && run.state.lookup(variables.get(k)) instanceof FcnRcdValue now
+                    && position < Math.min(initial.values.length, now.values.length)
+                    && !Values.same(initial.values[position], now.values[position])) {
+                bits |= 1L << k;
+            }
+        }
+        return bits;
+    }
+
     private static @Nullable Value ofServer(Run run, UniqueString variable, int position) {
         List<Value> all = values(run.state.lookup(variable));
         return position < all.size() ? all.get(position) : null;
@@ -144,6 +184,13 @@ final class Outline {
         return value instanceof TupleValue sequence
                 ? List.of(sequence.elems)
                 : value instanceof FcnRcdValue function ? List.of(function.values) : List.of();
+    }
+
+    /** The text of a string, or the name of a model value. */
+    private static String name(@Nullable Value value) {
+        return value instanceof StringValue text
+                ? text.val.toString()
+                : value instanceof ModelValue constant ? constant.val.toString() : "";
     }
 
     private static int number(@Nullable Value value) {

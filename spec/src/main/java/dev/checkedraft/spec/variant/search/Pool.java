@@ -23,7 +23,7 @@ final class Pool {
 
         Cell(Run run) {
             this.run = run;
-            lengthToBeat = run.length;
+            lengthToBeat = run.inputs;
         }
 
         /** Most violations need conflicting entries, and only short logs. */
@@ -54,9 +54,9 @@ final class Pool {
             return true;
         }
         known.hits++;
-        if (run.length < known.lengthToBeat) {
+        if (run.inputs < known.lengthToBeat) {
             known.run = run;
-            known.lengthToBeat = run.length;
+            known.lengthToBeat = run.inputs;
         }
         return false;
     }

@@ -4,8 +4,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
+import tlc2.value.impl.Value;
 
 /** A run of the spec: its last state and step, and the run before that step. */
 final class Run {
@@ -14,6 +16,19 @@ final class Run {
     final TLCState state;
     final int length;
     final Disjunct disjunct;
+
+    /** Whether {@link Backlog} took the last step. */
+    boolean isFollowUp;
+
+    /** Whether a server of this run has restarted while it had a follow-up to take. */
+    boolean hasLostWork;
+
+    /** The initial state if the variant has follow-ups, so that {@link Outline} can tell which variables are in use. */
+    @Nullable
+    TLCState idle;
+
+    /** The number of steps that are not follow-ups. Limits on a run's length use this, to treat all variants alike. */
+    int inputs;
 
     /** How the last step was found. */
     final Solver step;
@@ -43,6 +58,31 @@ final class Run {
         this.disjunct = disjunct;
         this.step = step;
         length = parent == null ? 0 : parent.length + 1;
+        inputs = parent == null ? 0 : parent.inputs + 1;
+        hasLostWork = parent != null && parent.hasLostWork;
+        idle = parent == null ? null : parent.idle;
+    }
+
+    void markAsFollowUp() {
+        isFollowUp = true;
+        inputs--;
+    }
+
+    /** The server that took the last step: its first parameter that is a server or a message to one. Null if none is. */
+    @Nullable
+    Value actor() {
+        for (Sampler.Choice choice : step.choices) {
+            Value server = Objects.requireNonNullElse(Outline.field(choice.value(), "to"), choice.value());
+            if (Move.hasSame(setting.servers, server)) {
+                return server;
+            }
+        }
+        return null;
+    }
+
+    /** The last step's actions and the variables that it changed. Steps of one kind tend to have the same consequences. */
+    List<Object> kind() {
+        return List.of(step.calls.stream().map(call -> call.node.getUid()).toList(), changed);
     }
 
     TLCState before() {

@@ -10,8 +10,10 @@ package dev.checkedraft.spec.variant.search;
  * @param isBehind whether the receiver lacks a committed entry
  * @param lead compares the length of the receiver's log with the sender's
  * @param hasConflict whether these logs conflict
+ * @param inUse the variables that the receiver has in use, as in {@link Outline.Server}
  */
-record Situation(int kind, int age, int reach, String role, boolean isBehind, int lead, boolean hasConflict) {
+record Situation(
+        int kind, int age, int reach, String role, boolean isBehind, int lead, boolean hasConflict, long inUse) {
     static Situation of(Envelope message, Outline outline) {
         Outline.Server receiver = outline.server(message.to());
         Outline.Server sender = outline.server(message.from());
@@ -22,6 +24,7 @@ record Situation(int kind, int age, int reach, String role, boolean isBehind, in
                 receiver.role(),
                 receiver.isBehind(),
                 Integer.compare(receiver.log().size(), sender.log().size()),
-                receiver.conflictsWith(sender));
+                receiver.conflictsWith(sender),
+                receiver.inUse());
     }
 }

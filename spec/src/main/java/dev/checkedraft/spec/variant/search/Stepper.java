@@ -125,6 +125,12 @@ final class Stepper {
                 && value.size() == 0;
     }
 
+    /** Whether two states differ at most in their messages and history. */
+    boolean hasSameServers(TLCState one, TLCState other) {
+        return spec.ownVariables.stream()
+                .allMatch(name -> networks.contains(name) || Values.same(Values.of(one, name), Values.of(other, name)));
+    }
+
     /** The run with one more step; null if none is found that changes a variable. */
     @Nullable
     Run step(Run from, Move move) {

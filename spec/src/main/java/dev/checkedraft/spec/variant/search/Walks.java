@@ -33,8 +33,11 @@ final class Walks {
     /** The share of the walks for each number of servers; 4 for any other. */
     private static final Map<Integer, Integer> SHARES = Map.of(1, 1, 2, 1, 3, 16, 5, 8);
 
-    /** Small clusters have few shapes, so the walks prefer large ones after this many steps. */
-    private static final int EARLY_STEPS = 40_000;
+    /** Small clusters have few shapes, so the walks prefer large ones after this many inputs. */
+    private static final int EARLY_INPUTS = 40_000;
+
+    /** Up to this many steps, a newly found follow-up discards the archives, whose runs have left its work undone. */
+    private static final int LEARNING_STEPS = 10_000;
 
     final LoadedSpec spec;
     final VariantText text;
@@ -53,6 +56,9 @@ final class Walks {
 
     /** The most entries that a run of several servers has committed. */
     int mostCommitted;
+
+    /** The number of steps that were not follow-ups. */
+    private int inputs;
 
     private final Map<Integer, Archive> archives = new HashMap<>();
     private final Random random;
@@ -81,15 +87,24 @@ final class Walks {
         disjuncts.addAll(Disjunct.WHOLE.split(
                 stepper.raft.next(),
                 stepper.networks.stream().map(UniqueString::toString).toList()));
+        FollowUps followUps = new FollowUps(disjuncts);
+        List<FollowUps.Action> learned = List.of();
         long started = cpuTime();
         for (int walk = 0; steps < allowed(limit) && !findings.isFinal() && hasTime(started, limit); walk++) {
-            int size = Draws.cheapest(sizes, steps < EARLY_STEPS ? 1 : 2, servers -> -servers, random);
+            if (steps < LEARNING_STEPS && !followUps.known().equals(learned)) {
+                learned = followUps.known();
+                archives.clear();
+            }
+            int size = Draws.cheapest(sizes, inputs < EARLY_INPUTS ? 1 : 2, servers -> -servers, random);
             Archive archive = archives.computeIfAbsent(size, first -> new Archive());
             Run known = random.nextInt(10) == 0 ? null : archive.pick(random);
             Run from =
                     known != null ? known : start(Draws.any(constants.settings.getOrDefault(size, List.of()), random));
             if (from != null) {
-                walk(from, archive, allowed(limit), walk % LEMMA_INTERVAL == 0);
+                if (known == null && !followUps.known().isEmpty()) {
+                    from.idle = from.state;
+                }
+                walk(from, archive, followUps, allowed(limit), walk % LEMMA_INTERVAL == 0);
             }
             progress.accept(steps);
         }
@@ -117,9 +132,9 @@ final class Walks {
         return run;
     }
 
-    private void walk(Run from, Archive archive, long limit, boolean withLemmas) {
+    private void walk(Run from, Archive archive, FollowUps followUps, long limit, boolean withLemmas) {
         constants.use(from.setting);
-        Guide guide = new Guide(stepper, disjuncts, archive.lateMessages, from.setting.servers, random);
+        Guide guide = new Guide(stepper, disjuncts, followUps, archive, from.setting.servers, random);
         Run run = from;
         // Most violations need only short logs, so a walk ends once a log has grown a little. A few long walks reach
         // the rest.
@@ -127,14 +142,19 @@ final class Walks {
         int length = isLong ? 6 * LENGTH : LENGTH;
         int growth = isLong ? length : (int) Draws.oneOf(random, 0, 0, 1, 1, 2, length);
         int mostEntries = Math.max(2, from.outline().longestLog() + growth);
-        long end = Math.min(limit, steps + length);
-        while (steps < end && !findings.isFinal() && run.outline().longestLog() <= mostEntries) {
+        int end = inputs + length;
+        while (steps < limit
+                && inputs < end
+                && !findings.isFinal()
+                && run.outline().longestLog() <= mostEntries) {
             steps++;
             Run longer = guide.extend(run);
+            inputs += longer != null && longer.isFollowUp && longer.canContinue() ? 0 : 1;
             if (longer != null) {
                 List<Property> failed = findings.check(longer, withLemmas);
                 if (longer.canContinue()) {
                     run = longer;
+                    followUps.watch(run);
                     archive.add(run);
                     failed.forEach(lemma -> archive.addFailure(lemma, longer));
                     if (run.setting.servers.size() > 1) {
@@ -144,7 +164,7 @@ final class Walks {
                 }
             }
         }
-        if (run.length <= LONGEST_FOR_PROOF) {
+        if (run.inputs <= LONGEST_FOR_PROOF) {
             for (Property lemma : findings.checkProof(run, withLemmas)) {
                 archive.addFailure(lemma, findings.onset(run, lemma));
             }
