@@ -44,7 +44,7 @@ class SummaryTest {
     private void add(ProofVerdict.Result result, @Nullable String difference) throws IOException, InterruptedException {
         Model model = SpecFiles.extract().models().find("small").orElseThrow();
         CheckResult checked =
-                new CheckResult(new CheckOutcome.Ok(), 221_883, 37_338, 0, 22, 9.5, null, null, List.of());
+                new CheckResult(new CheckOutcome.Ok(), 221_883, 37_338, 0, 22, 9.5, null, null, null, List.of());
         summary.checked(model, checked, "small: every property holds", difference);
         summary.proved(
                 "Raft",

@@ -43,6 +43,11 @@ public record Model(
         return new Model(module, module, config, with, Mode.CHECK, Kind.SAFETY, "", "", true, expect, List.of(), "");
     }
 
+    /** The same model with other arguments for TLC. */
+    public Model withArguments(List<String> others) {
+        return new Model(name, module, config, with, mode, kind, about, reason, build, expect, others, then);
+    }
+
     /** TLC's mode of operation. */
     public enum Mode {
         /** Explores all states, breadth first. */

@@ -15,6 +15,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param seconds the time from the start of the JVM to its end
  * @param counterexample the behavior that violates the property, or that leads to a distributed worker's error; null if
  *     TLC printed none, or only a part
+ * @param runToError the behavior up to the state in which an expression had no value; null unless the outcome is such a
+ *     failure
  * @param checkpoint the directory from which a later run can continue; null if TLC finished or wrote no checkpoint
  * @param warnings TLC's warnings, one line each
  */
@@ -26,15 +28,26 @@ public record CheckResult(
         int depth,
         double seconds,
         @Nullable Counterexample counterexample,
+        @Nullable Counterexample runToError,
         @Nullable Path checkpoint,
         List<String> warnings) {
 
     public CheckResult withoutCheckpoint() {
-        return new CheckResult(outcome, generated, distinct, queue, depth, seconds, counterexample, null, warnings);
+        return new CheckResult(
+                outcome, generated, distinct, queue, depth, seconds, counterexample, runToError, null, warnings);
     }
 
     public CheckResult with(CheckOutcome newOutcome, @Nullable Counterexample newCounterexample) {
         return new CheckResult(
-                newOutcome, generated, distinct, queue, depth, seconds, newCounterexample, checkpoint, warnings);
+                newOutcome,
+                generated,
+                distinct,
+                queue,
+                depth,
+                seconds,
+                newCounterexample,
+                runToError,
+                checkpoint,
+                warnings);
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -73,7 +74,21 @@ public record Counterexample(List<Step> steps, String ending) {
     }
 
     /** A state as printed by TLC. */
-    public record Printed(String label, String location, Map<String, TlaValue> state) {}
+    public record Printed(String label, String location, Map<String, TlaValue> state) {
+        /** A variable and its value, which ends where the next variable begins. */
+        private static final Pattern VARIABLE =
+                Pattern.compile("(?ms)^(?:/\\\\ )?(\\w+) = (.*?)(?=^(?:/\\\\ )?\\w+ = |\\z)");
+
+        /** Parses the variables of a printed state. */
+        public static Map<String, TlaValue> variables(String text) {
+            Map<String, TlaValue> values = new LinkedHashMap<>();
+            VARIABLE.matcher(text)
+                    .results()
+                    .map(Match::new)
+                    .forEach(variable -> values.put(variable.text(1), TlaValue.parse(variable.text(2))));
+            return values;
+        }
+    }
 
     /** Creates a counterexample from the states that TLC printed. */
     public static Counterexample of(List<Printed> printed, String ending, SourceText sources) {

@@ -11,7 +11,6 @@ import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.result.TlcProgress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +52,6 @@ final class ResultReader {
             "TLC threw an unexpected exception\\..*?The exception was an? [\\w.$]+\\s*:?\\s*", Pattern.DOTALL);
     private static final Pattern HEAD = Pattern.compile("^\\d+: <(\\w+) (?:\\([^)]*\\) )?(.*)>\\s*$");
     private static final Pattern BACK = Pattern.compile("^(\\d+): Back to state(?:: <(\\w+))?");
-    /** A variable and its value, which ends where the next variable begins. */
-    private static final Pattern VARIABLE =
-            Pattern.compile("(?ms)^(?:/\\\\ )?(\\w+) = (.*?)(?=^(?:/\\\\ )?\\w+ = |\\z)");
 
     private final ModelConfig config;
     private final SourceText sources;
@@ -248,6 +244,7 @@ final class ResultReader {
                 hasWholeRun && (outcome instanceof CheckOutcome.Violation || outcome.equals(WORKER_ERROR))
                         ? Counterexample.of(states, ending, sources)
                         : null,
+                hasWholeRun && outcome instanceof CheckOutcome.Failure ? Counterexample.of(states, "", sources) : null,
                 outcome instanceof CheckOutcome.Ok ? null : checkpoint,
                 List.copyOf(warnings));
     }
@@ -344,11 +341,7 @@ final class ResultReader {
     /** Parses a state of a counterexample: a line that names the action and its location, then the variables. */
     private static Counterexample.Printed state(String text) {
         String head = text.lines().findFirst().orElse("");
-        Map<String, TlaValue> values = new LinkedHashMap<>();
-        VARIABLE.matcher(text.substring(head.length()))
-                .results()
-                .map(Match::new)
-                .forEach(variable -> values.put(variable.text(1), TlaValue.parse(variable.text(2))));
+        Map<String, TlaValue> values = Counterexample.Printed.variables(text.substring(head.length()));
         return Match.find(HEAD, head)
                 .map(action -> new Counterexample.Printed(action.text(1), action.text(2), values))
                 .orElse(new Counterexample.Printed(head, "", values));

@@ -35,7 +35,8 @@ public final class VariantCheck {
          */
         VariantVerdict run(PropertiesModule properties, VariantText text, long seed, int steps, IntConsumer progress);
 
-        VariantVerdict bounded(PropertiesModule properties, VariantText text, Duration limit, IntConsumer progress);
+        VariantVerdict bounded(PropertiesModule properties, VariantText text, Duration limit, IntConsumer progress)
+                throws IOException, InterruptedException;
 
         VariantReplay replay(PropertiesModule properties, VariantText text);
     }
@@ -65,11 +66,12 @@ public final class VariantCheck {
     /**
      * Searches all runs of Raft.tla within small bounds. The proof's lemmas are left out, since they read {@code messages}.
      *
-     * @param limit the most CPU time
+     * @param limit the time after which the result is undecided
      * @param progress receives the number of states so far
      * @throws IOException as for {@link #run}
      */
-    public static VariantVerdict bounded(SpecFiles spec, Duration limit, IntConsumer progress) throws IOException {
+    public static VariantVerdict bounded(SpecFiles spec, Duration limit, IntConsumer progress)
+            throws IOException, InterruptedException {
         Path folder = spec.copy().root();
         try {
             PropertiesModule properties = PropertiesModule.adapt(WalkedSpec.RAFT, spec.root(), folder);

@@ -117,7 +117,7 @@ class ManifestTest {
     }
 
     private static CheckResult result(CheckOutcome outcome, long distinct, int depth) {
-        return new CheckResult(outcome, 10, distinct, 0, depth, 1, null, null, List.of());
+        return new CheckResult(outcome, 10, distinct, 0, depth, 1, null, null, null, List.of());
     }
 
     private Models models(String text) throws IOException {

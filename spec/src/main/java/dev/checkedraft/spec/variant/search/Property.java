@@ -28,9 +28,11 @@ final class Property {
     /** Whether it is a lemma of the proof that only a model lists, and so is evaluated at the end of some runs. */
     final boolean isSampled;
 
+    /** Whether the formula is under {@code []}. */
+    final boolean isAlways;
+
     private final boolean isOfProof;
     private final LoadedSpec spec;
-    private final boolean isAlways;
     private final BitSet reads;
 
     /**

@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.EvalControl;
@@ -21,6 +20,9 @@ import util.UniqueString;
 
 /** Compares and hashes TLC's values, without TLC's errors for values of different types. */
 final class Values {
+    /** A hash covers only this many elements at the end of a sequence, so that it is fast for long logs. */
+    private static final int HASHED_TAIL = 2;
+
     /** A value as a key of a hash table. */
     record Key(Value value) {
         @Override
@@ -30,7 +32,7 @@ final class Values {
 
         @Override
         public int hashCode() {
-            return Long.hashCode(hash(value, UnaryOperator.identity(), 2));
+            return Long.hashCode(hash(value));
         }
     }
 
@@ -103,13 +105,8 @@ final class Values {
         return ((Applicable) function).apply(argument, EvalControl.Clear);
     }
 
-    /**
-     * A 64-bit hash that is equal for equal values, however TLC represents them.
-     *
-     * @param renaming replaces model values first
-     * @param tail how many elements at the end of a sequence count
-     */
-    static long hash(Value value, UnaryOperator<Value> renaming, int tail) {
+    /** A 64-bit hash that is equal for equal values, however TLC represents them. */
+    private static long hash(Value value) {
         long sum = 0;
         if (value instanceof IntValue number) {
             return mix(1, number.val);
@@ -117,25 +114,25 @@ final class Values {
             return mix(2, flag.val ? 1 : 0);
         } else if (value instanceof StringValue text) {
             return mix(3, text.val.getTok());
-        } else if (value instanceof ModelValue) {
-            return mix(4, ((ModelValue) renaming.apply(value)).val.getTok());
+        } else if (value instanceof ModelValue name) {
+            return mix(4, name.val.getTok());
         } else if (value instanceof RecordValue fields) {
             for (int k = 0; k < fields.names.length; k++) {
-                sum += mix(mix(3, fields.names[k].getTok()), hash(fields.values[k], renaming, tail));
+                sum += mix(mix(3, fields.names[k].getTok()), hash(fields.values[k]));
             }
         } else if (value instanceof Enumerable) {
             for (Value element : elements(value)) {
-                sum += hash(element, renaming, tail);
+                sum += hash(element);
             }
             return mix(5, sum);
         } else if (value.toTuple() instanceof TupleValue tuple) {
-            for (int k = Math.max(0, tuple.elems.length - tail); k < tuple.elems.length; k++) {
-                sum += mix(mix(1, k + 1L), hash(tuple.elems[k], renaming, tail));
+            for (int k = Math.max(0, tuple.elems.length - HASHED_TAIL); k < tuple.elems.length; k++) {
+                sum += mix(mix(1, k + 1L), hash(tuple.elems[k]));
             }
         } else if (value.toFcnRcd() instanceof FcnRcdValue function) {
             Value[] domain = function.getDomainAsValues();
             for (int k = 0; k < domain.length; k++) {
-                sum += mix(hash(domain[k], renaming, tail), hash(function.values[k], renaming, tail));
+                sum += mix(hash(domain[k]), hash(function.values[k]));
             }
         } else {
             return mix(6, value.toString().hashCode());
@@ -144,7 +141,7 @@ final class Values {
     }
 
     /** Combines two numbers with the finalizer of SplitMix64. */
-    static long mix(long first, long second) {
+    private static long mix(long first, long second) {
         long z = first * 0x9e3779b97f4a7c15L + second;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

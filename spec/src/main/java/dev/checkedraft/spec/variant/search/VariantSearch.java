@@ -6,6 +6,7 @@ import dev.checkedraft.spec.variant.VariantCheck;
 import dev.checkedraft.spec.variant.VariantReplay;
 import dev.checkedraft.spec.variant.VariantText;
 import dev.checkedraft.spec.variant.VariantVerdict;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,8 +17,10 @@ import tlc2.tool.impl.ChoosingTool;
 /** The entry point of this package. */
 public final class VariantSearch implements VariantCheck.Search {
     private final ChoosingTool tool;
+    private final Path folder;
 
     public VariantSearch(Path folder, String module, Path config) {
+        this.folder = folder;
         tool = TlcEvaluator.load(folder, module, config);
     }
 
@@ -32,8 +35,9 @@ public final class VariantSearch implements VariantCheck.Search {
     }
 
     @Override
-    public VariantVerdict bounded(PropertiesModule properties, VariantText text, Duration limit, IntConsumer progress) {
-        return new BoundedSearch(new Walks(new LoadedSpec(tool, properties), text, 1, 1), limit, progress).run();
+    public VariantVerdict bounded(PropertiesModule properties, VariantText text, Duration limit, IntConsumer progress)
+            throws IOException, InterruptedException {
+        return new BoundedCheck(new Walks(new LoadedSpec(tool, properties), text, 1, 1), folder, limit, progress).run();
     }
 
     @Override

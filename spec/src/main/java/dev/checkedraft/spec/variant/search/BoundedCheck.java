@@ -1,0 +1,269 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.TlcConversion;
+import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.result.CheckOutcome;
+import dev.checkedraft.spec.result.CheckResult;
+import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.run.CheckOptions;
+import dev.checkedraft.spec.run.ModelChecker;
+import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.variant.VariantVerdict;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.IntConsumer;
+import java.util.function.ToIntFunction;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/**
+ * {@code raft check bounded}: runs TLC on a {@link BoundedModel} for each cluster size and setting of the constants.
+ *
+ * <p>TLC only searches. If it stops, its run is replayed on the variant's own network, and {@link Findings} judges that
+ * run as it does a walk's. If it finishes, its states show whether the search covered an election, a commit and each action.
+ */
+final class BoundedCheck {
+    /** The terms and entries count from the initial state. */
+    private record Bounds(int servers, int terms, int entries) {}
+
+    private static final List<Bounds> BOUNDS = List.of(new Bounds(2, 2, 2), new Bounds(3, 1, 1));
+
+    /** How many values of the variant's own constants are tried for each number of servers. */
+    private static final int SETTINGS = 3;
+
+    /** The most states to read after an unfinished search. */
+    private static final int SAMPLE = 1000;
+
+    private final Walks walks;
+    private final LoadedSpec spec;
+    private final Stepper stepper;
+    private final Findings findings;
+    private final Path folder;
+    private final Duration limit;
+    private final long started = System.nanoTime();
+    private final IntConsumer progress;
+    private final List<String> searched = new ArrayList<>(
+            List.of("Searched all runs of Raft.tla in which the network holds one message at a time, with"));
+
+    /**
+     * @param walks supplies the theorems and constants, and receives the findings
+     * @param folder a temporary copy of the spec
+     */
+    BoundedCheck(Walks walks, Path folder, Duration limit, IntConsumer progress) {
+        this.walks = walks;
+        this.folder = folder;
+        this.limit = limit;
+        this.progress = progress;
+        spec = walks.spec;
+        stepper = walks.stepper;
+        findings = walks.findings;
+    }
+
+    /** @throws NotEvaluated if this network does not fit the spec, or a step has too many alternatives */
+    VariantVerdict run() throws IOException, InterruptedException {
+        MessageUses.other(stepper, walks.theorems.properties).ifPresent(use -> {
+            throw new NotEvaluated(
+                    Nodes.place(use)
+                            + " uses `messages` other than to send, or to receive one, but this model loses messages: check the model hunt");
+        });
+        for (Bounds bounds : BOUNDS) {
+            List<Constants.Setting> settings = walks.constants.settings.getOrDefault(bounds.servers, List.of());
+            for (Constants.Setting setting : settings.subList(0, Math.min(SETTINGS, settings.size()))) {
+                if (!isOver()) {
+                    check(bounds, setting);
+                }
+            }
+            if (settings.isEmpty() || settings.size() > SETTINGS) {
+                searched.add("  but not " + bounds.servers + " servers"
+                        + (settings.isEmpty() ? ", which the assumptions exclude" : " with other constants"));
+            }
+        }
+        return new Report(
+                        walks,
+                        "No violation within these bounds, which are too small for many: also check the model hunt.",
+                        searched)
+                .verdict();
+    }
+
+    private boolean isOver() {
+        return findings.isFinal() || findings.invalid != null;
+    }
+
+    private void check(Bounds bounds, Constants.Setting setting) throws IOException, InterruptedException {
+        walks.constants.use(setting);
+        stepper.start(setting);
+        List<Run> initial = successors(null, setting);
+        for (Run run : initial) {
+            Stepper.requireMessageSet(run.state, spec);
+            findings.check(run, true);
+        }
+        int firstTerm = highest(initial, Outline.Server::term);
+        int maxTerm = firstTerm + bounds.terms;
+        int maxLog = highest(initial, server -> server.log().size()) + bounds.entries;
+        String scope = "terms up to " + maxTerm + ", logs up to " + maxLog + ", "
+                + (spec.find(BoundedModel.CONSTRAINT).isPresent() ? BoundedModel.CONSTRAINT + ", " : "")
+                + Report.setting(setting);
+        Path states = folder.resolve("states.dump");
+        // TLC stops at the first failure. If that does not decide the verdict, TLC starts again without the property.
+        while (!isOver()) {
+            List<Property> properties = openProperties();
+            CheckResult result =
+                    runTlc(new BoundedModel(walks, folder).write(setting, maxTerm, maxLog, properties, states));
+            boolean isFinished = result.outcome() instanceof CheckOutcome.Ok;
+            if (!isFinished) {
+                replay(result, setting);
+                if (isOver() || !openProperties().equals(properties)) {
+                    continue;
+                }
+                findings.unchecked.putIfAbsent("the rest of the state space", whyUnfinished(result));
+            }
+            if (!coversElection(readStates(states, isFinished), setting, firstTerm) && isFinished) {
+                findings.unchecked.put(
+                        Report.setting(setting), "no leader is elected within the bounds: check the model hunt");
+            }
+            walks.steps += (int) result.distinct();
+            searched.add(String.format(
+                    Locale.ROOT, "  %s: %,d states%s", scope, result.distinct(), isFinished ? "" : ", unfinished"));
+            return;
+        }
+    }
+
+    private static int highest(List<Run> runs, ToIntFunction<Outline.Server> measure) {
+        return runs.stream()
+                .flatMap(run -> run.setting.servers.stream().map(run.outline()::server))
+                .mapToInt(measure)
+                .max()
+                .orElse(0);
+    }
+
+    /** The properties that can still change the verdict. After one lemma has failed, the others cannot. */
+    private List<Property> openProperties() {
+        return walks.theorems.properties.stream()
+                .filter(property -> findings.hasValue(property) && (!property.isLemma || findings.violated.isEmpty()))
+                .toList();
+    }
+
+    private CheckResult runTlc(Model model) throws IOException, InterruptedException {
+        // With one worker, the counterexample is always the same, and a shortest one.
+        CheckOptions options = CheckOptions.defaults()
+                .withWorkers(1)
+                .forBriefRun()
+                .withTimeout(limit.minusNanos(System.nanoTime() - started));
+        return new ModelChecker(SpecFiles.in(folder), options)
+                .check(model, far -> progress.accept(walks.steps + (int) far.distinct()));
+    }
+
+    private String whyUnfinished(CheckResult result) {
+        if (result.outcome() instanceof CheckOutcome.Failure failure) {
+            return "TLC failed: " + failure.message();
+        } else if (result.outcome() instanceof CheckOutcome.Undecided undecided) {
+            boolean isLate = System.nanoTime() - started > limit.toNanos();
+            return (isLate ? "the search stopped after " + limit.toSeconds() + " seconds" : undecided.reason())
+                    + ". If a new variable can grow forever, bound it in a definition named " + BoundedModel.CONSTRAINT;
+        }
+        return "TLC stopped at a run that breaks no property on the variant's own network: check the model hunt";
+    }
+
+    /** Checks the run at which TLC stopped, and all steps from its end, since one of them may have had no value. */
+    private void replay(CheckResult result, Constants.Setting setting) {
+        Counterexample found = result.runToError() != null ? result.runToError() : result.counterexample();
+        Run run = null;
+        for (Counterexample.Step step : found == null ? List.<Counterexample.Step>of() : found.steps()) {
+            // A step that only loses messages has no counterpart.
+            if (run == null || !matches(run, step.state())) {
+                run = successors(run, setting).stream()
+                        .filter(next -> next.error != null || matches(next, step.state()))
+                        .findFirst()
+                        .orElse(null);
+                if (run == null) {
+                    return;
+                }
+                findings.check(run, true);
+                if (isOver() || !run.canContinue()) {
+                    return;
+                }
+            }
+        }
+        if (run != null && result.outcome() instanceof CheckOutcome.Failure) {
+            successors(run, setting).forEach(next -> findings.check(next, true));
+        }
+    }
+
+    /** Whether a run ends in a state that TLC printed, except that it may have more messages. */
+    private boolean matches(Run run, Map<String, TlaValue> printed) {
+        return spec.ownVariables.stream().allMatch(variable -> {
+            TlaValue wanted = printed.get(variable.toString());
+            Value value = Values.of(run.state, variable);
+            return wanted == null
+                    || (variable.equals(MessageUses.MESSAGES)
+                            ? Values.elements(TlcConversion.of(wanted)).stream().allMatch(value::member)
+                            : Values.same(value, TlcConversion.of(wanted)));
+        });
+    }
+
+    /** The run after each possible step, up to one that has no value. Without a run, the initial states. */
+    private List<Run> successors(@Nullable Run from, Constants.Setting setting) {
+        TLCState before = from == null ? null : from.state;
+        Enumerator steps = new Enumerator(spec, before, TLCState.Empty.createEmpty());
+        List<Run> runs = new ArrayList<>();
+        try {
+            steps.forEach(from == null ? stepper.raft.init() : stepper.raft.next(), spec.ownVariables, () -> {
+                if (stepper.violatedConstraint(stepper.lastStep(before, setting, steps)) == null) {
+                    runs.add(stepper.repeat(from, setting, List.copyOf(steps.choices)));
+                }
+            });
+        } catch (NotEvaluated e) {
+            Run failed = e.getCause() == null ? null : stepper.repeat(from, setting, List.copyOf(steps.choices));
+            if (failed == null || failed.error == null) {
+                throw e;
+            }
+            runs.add(failed);
+        }
+        return runs;
+    }
+
+    /** The states that TLC has listed, in random order; only a sample if it did not finish. */
+    private static List<String> readStates(Path file, boolean isFinished) throws IOException {
+        String text = Files.exists(file) ? Files.readString(file) : "";
+        Files.deleteIfExists(file);
+        // An empty line ends each state. If TLC was stopped, the last one may be incomplete.
+        List<String> states = new ArrayList<>(List.of(text.split("\\R\\R", -1)));
+        states.remove(states.size() - 1);
+        Collections.shuffle(states, new Random(1));
+        return states.subList(0, isFinished ? states.size() : Math.min(SAMPLE, states.size()));
+    }
+
+    /** Whether a state has a leader of a later term. Also notes the commits and actions that {@link Report} asks for. */
+    private boolean coversElection(List<String> states, Constants.Setting setting, int firstTerm) {
+        boolean hasElection = false;
+        boolean hasAllActions = false;
+        for (String text : states) {
+            TLCState state = TLCState.Empty.createEmpty();
+            Counterexample.Printed.variables(text)
+                    .forEach((name, value) -> state.bind(UniqueString.uniqueStringOf(name), TlcConversion.of(value)));
+            Run run = stepper.lastStep(null, setting, new Enumerator(spec, null, state));
+            hasElection |= highest(List.of(run), server -> server.leads() ? server.term() : firstTerm) > firstTerm;
+            walks.mostCommitted = Math.max(walks.mostCommitted, run.outline().commits);
+            hasAllActions = hasAllActions || NeverTaken.in(walks).isEmpty();
+            if (!hasAllActions) {
+                successors(run, setting);
+            } else if (hasElection && walks.mostCommitted > 0) {
+                break;
+            }
+        }
+        return hasElection;
+    }
+}

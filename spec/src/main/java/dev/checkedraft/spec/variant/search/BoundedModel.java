@@ -1,0 +1,199 @@
+package dev.checkedraft.spec.variant.search;
+
+import dev.checkedraft.spec.evaluation.TlcBounds;
+import dev.checkedraft.spec.evaluation.TlcConversion;
+import dev.checkedraft.spec.evaluation.TlcFormulas;
+import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.Subformulas;
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.run.Literals;
+import dev.checkedraft.spec.variant.VariantCheck;
+import dev.checkedraft.spec.walk.WalkModel;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.SemanticNode;
+import tlc2.value.impl.ModelValue;
+import util.UniqueString;
+
+/**
+ * Writes the TLC model for one run of {@link BoundedCheck}. The network and the bounds are in the resource
+ * MCOneMessage.tla. This class adds what depends on the variant: its constants, its Init and Next, and its properties.
+ */
+final class BoundedModel {
+    /** An optional predicate in the spec, for variables that would grow without bound. */
+    static final String CONSTRAINT = "StateConstraint";
+
+    private static final String MODULE = "MCOneMessage";
+
+    private final Walks walks;
+    private final LoadedSpec spec;
+    private final Path folder;
+    private final SourceText sources;
+    private final StringBuilder definitions = new StringBuilder();
+    private final StringBuilder config = new StringBuilder("INIT Init_ NEXT Next_ CHECK_DEADLOCK FALSE\n");
+
+    /** @param folder has the modules that {@code walks} has loaded, and receives the model's files */
+    BoundedModel(Walks walks, Path folder) {
+        this.walks = walks;
+        this.folder = folder;
+        spec = walks.spec;
+        sources = new SourceText(SpecFiles.in(folder).folders());
+    }
+
+    /** @param states the file in which TLC lists all states within the bounds */
+    Model write(Constants.Setting setting, int maxTerm, int maxLog, List<Property> properties, Path states)
+            throws IOException {
+        addConstants(setting);
+        addBehaviors();
+        define("MaxTerm_", String.valueOf(maxTerm));
+        define("MaxLog_", String.valueOf(maxLog));
+        config.append("CONSTRAINT Within_ " + (spec.find(CONSTRAINT).isPresent() ? CONSTRAINT : "") + "\n");
+        for (int k = 0; k < properties.size(); k++) {
+            addProperty("Property" + k + "_", properties.get(k));
+        }
+        if (properties.stream().anyMatch(one -> TlcBounds.isBounded(one.formula, spec.require("Numbers_")))
+                && !Nodes.uses(spec.behaviors(), List.of("Nat"))) {
+            define("Numbers_", WalkModel.NUMBERS);
+            config.append("CONSTANT Nat <- Numbers_\n");
+        }
+        if (spec.find("Send").map(this::line).orElse("").equals("messages' = messages \\cup new")) {
+            config.append("CONSTANT Send <- KeepOne_\n");
+        }
+        if (isSymmetric(setting, properties)) {
+            config.append("SYMMETRY Symmetry_\n");
+        }
+        writeModule("BoundedVariant", "EXTENDS RaftProperties, BoundedConstants\n" + definitions);
+        try (InputStream model = VariantCheck.class.getResourceAsStream(MODULE + ".tla")) {
+            if (model == null) {
+                throw new IOException("the resource " + MODULE + ".tla is missing: build or install raft again");
+            }
+            Files.write(folder.resolve(MODULE + ".tla"), model.readAllBytes());
+        }
+        Files.writeString(folder.resolve(MODULE + ".cfg"), config);
+        return Model.of(MODULE, MODULE + ".cfg", List.of(), Model.Expectation.ok())
+                .withArguments(List.of("-dump", states.toString()));
+    }
+
+    /** The values are in a module of their own, since the variant may define names that the standard modules have. */
+    private void addConstants(Constants.Setting setting) throws IOException {
+        Literals literals = new Literals();
+        StringBuilder values = new StringBuilder("Permutations_(set_) == Permutations(set_)\n");
+        for (String name : walks.constants.symbols()) {
+            TlaValue value = setting.shown.get(name);
+            if (value != null) {
+                values.append("Constant_" + name + " == " + literals.of(value) + "\n");
+                config.append("CONSTANT " + name + " <- Constant_" + name + "\n");
+            } else {
+                config.append("CONSTANT " + name + " = " + name + "\n");
+            }
+        }
+        config.append(literals.assignments());
+        writeModule(
+                "BoundedConstants", "LOCAL INSTANCE Integers\nLOCAL INSTANCE TLC\n" + literals.declarations() + values);
+    }
+
+    private void addBehaviors() {
+        Stepper stepper = walks.stepper;
+        List<String> init = new ArrayList<>();
+        List<String> next = new ArrayList<>();
+        Stream.concat(stepper.raft.init().stream(), stepper.history.init().stream())
+                .forEach(part -> init.add(quote(part)));
+        stepper.raft.next().forEach(part -> next.add(quote(part)));
+        for (SemanticNode constraint : stepper.raft.constraints()) {
+            if (isAboutSteps(constraint)) {
+                next.add(withoutAlways(constraint));
+            } else {
+                init.add(withoutAlways(constraint));
+                next.add(withoutAlways(constraint) + "'");
+            }
+        }
+        stepper.history.next().forEach(part -> next.add(quote(part)));
+        define("Init_", String.join(" /\\ ", init));
+        define("VariantNext_", String.join(" /\\ ", next));
+        define(
+                "AllButMessages_",
+                spec.variables.stream()
+                        .filter(name -> !name.equals(MessageUses.MESSAGES))
+                        .map(UniqueString::toString)
+                        .collect(Collectors.joining(", ", "<<", ">>")));
+    }
+
+    private void addProperty(String name, Property property) {
+        SemanticNode formula = property.formula;
+        if (Property.isConstant(formula)) {
+            // TLC rejects such a property, and the initial state has decided it.
+            return;
+        }
+        // TLC would take \A i \in Server : [][A]_v for a liveness property.
+        boolean isNested =
+                TlcFormulas.isTemporal(formula) && Nodes.operator(formula).matches("\\$BoundedForall|=>");
+        boolean isAlways = isNested || (property.isAlways && !TlcFormulas.isTemporal(formula));
+        String text = isNested ? withoutAlways(formula) : quote(formula);
+        boolean isInvariant = isAlways && !isAboutSteps(formula);
+        define(name, isAlways && !isInvariant ? "[][" + text + "]_<<messages, AllButMessages_>>" : text);
+        config.append((isInvariant ? "INVARIANT " : "PROPERTY ") + name + "\n");
+    }
+
+    private static boolean isAboutSteps(SemanticNode formula) {
+        return ((LevelNode) formula).getLevel() >= LevelConstants.ActionLevel
+                && Nodes.uses(formula, List.of("$SquareAct"));
+    }
+
+    /** Whether renaming the servers changes nothing. The shipped spec chooses only an index and a commit index. */
+    private boolean isSymmetric(Constants.Setting setting, List<Property> properties) {
+        List<SemanticNode> formulas = new ArrayList<>(walks.stepper.history.next());
+        formulas.add(spec.behaviors());
+        spec.find(CONSTRAINT).ifPresent(formulas::add);
+        properties.forEach(property -> formulas.add(property.formula));
+        List<String> servers = setting.servers.stream()
+                .map(TlcConversion::from)
+                .map(String::valueOf)
+                .toList();
+        return setting.servers.stream().allMatch(ModelValue.class::isInstance)
+                && setting.shown.entrySet().stream()
+                        .filter(constant -> !constant.getKey().equals("Server"))
+                        .allMatch(constant -> Collections.disjoint(
+                                servers, List.of(constant.getValue().toString().split("\\W+", -1))))
+                && formulas.stream()
+                        .flatMap(formula -> Subformulas.of(formula).stream())
+                        .filter(node -> Nodes.operator(node).equals("$BoundedChoose"))
+                        .map(this::line)
+                        .allMatch(text -> text.endsWith(": index >= other")
+                                || text.endsWith(": commitIndex'[i] >= commitIndex'[j]"));
+    }
+
+    private String line(SemanticNode node) {
+        return sources.line(Nodes.range(node));
+    }
+
+    /** A formula's text in parentheses, and in its original columns, since these have a meaning in TLA+. */
+    private String quote(SemanticNode formula) {
+        SourceText.Place place = Nodes.range(formula);
+        return "(\n" + " ".repeat(place.column() - 1) + sources.text(place) + ")";
+    }
+
+    /** Like {@link #quote}, but leaves out the formula's first {@code []}. */
+    private String withoutAlways(SemanticNode formula) {
+        return quote(formula).replaceFirst("\\[]", "  ");
+    }
+
+    private void define(String name, String body) {
+        definitions.append(name + " == " + body + "\n");
+    }
+
+    private void writeModule(String name, String body) throws IOException {
+        Files.writeString(folder.resolve(name + ".tla"), "---- MODULE " + name + " ----\n" + body + "====\n");
+    }
+}
