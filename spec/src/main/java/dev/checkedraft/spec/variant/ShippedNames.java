@@ -3,7 +3,7 @@ package dev.checkedraft.spec.variant;
 import java.util.List;
 import java.util.Set;
 
-/** What the names in the shipped specs stand for. Their definitions are always taken from the user's text. */
+/** Classifies the names of the shipped specs as safety properties, lemmas or actions. The user's text defines them. */
 public final class ShippedNames {
     /** The module with the inductive invariant of Raft.tla. */
     public static final String PROOF = "RaftInduction";
@@ -12,7 +12,7 @@ public final class ShippedNames {
     public static final List<String> SAFETY =
             List.of("ElectionSafety", "LeaderAppendOnly", "LogMatching", "LeaderCompleteness", "StateMachineSafety");
 
-    /** Safety properties that follow from those. */
+    /** Safety properties that follow from those in {@link #SAFETY}. */
     public static final List<String> COROLLARIES = List.of("OneLeaderPerTerm", "CommittedLogsAgree");
 
     /** The parts of the theorems that a safe variant may violate. Flexible quorums violate CommittedEntriesSurvive. */

@@ -16,7 +16,7 @@ import java.util.function.IntConsumer;
 
 /** Searches an edited Raft.tla or RaftMembership.tla for a run that violates its theorems. */
 public final class VariantCheck {
-    /** The length of a full search. */
+    /** The default number of steps for {@code check hunt}. */
     public static final int STEPS = 200_000;
 
     /** The name of the exhaustive search for {@code raft check}. */
@@ -29,7 +29,7 @@ public final class VariantCheck {
     /** The search, which runs in a class loader of its own. */
     public interface Search {
         /**
-         * Takes the walks.
+         * Takes the random walks of {@code check hunt}.
          *
          * @throws IllegalArgumentException if the spec cannot be walked
          */
@@ -42,7 +42,7 @@ public final class VariantCheck {
     }
 
     /**
-     * Walks until a safety property is violated, or for this many steps, and half as many more if a lemma fails.
+     * Walks until a safety property is violated, or for {@code steps} steps, plus 50 percent if a lemma fails.
      *
      * @param progress receives the number of steps so far
      * @throws IOException if the spec cannot be read or walked; the message is one line for the user

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.variant;
 
-/** The specs that can be walked. */
+/** The specs that {@code raft check} can search with random walks. */
 public enum WalkedSpec {
     RAFT("Raft", "hunt"),
     MEMBERSHIP("RaftMembership", "hunt-members");
@@ -8,7 +8,7 @@ public enum WalkedSpec {
     /** The module with the actions. */
     public final String module;
 
-    /** The name of its walks for {@code raft check}. */
+    /** The model name of these walks in {@code raft check}. */
     public final String model;
 
     WalkedSpec(String module, String model) {

@@ -13,17 +13,20 @@ import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.Value;
 
 /**
- * The runs of one cluster size that walks continue from: one for each {@linkplain Outline#shape shape} of the logs, each
- * {@link Situation} of a message, each kind of step, and each shape in which a lemma fails.
+ * The corpus of runs that later walks continue, for one cluster size. A violation needs several unlikely steps in a row, so
+ * a walk that gets part of the way saves its progress here, as in coverage-guided fuzzing.
+ *
+ * <p>The archive keeps one run for each {@linkplain Outline#shape shape} of the logs, each {@link Situation} of a message,
+ * each kind of step, and each shape in which a lemma fails.
  */
 final class Archive {
-    /** The lengths of the longest log, each as often as walks continue there. Short logs have far fewer shapes. */
+    /** The log lengths whose shapes are kept, each repeated by its share of the walks. Short logs have far fewer shapes. */
     private static final List<Integer> LENGTHS = List.of(1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 3, 4, 5);
 
     /** How many extra walks continue from a shape in which a committed entry is at risk. */
     private static final int EXTRA_WALKS = 30;
 
-    /** Keeps the few messages that can still change a server apart from the many that cannot. */
+    /** The key of a pool of situations. It separates the few messages that can still change a server from the many others. */
     private record Kind(int ofMessage, boolean hasEffect) {}
 
     final LateMessages lateMessages = new LateMessages();
@@ -58,7 +61,7 @@ final class Archive {
         }
     }
 
-    /** Adds the situations that the last step brought about. */
+    /** Adds the situation of each message that the last step sent, or whose situation the last step changed. */
     private void addSituations(Run run) {
         List<Value> changed = run.outline().differingFrom(run.outlineBefore());
         List<Envelope> messages = changed.isEmpty() ? run.sent : run.allSent();
@@ -74,7 +77,7 @@ final class Archive {
         }
     }
 
-    /** Tells steps apart by their actions, the variables that they change, and their parameters. */
+    /** Adds the run under the {@linkplain Run#kind kind} of its last step, and the classes of that step's parameters. */
     private void addStep(Run run) {
         List<Object> parameters = run.step.choices.stream()
                 .map(choice -> classify(choice.value(), run.outlineBefore()))
@@ -121,7 +124,7 @@ final class Archive {
         return pickRare(random.nextInt(3) == 0 ? stepsByEffect.values() : situationsByKind.values(), random);
     }
 
-    /** Prefers a pool that walks rarely reach by themselves. */
+    /** Picks a run from one of the pools, preferring a pool to which the walks rarely offer a run. */
     private static @Nullable Run pickRare(Collection<Pool> pools, Random random) {
         return pools.isEmpty()
                 ? null

@@ -20,8 +20,8 @@ import tla2sany.semantic.SubstInNode;
  * One alternative of the next-state relation, found through definitions, quantifiers and conjunctions.
  *
  * @param branches the branch to take at each disjunction on the way
- * @param leaf the last of these branches
- * @param receiver the name that it binds to a message, if any
+ * @param leaf the innermost of those branches
+ * @param receiver the name that the disjunct binds to a received message, if any
  */
 record Disjunct(
         IdentityHashMap<SemanticNode, Integer> branches,
@@ -30,7 +30,7 @@ record Disjunct(
     static final Disjunct WHOLE = new Disjunct(new IdentityHashMap<>(), null, null);
 
     /**
-     * Splits this by the conjunct that has the most alternatives.
+     * Splits this disjunct into the alternatives of one conjunct: the conjunct that has the most.
      *
      * @param networks the variables that may hold messages
      */

@@ -19,7 +19,7 @@ import tlc2.value.impl.SetOfRcdsValue;
 import tlc2.value.impl.SubsetValue;
 import tlc2.value.impl.Value;
 
-/** Draws random elements of TLC's sets, also of those that are infinite or too large to list. */
+/** Draws random elements of TLC's sets, including sets that are infinite or too large to list. */
 final class Draws {
     private static final int SMALL_NUMBERS = 7;
 
@@ -29,7 +29,7 @@ final class Draws {
         return list.get(random.nextInt(list.size()));
     }
 
-    /** The cheapest of a few random elements. */
+    /** Tournament selection: draws a few random elements, and returns the one with the lowest cost. */
     static <T> T cheapest(List<T> list, int contenders, ToDoubleFunction<T> cost, Random random) {
         T best = any(list, random);
         for (int k = 1; k < contenders; k++) {

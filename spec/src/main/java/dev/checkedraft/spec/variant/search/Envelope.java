@@ -9,11 +9,11 @@ import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
- * What the walks can tell about a message of any type.
+ * A message of any type, with the fields that the search can recognize without knowing that type.
  *
- * @param kind a hash of its strings and Booleans, such as its type
- * @param term -1 if it has none
- * @param index its highest number that is not a term; -1 if it has none
+ * @param kind a hash of the message's strings and Booleans, such as its type
+ * @param term the field {@code term}; -1 if there is none
+ * @param index the message's highest number that is not a term; -1 if it has none
  */
 record Envelope(
         Value message,

@@ -8,27 +8,31 @@ import java.util.Random;
 import java.util.function.Predicate;
 import tlc2.value.impl.Value;
 
-/** Chooses who acts next in a walk, and whom it reaches. Uniform choices would spend most steps on lost elections. */
+/**
+ * Chooses the episodes of a walk. In an episode, one server acts and its messages reach only some of the other servers, as
+ * in a network partition. Uniform choices would spend most steps on lost elections, so this class prefers leaders, and
+ * candidates that can win.
+ */
 final class Episodes {
     private final List<Value> servers;
     private final Random random;
 
     /** The chance that a leader acts, if there is one. */
-    private final double stability;
+    private final double leaderRate;
 
     private boolean isFirst = true;
 
     Episodes(List<Value> servers, Random random) {
         this.servers = new ArrayList<>(servers);
         this.random = random;
-        stability = Draws.oneOf(random, 0.4, 0.7, 0.95);
+        leaderRate = Draws.oneOf(random, 0.4, 0.7, 0.95);
     }
 
     /** The servers of the next episode, beginning with the one that acts. */
     List<Value> next(Run run) {
         // A variant may have other election rules, so some episodes ignore the paper's.
-        boolean isByPaper = random.nextInt(3) > 0;
-        Outline.Server actor = chooseActor(run, isByPaper);
+        boolean usesPaperRules = random.nextInt(3) > 0;
+        Outline.Server actor = chooseActor(run, usesPaperRules);
         Collections.shuffle(others(), random);
         int majority = servers.size() / 2 + 1;
         int anySize = 1 + random.nextInt(servers.size());
@@ -38,10 +42,11 @@ final class Episodes {
         if (random.nextBoolean()) {
             moveToFront(others(), run.outline(), voter -> voter.term() <= actor.term());
         }
-        if (isByPaper || random.nextBoolean()) {
+        if (usesPaperRules || random.nextBoolean()) {
             moveToFront(others(), run.outline(), actor::isAsUpToDateAs);
         }
-        return first(isByPaper ? majority : (int) Draws.oneOf(random, majority, Math.max(1, majority - 1), anySize));
+        return first(
+                usesPaperRules ? majority : (int) Draws.oneOf(random, majority, Math.max(1, majority - 1), anySize));
     }
 
     /** The servers of an election in which a restarted server votes, beginning with the candidate. */
@@ -56,21 +61,21 @@ final class Episodes {
         return first(servers.size() / 2 + 1);
     }
 
-    /** Moves the acting server to the front. */
-    private Outline.Server chooseActor(Run run, boolean isByPaper) {
+    /** Chooses the server that acts, and moves it to the front of {@link #servers}. */
+    private Outline.Server chooseActor(Run run, boolean usesPaperRules) {
         Outline outline = run.outline();
         Collections.shuffle(servers, random);
         if (isFirst && random.nextInt(3) == 0) {
-            // An archived run ends with a rare change, so let the changed server act on it.
+            // An archived run ends with a rare change, so let the server that changed act next.
             servers.sort(Comparator.comparing(
                     name -> outline.server(name).equals(run.outlineBefore().server(name))));
-        } else if (outline.hasLeader() && random.nextDouble() < stability) {
+        } else if (outline.hasLeader() && random.nextDouble() < leaderRate) {
             moveToFront(servers, outline, Outline.Server::leads);
         } else {
             if (random.nextBoolean()) {
                 moveToFront(servers, outline, Outline.Server::isBehind);
             }
-            if (isByPaper) {
+            if (usesPaperRules) {
                 moveToFront(servers, outline, server -> !server.leads() && outline.canWin(server));
             }
         }

@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Evaluates the properties at the end of each run, and keeps the first run for each kind of failure. */
+/**
+ * Evaluates the properties after each step of a search, and keeps the first run for each kind of failure. Only a violated
+ * safety property ends the search at once. After a failed lemma or an evaluation error, the search goes on to look for one.
+ */
 final class Findings {
-    /** Errors are slow. But they may follow from an unsafe step, so the first one does not end the search. */
+    /** Evaluation errors are slow, so this many end the search. The first does not, since an unsafe step may be its cause. */
     private static final int MOST_ERRORS = 1000;
 
     /** The violated properties and lemmas, in the order of their discovery. */
     final Map<Property, Run> violated = new LinkedHashMap<>();
 
-    /** What cannot be evaluated, and why. */
+    /** The names of the properties and other parts of the spec that were not checked, each with the reason. */
     final Map<String, String> unchecked;
 
     /** The first run whose last step cannot be evaluated. */
@@ -33,11 +36,12 @@ final class Findings {
         unchecked = theorems.unchecked;
     }
 
+    /** Whether the search should stop. */
     boolean isFinal() {
         return isUnsafe || invalidSteps >= MOST_ERRORS;
     }
 
-    /** Returns the properties that fail. A lemma that has failed before is always checked. */
+    /** Checks the last step of a run, and returns the properties that fail. A lemma that has failed before is always checked. */
     List<Property> check(Run run, boolean isThorough) {
         String historyError = run.historyError;
         if (run.error != null) {
@@ -82,12 +86,13 @@ final class Findings {
         return prefixes.get(fails);
     }
 
+    /** Whether the property could be evaluated in every state so far. */
     boolean hasValue(Property property) {
         return !errors.containsKey(property);
     }
 
     boolean violates(Run run, Property property) {
-        // The history cannot record a commit index beyond the log, which violates StateMachineSafety whatever it holds.
+        // HistoryNext has no value if a commit index is beyond the log. Such a state still violates StateMachineSafety.
         boolean hasValues =
                 run.error == null && (run.historyError == null || property.name.equals("StateMachineSafety"));
         try {

@@ -9,8 +9,17 @@ import tlc2.value.impl.Value;
 
 /**
  * Chooses the steps of one walk, without knowing any action by name. Uniformly random steps rarely finish an election or
- * a commit, so it usually delivers the newest message. Most walks also consist of episodes, in which one server acts and
- * reaches only some of the others. Each walk has its own rates of lost and late messages, and its own action weights.
+ * a commit, so this class tries these in order:
+ *
+ * <ol>
+ *   <li>Finish the last server's pending work, from its {@link Backlog}.
+ *   <li>Deliver the newest message.
+ *   <li>Restart a server at a crash point ({@link Restarts}), or deliver an old message ({@link LateMessages}).
+ *   <li>Take a random action.
+ * </ol>
+ *
+ * <p>Most walks consist of {@link Episodes}, which act as short network partitions. As in swarm testing, each walk draws
+ * its own rates of lost and late messages, and its own action weights.
  */
 final class Guide {
     private static final int ATTEMPTS = 16;
@@ -22,21 +31,24 @@ final class Guide {
     private final Episodes episodes;
     private final Random random;
 
-    /** Each disjunct occurs as often as its weight says. */
+    /** The disjuncts of Next. Each is repeated as often as its weight in this walk says. */
     private final List<Disjunct> weighted = new ArrayList<>();
 
     private final List<Disjunct> receivers;
     private final List<Value> servers;
-    private final double eagerness;
-    private final double loss;
+
+    /** The chance of delivering the newest message instead of taking an action. */
+    private final double deliveryRate;
+
+    private final double lossRate;
 
     /** The chance of trying a late message instead of an action. */
-    private final double lateness;
+    private final double lateRate;
 
     private boolean isFirstStep = true;
 
     /** The chance that an episode ends before an action; 0 in a walk without episodes. */
-    private final double turnover;
+    private final double episodeEndRate;
 
     /** The servers of this episode, beginning with the one that acts. */
     private List<Value> connected = List.of();
@@ -44,9 +56,10 @@ final class Guide {
     /** The remaining election timeouts of a restarted server's rival. */
     private final List<Move> campaign = new ArrayList<>();
 
-    private final List<Envelope> pending = new ArrayList<>();
+    /** The messages that are waiting for delivery, the newest last. */
+    private final List<Envelope> inFlight = new ArrayList<>();
 
-    /** The last action again, for the episode's other servers. */
+    /** Planned repeats of the last action, one for each other server of the episode. */
     private final List<Move> broadcast = new ArrayList<>();
 
     Guide(
@@ -59,7 +72,7 @@ final class Guide {
         backlog = new Backlog(stepper, followUps, random);
         restarts = new Restarts(stepper, followUps, archive.crashPoints, random);
         lateMessages = archive.lateMessages;
-        lateness = Draws.oneOf(random, 0, 0.1, 0.4);
+        lateRate = Draws.oneOf(random, 0, 0.1, 0.4);
         this.stepper = stepper;
         this.random = random;
         this.servers = servers;
@@ -74,9 +87,9 @@ final class Guide {
         weighted.add(Disjunct.WHOLE);
         receivers = new ArrayList<>(
                 disjuncts.stream().filter(one -> one.receiver() != null).toList());
-        turnover = Draws.oneOf(random, 0, 0.25, 0.5, 0.5, 0.75);
-        eagerness = turnover > 0 ? Draws.oneOf(random, 0.9, 1) : Draws.oneOf(random, 0.5, 0.8, 0.95, 1);
-        loss = turnover > 0 ? 0 : Draws.oneOf(random, 0, 0.1, 0.3);
+        episodeEndRate = Draws.oneOf(random, 0, 0.25, 0.5, 0.5, 0.75);
+        deliveryRate = episodeEndRate > 0 ? Draws.oneOf(random, 0.9, 1) : Draws.oneOf(random, 0.5, 0.8, 0.95, 1);
+        lossRate = episodeEndRate > 0 ? 0 : Draws.oneOf(random, 0, 0.1, 0.3);
     }
 
     /** The run with one more step; null if none is found. */
@@ -95,10 +108,11 @@ final class Guide {
     private @Nullable Run chooseStep(Run run) {
         List<Envelope> sent = new ArrayList<>(run.sent);
         Collections.shuffle(sent, random);
-        sent.removeIf(message -> isCutOff(message) || random.nextDouble() < (run.sent.size() > 1 ? loss : loss / 3));
-        // Half of the walks leave the messages in flight with which an archived run ends.
+        sent.removeIf(
+                message -> isCutOff(message) || random.nextDouble() < (run.sent.size() > 1 ? lossRate : lossRate / 3));
+        // An archived run may end by sending messages. Half of the walks leave those undelivered.
         if (!isFirstStep || random.nextBoolean()) {
-            pending.addAll(sent);
+            inFlight.addAll(sent);
         }
         planCampaign(run);
         Run longer = backlog.extend(run);
@@ -108,8 +122,8 @@ final class Guide {
         if (longer != null) {
             return longer;
         }
-        while (longer == null && !pending.isEmpty() && random.nextDouble() < eagerness) {
-            longer = deliver(run, pending.remove(pending.size() - 1));
+        while (longer == null && !inFlight.isEmpty() && random.nextDouble() < deliveryRate) {
+            longer = deliver(run, inFlight.remove(inFlight.size() - 1));
         }
         if (longer == null && !broadcast.isEmpty()) {
             longer = stepper.step(run, broadcast.remove(broadcast.size() - 1));
@@ -117,7 +131,7 @@ final class Guide {
         if (longer == null) {
             longer = restarts.extend(run);
         }
-        if (longer == null && random.nextDouble() < (isFirstStep ? 0.5 : lateness)) {
+        if (longer == null && random.nextDouble() < (isFirstStep ? 0.5 : lateRate)) {
             longer = lateMessages.deliver(run, message -> deliver(run, message), backlog::hasLastingEffect, random);
             if (longer != null && (!longer.sent.isEmpty() || longer.idle != null)) {
                 // The receiver may be outside the episode, and must get the responses to what it sends now or in a
@@ -146,7 +160,7 @@ final class Guide {
                 && !Move.hasSame(connected, receiver);
     }
 
-    /** Prefers an action that handles the message to one that only drops or duplicates it. */
+    /** Delivers a message with an action that handles it, not one that only drops or duplicates it; null if none does. */
     private @Nullable Run deliver(Run run, Envelope envelope) {
         Collections.shuffle(receivers, random);
         for (Disjunct receiver : receivers) {
@@ -159,7 +173,7 @@ final class Guide {
     }
 
     private @Nullable Run act(Run run) {
-        if (turnover > 0 && (connected.isEmpty() || random.nextDouble() < turnover)) {
+        if (episodeEndRate > 0 && (connected.isEmpty() || random.nextDouble() < episodeEndRate)) {
             connected = episodes.next(run);
         }
         List<Disjunct> untried = new ArrayList<>(weighted);
@@ -183,7 +197,7 @@ final class Guide {
         return null;
     }
 
-    /** If the last step was about two servers, plans it for the episode's others in place of the second. */
+    /** After a step such as Send(i, j), plans the same step for each other server of the episode as j. */
     private void planBroadcast(Run run) {
         broadcast.clear();
         List<Sampler.Choice> choices = run.step.choices;

@@ -13,14 +13,17 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Delivers delayed and duplicated messages. A random one is usually ignored, so it prefers rarely tried situations. */
+/**
+ * Delivers delayed and duplicated messages. A server ignores most old messages, so this class prefers a message whose
+ * {@link Situation} has rarely been tried.
+ */
 final class LateMessages {
     private static final int ATTEMPTS = 3;
 
     /** A delivery that changes no server counts as this many tries. */
     private static final int IGNORED = 8;
 
-    /** Up to this many tries, a walk also continues after a delivery that only sends a response. */
+    /** Until a situation has had this many tries, a walk also keeps a delivery that only sends a response. */
     private static final int FEW_TRIES = 3 * IGNORED;
 
     private final Map<Situation, Integer> tries = new HashMap<>();

@@ -9,16 +9,16 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
 /**
- * What is decided about a step in advance. The rest is random.
+ * The parts of a step that the caller decides in advance. {@link Sampler} chooses the rest at random.
  *
  * @param message the message that the disjunct receives; null for any
- * @param servers the preferred witnesses: the first for the first choice, and any other for later ones
- * @param replayed the choices of an earlier step
+ * @param servers the preferred servers: the first for the step's first choice, and any of the others for later choices
+ * @param replayed values for the step's first choices, usually those of an earlier step
  */
 record Move(Disjunct disjunct, @Nullable Value message, List<Value> servers, List<Sampler.Choice> replayed) {
     static final Move ANY = new Move(Disjunct.WHOLE, null, List.of(), List.of());
 
-    /** The value for the step's choice at this position; null if it is free. */
+    /** The value for the step's choice at this position; null if the choice is random. */
     @Nullable
     Value given(int position, SemanticNode site) {
         if (position < replayed.size() && replayed.get(position).site().equals(site)) {
@@ -27,7 +27,7 @@ record Move(Disjunct disjunct, @Nullable Value message, List<Value> servers, Lis
         return message != null && Objects.equals(site, disjunct.receiver()) ? message : null;
     }
 
-    /** Narrows some witnesses to a preferred server, if it is among them. */
+    /** Returns only a preferred server if the witnesses include it, and otherwise all witnesses. */
     List<Value> narrow(int position, List<Value> witnesses, Random random) {
         if (servers.size() > Math.min(position, 1)) {
             Value server = servers.get(position == 0 ? 0 : 1 + random.nextInt(servers.size() - 1));

@@ -10,14 +10,14 @@ import java.util.function.Predicate;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
-/** Finds the actions, disjuncts of Next and CASE arms of Receive that were part of no step. */
+/** Finds the actions, disjuncts of Next and CASE arms of Receive that no step of a search has taken. */
 final class NeverTaken {
     private final Set<String> names = new TreeSet<>();
     private final Set<SemanticNode> arms = new HashSet<>();
 
     private NeverTaken() {}
 
-    /** Their names, or their places if they have none. */
+    /** The name of each part of Next that was never taken, or its location if it has no name. */
     static Set<String> in(Walks walks) {
         NeverTaken found = new NeverTaken();
         walks.stepper.raft.next().forEach(conjunct -> found.addActions(conjunct, false));

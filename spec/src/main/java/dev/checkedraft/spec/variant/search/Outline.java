@@ -15,7 +15,10 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
 
-/** The roles, terms and logs at the end of a run. It only steers the walks, so whatever it cannot read counts as empty. */
+/**
+ * A summary of the last state of a run: each server's role, term and log. The search uses it to choose steps and to classify
+ * runs. A variant may store these in another form, in which case they count as empty.
+ */
 final class Outline {
     private static final UniqueString LOG = UniqueString.uniqueStringOf("log");
     private static final UniqueString ROLE = UniqueString.uniqueStringOf("role");
@@ -123,7 +126,7 @@ final class Outline {
         return servers.stream().anyMatch(server -> server.isBehind && canWin(server));
     }
 
-    /** Who leads, how much is committed, and how the terms in the logs are ordered, whatever the servers' names. */
+    /** The leaders, the number of committed entries and the order of the terms in the logs, whatever the servers' names. */
     String shape() {
         List<Integer> terms = servers.stream()
                 .flatMap(server -> server.log.stream())

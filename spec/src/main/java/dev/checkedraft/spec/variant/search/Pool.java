@@ -6,11 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** One short run for each class of states. It hands out those of rarely reached and rarely tried classes. */
+/**
+ * A part of the {@link Archive} that keeps one short run for each class of states. {@link #pick} prefers the classes that
+ * walks have rarely reached and rarely continued from.
+ */
 final class Pool {
+    /** A pick takes the best of this many random classes. */
     private static final int CONTENDERS = 16;
 
-    /** After each pick, a run that is this much longer may represent the class, so that other histories get a turn. */
+    /** After each pick, a run that is this much longer may replace the class's run, so that other runs get a turn. */
     private static final int SLACK = 2;
 
     private static final class Cell {
@@ -18,7 +22,7 @@ final class Pool {
         private int picks;
         private int hits;
 
-        /** A shorter run than this replaces the present one. */
+        /** A run with fewer inputs than this replaces {@link #run}. */
         private int lengthToBeat;
 
         Cell(Run run) {
@@ -26,7 +30,7 @@ final class Pool {
             lengthToBeat = run.inputs;
         }
 
-        /** Most violations need conflicting entries, and only short logs. */
+        /** A low cost makes a pick likely. Most violations need conflicting entries, and only short logs. */
         double cost() {
             return (1 + picks)
                     * (run.outline().hasConflict() ? 1 : 4)

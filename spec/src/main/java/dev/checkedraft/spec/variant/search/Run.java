@@ -9,7 +9,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
 
-/** A run of the spec: its last state and step, and the run before that step. */
+/** A run of the spec, as a linked list: its last state and step, and the run before that step. Runs share their prefixes. */
 final class Run {
     final @Nullable Run parent;
     final Constants.Setting setting;
@@ -30,7 +30,7 @@ final class Run {
     /** The number of steps that are not follow-ups. Limits on a run's length use this, to treat all variants alike. */
     int inputs;
 
-    /** How the last step was found. */
+    /** The choices, calls and assignments of the last step. */
     final Solver step;
 
     /** The positions of the variables that the last step changed. */
@@ -39,6 +39,7 @@ final class Run {
     /** Whether the last step changed more than the messages. */
     boolean changesServers;
 
+    /** The messages that the last step sent. */
     final List<Envelope> sent = new ArrayList<>();
 
     /** Why the last step cannot be evaluated, in which case the state is incomplete. */

@@ -10,7 +10,7 @@ final class Shrinker {
     private Shrinker() {}
 
     static Run shrink(Run failing, Stepper stepper, Predicate<Run> fails) {
-        // The failure may have been noticed late.
+        // Lemmas are not checked after every step, so a prefix of the run may already fail.
         Run best = failing.prefixes().stream().filter(fails).findFirst().orElse(failing);
         int before;
         do {
@@ -24,7 +24,7 @@ final class Shrinker {
         return best;
     }
 
-    /** The run without some steps after the first {@code kept}, if that still fails; otherwise the run itself. */
+    /** Drops {@code width} steps after the first {@code kept}. Returns the shorter run if it fails, or else the original. */
     private static Run without(Run run, int kept, int width, Stepper stepper, Predicate<Run> fails) {
         List<Run> prefixes = run.prefixes();
         // A replayed step may send other messages, which are then received in place of the old ones.

@@ -1,15 +1,16 @@
 package dev.checkedraft.spec.variant.search;
 
 /**
- * How a message would find its receiver if it arrived now. Messages in the same situation tend to have the same effect.
+ * An abstraction of a message and the current state of its receiver. Messages in the same situation tend to have the same
+ * effect, so the search tries to deliver a message in each situation.
  *
- * @param kind as in its envelope
+ * @param kind the message's {@linkplain Envelope#kind kind}
  * @param age compares the receiver's term with the message's
- * @param reach compares its highest index with the end of the receiver's log
+ * @param reach compares the message's highest index with the end of the receiver's log
  * @param role the receiver's role
  * @param isBehind whether the receiver lacks a committed entry
  * @param lead compares the length of the receiver's log with the sender's
- * @param hasConflict whether these logs conflict
+ * @param hasConflict whether the receiver's log conflicts with the sender's
  * @param inUse the variables that the receiver has in use, as in {@link Outline.Server}
  */
 record Situation(

@@ -23,15 +23,18 @@ import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import util.UniqueString;
 
-/** The properties that the theorems state, with those of the paper and of the model even if no theorem does. */
+/**
+ * Collects the properties to check: the conjuncts of the spec's theorems, the paper's five properties even if no theorem
+ * states them, and the properties that the configuration of the model {@code hunt} lists.
+ */
 final class Theorems {
     /** The lemma that only declares the message types to the prover. */
     static final String MESSAGE_TYPES = "MessagesOK";
 
-    /** Those of the paper come first, and lemmas last. */
+    /** The paper's properties come first, and lemmas last. */
     final List<Property> properties = new ArrayList<>();
 
-    /** What cannot be evaluated, and why. */
+    /** The names of the properties that cannot be evaluated, each with the reason. */
     final Map<String, String> unchecked = new LinkedHashMap<>();
 
     private final LoadedSpec spec;
@@ -94,7 +97,7 @@ final class Theorems {
     }
 
     private void addListed(String name) {
-        // Without the proof, the name of one of its lemmas can only be that of a namesake.
+        // If the proof is not loaded, a definition with the name of one of its lemmas is the user's own, and unrelated.
         if (name.equals(MESSAGE_TYPES) || (!spec.hasProof() && ShippedNames.PROOF_LEMMAS.contains(name))) {
             return;
         }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import tlc2.tool.impl.ChoosingTool;
 
-/** The entry point of this package. */
+/** The entry point of this package. {@link VariantCheck} creates it in a class loader of its own, for one spec. */
 public final class VariantSearch implements VariantCheck.Search {
     private final ChoosingTool tool;
     private final Path folder;

@@ -17,23 +17,27 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import util.UniqueString;
 
-/** Many short random walks, each from an initial state or from the end of an earlier run. */
+/**
+ * The search of {@code raft check hunt}: many short random walks. Each walk starts from an initial state, or continues an
+ * earlier run from the {@link Archive}. {@link BoundedCheck} uses this class only for its theorems, constants and findings.
+ */
 final class Walks {
+    /** The number of inputs in a normal walk. */
     private static final int LENGTH = 25;
 
     /** The proof's lemmas compare all pairs of messages, so they are checked only at the end of a short run. */
     private static final int LONGEST_FOR_PROOF = 70;
 
-    /** Lemmas cost more than steps, and fail much sooner than safety, so only one walk in so many checks them all. */
+    /** Lemmas cost more than steps, and fail much sooner than safety, so only one walk in this many checks them all. */
     private static final int LEMMA_INTERVAL = 8;
 
-    /** A spec whose steps take more CPU time than this gets fewer of them. A short search is allowed the time of a full one. */
+    /** The CPU time limit for each requested step. A search with few steps still gets the time of a default search. */
     private static final long NANOS_PER_STEP = 140_000;
 
-    /** The share of the walks for each number of servers; 4 for any other. */
+    /** The relative share of the walks for each cluster size. A size that is not listed has the share 4. */
     private static final Map<Integer, Integer> SHARES = Map.of(1, 1, 2, 1, 3, 16, 5, 8);
 
-    /** Small clusters have few shapes, so the walks prefer large ones after this many inputs. */
+    /** Small clusters have few log shapes, so the walks prefer large clusters after this many inputs. */
     private static final int EARLY_INPUTS = 40_000;
 
     /** Up to this many steps, a newly found follow-up discards the archives, whose runs have left its work undone. */
@@ -48,7 +52,7 @@ final class Walks {
     final Findings findings;
     final List<Disjunct> disjuncts = new ArrayList<>();
 
-    /** The numbers of servers that have an initial state, each as often as its share says. */
+    /** The cluster sizes that have an initial state. Each size is repeated as often as its share says. */
     final List<Integer> sizes = new ArrayList<>();
 
     int steps;
@@ -110,7 +114,7 @@ final class Walks {
         }
     }
 
-    /** A failed lemma makes a violation likely, so the search then goes on for half as long again. */
+    /** A failed lemma makes a violation likely, so the search then gets 50 percent more steps and time. */
     private long allowed(long usual) {
         return findings.violated.isEmpty() ? usual : usual + usual / 2;
     }
@@ -171,7 +175,7 @@ final class Walks {
         }
     }
 
-    /** Says what was searched. */
+    /** The lines of the report that say how far the search went, and with which constants. */
     List<String> describe() {
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
