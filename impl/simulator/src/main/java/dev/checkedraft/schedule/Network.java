@@ -124,6 +124,13 @@ public final class Network<P extends Envelope<?>> {
         return inFlight;
     }
 
+    /** All messages that can still arrive, including those that were delivered or dropped. */
+    public List<Envelope<?>> remembered() {
+        List<Envelope<?>> all = new ArrayList<>();
+        sent.forEach(link -> all.addAll(link.last));
+        return all;
+    }
+
     /** A copy of the messages in flight, in the order in which they were sent. */
     public List<P> oldestFirst() {
         List<P> sorted = new ArrayList<>(inFlight);

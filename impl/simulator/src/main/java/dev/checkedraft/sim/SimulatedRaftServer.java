@@ -102,6 +102,9 @@ final class SimulatedRaftServer implements Server {
             give(input, reporter);
         }
         carryOut(server.takeOutput(), reporter);
+        if ((input instanceof Heartbeat || input instanceof Compact) && steps.node().isLeader()) {
+            SnapshotOffers.check(steps.node(), steps.committed);
+        }
     }
 
     private void receive(Parcel parcel) {

@@ -79,7 +79,7 @@ class VariantTutorialTest {
         Path property = Files.copy(
                 Path.of("../testkit/src/test/java/example/MessageOrderingsTest.java"),
                 checkout.resolve("MessageOrderingsTest.java"));
-        EditedSpecs.edit(property, "tries = 2000", "seed = \"1\"");
+        EditedSpecs.edit(property, "tries = 500", "seed = \"1\"");
         shell.compile("MessageOrderingsTest.java \"$CHECKOUT\"/testkit/src/main");
         String jqwik = "\"$JAVA\" -XX:TieredStopAtLevel=1 '" + PropertyRun.class.getName() + "' ";
         shell.expect(jqwik + 100, 0, "2 passed", "skipped, because they assume the original spec");

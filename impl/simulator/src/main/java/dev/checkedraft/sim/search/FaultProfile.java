@@ -1,6 +1,7 @@
 package dev.checkedraft.sim.search;
 
 import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
 
 /**
  * The frequency of each kind of fault in a random run. All parameters except {@code fastClock} are probabilities.
@@ -18,7 +19,7 @@ import dev.checkedraft.schedule.NodeIds;
  * @param seekBugs at each step: that a {@linkplain BugSeekingMoves move} likely to expose a bug is made
  * @param fastClock the node whose clock runs ten times as fast as the others; 0 if none
  * @param slice at each step: that a leader sends an arbitrary slice of its log, as one with different flow control
- *     might
+ *     might. Unless it is 0, servers also receive snapshots that they no longer need
  */
 public record FaultProfile(
         double drop,
@@ -102,14 +103,42 @@ public record FaultProfile(
                 0);
     }
 
-    /** Faults to test a port: one of the other profiles, or many proposals and few faults, which makes long logs. */
+    /** Faults to test a port: a mix of the other profiles. */
     static FaultProfile ofPort(Rng rng, int nodes) {
         return switch (rng.below(25)) {
-            case 0, 1 -> new FaultProfile(0.05, 0.05, 0, 0, 0, 0, 0.8, 0.1, 0.05, 0.2, 0, 0);
+            case 0, 1 -> manyProposals();
             case 2, 3, 4, 5 -> manyFaults(rng, nodes);
             case 6, 7, 8, 9 -> seekingBugs(rng);
             default -> sendingSlices(rng);
         };
+    }
+
+    /** Faults for a jqwik property, which must find every kind of bug with one generator: a mix of the other profiles. */
+    static FaultProfile ofProperty(Rng rng, Setup setup) {
+        boolean runsServers = !setup.options().isEmpty();
+        // PreVote, CheckQuorum and leadership transfer depend on timers.
+        if (rng.chance(runsServers ? 0.3 : 0.1)) {
+            return ticking(rng, setup.nodes());
+        }
+        FaultProfile profile =
+                switch (rng.below(20)) {
+                    case 0 -> manyProposals();
+                    case 1, 2, 3 -> manyFaults(rng, setup.nodes());
+                    case 4, 5, 6, 7, 8, 9, 10 -> sendingSlices(rng);
+                    default -> seekingBugs(rng);
+                };
+        // Only runs with slices also get snapshots that the follower does not need.
+        return runsServers && profile.slice == 0 ? profile.withSlices(0.02) : profile;
+    }
+
+    /** Many proposals and few faults, which makes long logs. */
+    private static FaultProfile manyProposals() {
+        return new FaultProfile(0.05, 0.05, 0, 0, 0, 0, 0.8, 0.1, 0.05, 0.2, 0, 0);
+    }
+
+    private FaultProfile withSlices(double newSlice) {
+        return new FaultProfile(
+                drop, duplicate, crash, restart, partition, heal, propose, reorder, replay, seekBugs, fastClock, newSlice);
     }
 
     /** Only timers drive the cluster, with occasional message loss, delays, cuts and crashes. */

@@ -1,5 +1,6 @@
 package dev.checkedraft.sim.search;
 
+import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.Compact;
@@ -12,8 +13,10 @@ import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.Server.Carrier;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -51,6 +54,14 @@ final class OptionMoves {
         }
         if (forwarding != null && rng.chance(0.4)) {
             forwarding.move(leader);
+            return;
+        }
+        if (run.runsServers() && run.profile.slice() > 0 && rng.chance(0.25)) {
+            if (rng.chance(0.5)) {
+                overtakeSnapshot(leader);
+            } else {
+                repeatSnapshot();
+            }
             return;
         }
         switch (rng.below(10)) {
@@ -189,6 +200,70 @@ final class OptionMoves {
         loseEntriesFor(leader);
         run.step(new HealAll());
         replicate(next, 3);
+    }
+
+    /**
+     * A follower receives a snapshot of entries that it already has. Chance hardly ever arranges this, because a leader
+     * sends a snapshot only to a follower that has rejected an AppendEntries:
+     *
+     * <ol>
+     *   <li>The entries for a follower are delayed, and the leader compacts some of them.
+     *   <li>The follower rejects a heartbeat, so the leader sends its snapshot.
+     *   <li>The delayed entries arrive before the snapshot does.
+     * </ol>
+     */
+    private void overtakeSnapshot(int leader) {
+        if (leader == 0 || nodes < 3) {
+            return;
+        }
+        int follower = run.anyOther(leader);
+        run.step(new HealAll());
+        replicate(leader, 2);
+        run.step(new Cut(leader, follower));
+        run.input(new Propose(leader, "delayed"));
+        replicate(leader, 1);
+        compact(leader);
+        for (int k = rng.below(3); k > 0; k--) {
+            run.input(new Propose(leader, "delayed"));
+        }
+        List<? extends Envelope<?>> delayed = run.cluster.links().oldestFirst();
+        run.step(new HealAll());
+        int snapshotsBefore = snapshotsSent().size();
+        run.heartbeat(leader);
+        for (int k = 0; k < 3 && snapshotsSent().size() == snapshotsBefore; k++) {
+            run.deliverLast(leader, follower, MessageKind.APPEND_ENTRIES);
+            run.deliverLast(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
+        }
+        delayed.stream()
+                .filter(packet -> packet.from() == leader && packet.to() == follower)
+                .forEach(run::deliver);
+        if (rng.chance(0.3)) {
+            compact(follower);
+        }
+        if (rng.chance(0.3)) {
+            run.step(new Crash(follower));
+            run.step(new Restart(follower));
+        }
+        run.appendEntries(leader, follower);
+    }
+
+    /** Delivers any snapshot that was ever sent. Its recipient may have a newer snapshot or a newer term by now. */
+    private void repeatSnapshot() {
+        List<Envelope<?>> sent = snapshotsSent();
+        if (!sent.isEmpty()) {
+            Envelope<?> snapshot = sent.get(rng.below(sent.size()));
+            if (rng.chance(0.3)) {
+                compact(snapshot.to());
+            }
+            run.deliver(snapshot);
+        }
+    }
+
+    private List<Envelope<?>> snapshotsSent() {
+        return run.cluster.links().remembered().stream()
+                .filter(packet ->
+                        packet.message() instanceof Carrier carrier && carrier.content() instanceof InstallSnapshot)
+                .toList();
     }
 
     /** A server sends each entry at once, and no snapshot unless that is lost. */
