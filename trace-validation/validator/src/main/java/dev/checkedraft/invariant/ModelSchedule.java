@@ -1,9 +1,11 @@
 package dev.checkedraft.invariant;
 
+import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Envelope;
+import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
@@ -20,56 +22,115 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Turns a run of Raft.tla that TLC has found into a schedule for the core. */
 public final class ModelSchedule {
     private final List<String> servers;
+    private final Simulation simulation;
     private final List<Envelope<?>> sent = new ArrayList<>();
+    private final List<Decision> applied = new ArrayList<>();
 
-    private ModelSchedule(List<String> servers) {
+    /**
+     * A run as far as the core can make it. The core sends more than the spec must, so its states may differ.
+     *
+     * @param schedule has only decisions that apply to the core
+     * @param firstSkipped names the first step of the run that the core cannot take; null if it takes all
+     */
+    public record Conversion(Schedule schedule, @Nullable String firstSkipped) {}
+
+    private ModelSchedule(List<String> servers, Simulation simulation) {
         this.servers = servers;
+        this.simulation = simulation;
     }
 
-    /** The schedule, as far as the core can make the run. It sends more than the spec must, so its states may differ. */
-    public static Schedule of(Counterexample run) {
-        try (Simulation simulation =
-                new Simulation(Setup.of(run.servers().size(), 0), TraceSink.NONE, StepChecker.NONE)) {
-            ModelSchedule schedule = new ModelSchedule(run.servers());
+    /** Why a run has no schedule; null if it has one. */
+    public static @Nullable String obstacle(Counterexample run) {
+        if (run.servers().isEmpty() || run.servers().size() > NodeIds.MOST) {
+            return "a schedule needs 1 to " + NodeIds.MOST + " Raft servers, and the model has "
+                    + run.servers().size();
+        }
+        for (int k = 1; k < run.steps().size(); k++) {
+            Counterexample.Step step = run.steps().get(k);
+            String name = "step " + (k + 1) + ", " + step.action() + ", ";
+            if (Action.OF_RAFT.stream().noneMatch(action -> action.label().equals(step.action()))) {
+                return name + "is not an action of the original Raft.tla";
+            }
+            boolean needsMessage = step.action().startsWith("Handle") || step.action().startsWith("Send");
+            if (step.node() == null || (needsMessage && step.message().isEmpty())) {
+                return name + "has no server or no message, because the model does not record it";
+            }
+        }
+        return null;
+    }
+
+    /** Follows a run with the core. If the run has an {@link #obstacle}, the core skips those steps. */
+    public static Conversion of(Counterexample run) {
+        Setup setup = Setup.of(run.servers().size(), 0);
+        try (Simulation simulation = new Simulation(setup, TraceSink.NONE, StepChecker.NONE)) {
+            ModelSchedule schedule = new ModelSchedule(run.servers(), simulation);
+            String firstSkipped = null;
+            int number = 1; // as Counterexample.format numbers the steps, after the initial state
             for (CounterexampleStep step : run.toTrace()) {
-                for (Decision decision : schedule.decisions(step)) {
-                    simulation.step(decision);
-                    schedule.sent.addAll(simulation.effects().sent);
+                number += step.implied() ? 0 : 1;
+                if (!schedule.take(step) && firstSkipped == null) {
+                    firstSkipped = step.action() + " at " + step.node() + (step.implied() ? " after" : " in") + " step "
+                            + number;
                 }
             }
-            return simulation.outcome(null).schedule();
+            return new Conversion(new Schedule(setup, schedule.applied), firstSkipped);
         }
     }
 
-    private List<Decision> decisions(CounterexampleStep step) {
+    /** Returns whether the core could take the step. */
+    private boolean take(CounterexampleStep step) {
         int node = servers.indexOf(step.node()) + 1;
         Map<String, TlaValue> message = step.message();
         return switch (step.action()) {
-            case "StartElection" -> List.of(new Decision.Timeout(node));
-            case "Propose" -> List.of(new Decision.Propose(node, String.valueOf(step.value())));
-            case "Restart" -> List.of(new Decision.Crash(node), new Decision.Restart(node));
+            case "StartElection" -> apply(new Decision.Timeout(node));
+            case "Propose" -> apply(new Decision.Propose(node, String.valueOf(step.value())));
+            case "Restart" -> apply(new Decision.Crash(node)) && apply(new Decision.Restart(node));
             case "SendAppendEntries" ->
-                List.of(new Decision.Send(
+                apply(new Decision.Send(
                         node,
                         number(message.get("to")),
                         number(message.get("prevLogIndex")),
                         number(message.get("entries")),
                         number(message.get("leaderCommit"))));
-            default ->
-                sent.stream()
-                        .filter(packet -> isSame(packet, message))
-                        .limit(1)
-                        .<Decision>map(packet -> new Decision.Deliver(packet.ref()))
-                        .toList();
+            default -> deliver(message);
         };
+    }
+
+    /**
+     * Delivers a message, and returns whether the core has sent it. If not, delivers the latest message of its type on its
+     * link instead. For example, where an edited spec grants a second vote, the core sends a refusal. The decision that
+     * delivers this refusal delivers the vote in an implementation with the same bug.
+     */
+    private boolean deliver(Map<String, TlaValue> message) {
+        List<Envelope<?>> onLink = sent.stream()
+                .filter(packet -> packet.message() instanceof Message own
+                        && Objects.equals(new TlaValue.Str(own.type()), message.get("type"))
+                        && packet.from() == number(message.get("from"))
+                        && packet.to() == number(message.get("to")))
+                .toList();
+        for (Envelope<?> packet : onLink) {
+            if (isSame(packet, message)) {
+                return apply(new Decision.Deliver(packet.ref()));
+            }
+        }
+        if (!onLink.isEmpty()) {
+            apply(new Decision.Deliver(onLink.get(onLink.size() - 1).ref()));
+        }
+        return false;
+    }
+
+    private boolean apply(Decision decision) {
+        boolean applies = simulation.step(decision);
+        if (applies) {
+            applied.add(decision);
+            sent.addAll(simulation.effects().sent);
+        }
+        return applies;
     }
 
     /** Entries follow from the other fields and their number. */
     private boolean isSame(Envelope<?> packet, Map<String, TlaValue> message) {
         return packet.message() instanceof Message own
-                && Objects.equals(new TlaValue.Str(own.type()), message.get("type"))
-                && packet.from() == number(message.get("from"))
-                && packet.to() == number(message.get("to"))
                 && own.fields().entrySet().stream()
                         .allMatch(field -> isSame(field.getValue(), message.get(field.getKey())));
     }
