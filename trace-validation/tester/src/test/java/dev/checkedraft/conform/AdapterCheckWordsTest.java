@@ -57,6 +57,7 @@ class AdapterCheckWordsTest {
     }
 
     @Test
+    @Tag("long") // every recovery runs to its limit
     void testThatAcceptsStallsMentionsAnAdapterThatAppliesNothing() throws IOException, InterruptedException {
         ConformReport report = report("no apply", OPTIONS.withRuns(1, 20).withFailOn(Grade.UNSAFE));
         assertTrue(report.details().toString().contains("check the adapter"), report.lines()::toString);
@@ -64,10 +65,11 @@ class AdapterCheckWordsTest {
 
     @Test
     void testThatGoesOnDoubtsTheAdapterBeforeItsLastRun() throws IOException, InterruptedException {
-        Conformance test = test("no apply", OPTIONS.withRuns(2, 20).withKnown(Set.of()));
+        Conformance test = test("no apply", OPTIONS.withRuns(2, 20).withKnown(Set.of()).withFailOn(Grade.UNSAFE));
         List<String> events = new ArrayList<>();
         test.listen(events::add);
-        test.check(totals -> events.add("run"));
+        ConformReport report = test.check(totals -> events.add("run"));
+        assertTrue(report.details().toString().contains("check the adapter"), report.lines()::toString);
         assertTrue(events.get(1).startsWith("first finding: stalls"), events::toString);
         assertTrue(events.get(2).startsWith("check the adapter"), events::toString);
     }

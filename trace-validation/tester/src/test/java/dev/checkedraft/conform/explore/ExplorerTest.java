@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +33,6 @@ class ExplorerTest {
         "1, 2, 2, 1,     6,      6",
         "2, 2, 2, 0,   198,   3635",
         "2, 2, 2, 1,   742,  15086",
-        "2, 3, 2, 1,  8055, 209962",
         "3, 1, 2, 1,  2274,  98149",
         "3, 2, 1, 0, 12370, 381604",
     })
@@ -44,6 +44,12 @@ class ExplorerTest {
         assertTrue(found.exhausted());
         assertEquals(states, found.states(), "states");
         assertEquals(transitions, found.transitions(), "transitions");
+    }
+
+    @Test
+    @Tag("long") // raft verify makes this exploration for every commit
+    void coreIsSafeAndFollowsSpecInThreeTerms() {
+        coreIsSafeAndFollowsSpecWithinBounds(2, 3, 2, 1, 8055, 209962);
     }
 
     /** Checks each step against {@code spec/RaftMembership.tla}. A log has at most one membership change. */
