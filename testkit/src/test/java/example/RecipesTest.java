@@ -43,7 +43,8 @@ class RecipesTest {
                 RaftState before = states.get(step - 1).get(node); // null if the node was down
                 RaftState after = states.get(step).get(node);
                 if (before != null && before.isLeader() && after.isLeader()) {
-                    assertEquals(before.log(), after.log().subList(0, before.log().size()));
+                    assertEquals(
+                            before.log(), after.log().subList(0, before.log().size()));
                     Statistics.collect(after.log().size() > before.log().size());
                 }
             }
@@ -105,7 +106,9 @@ class RecipesTest {
                 """));
         assertEquals(List.of(), run.skipped(), run::toString);
         List<Map<String, RaftState>> states = run.states();
-        assertEquals(List.of(Entry.noOp(1), new Entry(1, "lost")), states.get(4).get("n1").log());
+        assertEquals(
+                List.of(Entry.noOp(1), new Entry(1, "lost")),
+                states.get(4).get("n1").log());
         assertEquals(List.of(Entry.noOp(2)), states.get(8).get("n1").log());
     }
 
