@@ -82,6 +82,24 @@ class ApiTest {
         }
     }
 
+    /** The constructors and methods that api.txt lists for public types. */
+    static List<Executable> calls() throws IOException, ClassNotFoundException {
+        List<String> lines = Files.readAllLines(GOLDEN);
+        List<Executable> calls = new ArrayList<>();
+        for (String name :
+                lines.stream().map(line -> line.split(" ", 2)[0]).distinct().toList()) {
+            Class<?> type = Class.forName(OURS + name.replaceAll("(?<=[A-Z]\\w{0,99})\\.", "\\$"));
+            for (Member member : members(type, type.getDeclaredMethods())) {
+                if (Modifier.isPublic(type.getModifiers())
+                        && member instanceof Executable call
+                        && lines.contains(name + ' ' + signature(member, new HashSet<>()))) {
+                    calls.add(call);
+                }
+            }
+        }
+        return calls;
+    }
+
     /** The Javadoc of each package says whether it has public API. */
     @Test
     void packagesSayWhetherTheyAreInternal() throws IOException {

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Injects the bugs of {@code example-bugs.txt} into the examples, and checks that the tests which users copy find them. */
 class InjectedBugsTest {
@@ -130,6 +132,28 @@ class InjectedBugsTest {
         assertTrue(sizes.get(sizes.size() / 2) <= 12, sizes::toString);
     }
 
+    /** Each bug needs a part of the generator or a check that the others do not need. */
+    @ParameterizedTest
+    @ValueSource(strings = {"empty-append-unchecked", "back-off-stuck", "change-before-commit", "matching-log-replaced"})
+    @Tag("planted") // a search for each bug
+    void readmePropertyFindsBugsInProgressMembershipAndSnapshots(String bug) throws IOException, ClassNotFoundException {
+        List<Edit> noShrinking = List.of(new Edit("ClustersTest", "ShrinkingMode.FULL", "ShrinkingMode.OFF"));
+        assertTrue(ExampleRun.of("ClustersTest#followsTheSpecAndRecovers", noShrinking, 1, scratch, coreWith(bug))
+                .hasFailed());
+    }
+
+    @Test
+    @Tag("planted") // compiles and loads the core
+    void invariantAlsoChecksSafety() throws IOException, ClassNotFoundException {
+        List<Edit> onlyAnInvariant = List.of(new Edit(
+                "MessageOrderingsTest",
+                "followsTheSpec(Schedule.parse(",
+                "dev.checkedraft.invariant.Invariant.of(\"Server # {}\").mustHold(Schedule.parse("));
+        ExampleRun run = ExampleRun.of(
+                "MessageOrderingsTest#candidateDoesNotVoteTwice", onlyAnInvariant, 1, scratch, coreWith("vote-twice"));
+        assertTrue(run.hasFailed() && run.message().contains("is violated"), run::message);
+    }
+
     @Test
     @Tag("real-time") // waits for the watchdog
     void coreThatHangsFailsWithItsSchedule() throws IOException, ClassNotFoundException {
@@ -145,11 +169,15 @@ class InjectedBugsTest {
                 run.message());
     }
 
-    /** The files of the core that a bug of {@code bugs.json} edits. */
+    /** The files of the core that a catalogued bug edits. */
     private static Map<String, String> coreWith(String id) throws IOException {
         Map<String, String> sources = new HashMap<>();
-        Path bugs = Path.of("../trace-validation/cli/src/test/resources/bugs.json");
-        for (JsonNode bug : new ObjectMapper().readTree(bugs.toFile()).get("bugs")) {
+        List<JsonNode> bugs = new ArrayList<>();
+        for (String catalog : List.of("bugs.json", "bugs-members.json", "bugs-options.json")) {
+            Path file = Path.of("../trace-validation/cli/src/test/resources", catalog);
+            new ObjectMapper().readTree(file.toFile()).get("bugs").forEach(bugs::add);
+        }
+        for (JsonNode bug : bugs) {
             if (bug.get("id").asText().equals(id)) {
                 for (JsonNode edit : bug.get("edits")) {
                     String file = edit.get("file").asText();

@@ -33,6 +33,9 @@ public record Observation(
         List<Long> matchIndex,
         @Nullable LogChange log,
         @Nullable Core core) {
+    public Observation {
+        matchIndex = List.copyOf(matchIndex);
+    }
 
     /**
      * What the Java core exposes beyond the spec's state.

@@ -102,7 +102,8 @@ final class SimulatedRaftServer implements Server {
             give(input, reporter);
         }
         carryOut(server.takeOutput(), reporter);
-        if ((input instanceof Heartbeat || input instanceof Compact) && steps.node().isLeader()) {
+        if ((input instanceof Heartbeat || input instanceof Compact)
+                && steps.node().isLeader()) {
             SnapshotOffers.check(steps.node(), steps.committed);
         }
     }

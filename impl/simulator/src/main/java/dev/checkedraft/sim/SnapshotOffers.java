@@ -28,7 +28,8 @@ final class SnapshotOffers {
             return;
         }
         for (int index : List.of(compacted, applied.size())) {
-            Snapshot snapshot = snapshotOf(applied.subList(0, index), leader.config().voters());
+            Snapshot snapshot =
+                    snapshotOf(applied.subList(0, index), leader.config().voters());
             for (String peer : leader.config().peers()) {
                 InstallSnapshot expected = leader.nextIndex(peer) > compacted
                         ? null

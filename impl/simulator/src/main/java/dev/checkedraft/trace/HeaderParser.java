@@ -76,6 +76,9 @@ final class HeaderParser extends StateParser {
     /** The variables of an edited spec. */
     private List<String> variables = List.of();
 
+    /** Whether the header is from memory, where the syntax of names and the limits of version 1 do not matter. */
+    private boolean isBuilt = false;
+
     HeaderParser(LineReader lines, String name, TraceLimits limits) {
         super(lines, name, limits);
     }
@@ -87,6 +90,12 @@ final class HeaderParser extends StateParser {
             e.hasVariantSyntax = hasKey("constants");
             throw e;
         }
+    }
+
+    /** Reads a header for {@link HeaderCheck}. */
+    void checkBuiltHeader() throws IOException {
+        isBuilt = true;
+        header(HEADER);
     }
 
     /** Reads the header of an edited spec's trace. */
@@ -227,6 +236,7 @@ final class HeaderParser extends StateParser {
         if (version < TraceHeader.VERSION || version > MEMBERS) {
             throw expected("version " + TraceHeader.VERSION + " to " + MEMBERS);
         }
+        version = isBuilt ? Math.max(version, ANY_RAFT) : version;
         return version;
     }
 
@@ -237,7 +247,7 @@ final class HeaderParser extends StateParser {
             boolean isNumber = is(JsonToken.VALUE_NUMBER_INT) && !variables.isEmpty();
             hasNumberedServers |= isNumber;
             String name = isNumber ? String.valueOf(integer()) : string("a server name");
-            if (!TraceHeader.isServerName(name)) {
+            if (!isBuilt && !TraceHeader.isServerName(name)) {
                 throw expected(TraceHeader.SERVER_NAME);
             }
             names.add(name);

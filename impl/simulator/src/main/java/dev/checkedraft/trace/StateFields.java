@@ -99,6 +99,11 @@ public final class StateFields {
         return new LinkedHashMap<>(fields);
     }
 
+    @Override
+    public String toString() {
+        return fields.toString();
+    }
+
     /** The fields by name, without a copy. */
     Map<String, Object> view() {
         return fields;

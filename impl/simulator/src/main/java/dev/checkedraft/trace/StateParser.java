@@ -59,7 +59,7 @@ abstract class StateParser extends TreeParser {
     }
 
     Map<String, Object> state() throws IOException {
-        return STATE.read(this).copy();
+        return STATE.read(this);
     }
 
     private Object field(StateField.Type type) throws IOException {

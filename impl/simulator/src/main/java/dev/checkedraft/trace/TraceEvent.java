@@ -5,6 +5,8 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.core.Voters;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Boolean}; {@code voters} a {@link Voters}; {@code entries} a {@code List<Entry>} or a {@link LogSize}; {@code
  * votesGranted} and {@code votesRefused} a {@code List<String>} without duplicates; {@code matchIndex} in {@code state}
  * a {@code Map<String, Long>}; {@code log} a {@link LogChange} or a {@link LogSize}; {@code votedFor} an {@code
- * Optional<String>}.
+ * Optional<String>}. An event copies the collections that it is given.
  *
  * @param action what the server did
  * @param node the server
@@ -41,6 +43,13 @@ public record TraceEvent(
         Map<String, Object> state,
         Set<String> unknown,
         @Nullable Long index) {
+
+    public TraceEvent {
+        msg = FieldCopies.ofMessage(msg);
+        sent = FieldCopies.ofMessage(sent);
+        state = FieldCopies.of(state);
+        unknown = unknown.isEmpty() ? Set.of() : Collections.unmodifiableSet(new LinkedHashSet<>(unknown));
+    }
 
     /** An event without an index. */
     public TraceEvent(
@@ -113,17 +122,18 @@ public record TraceEvent(
 
     /** This event with the message that was handled, or the AppendEntries that was sent. */
     public TraceEvent withMessage(Message message) {
-        return new TraceEvent(action, node, message.fields(), sent, value, state);
+        return new TraceEvent(action, node, message.fields(), sent, value, voters, state, unknown, index);
     }
 
     /** This event with one of the messages that the action sent: a RequestVote or a response. */
     public TraceEvent withSent(Message message) {
-        return new TraceEvent(action, node, msg, NamedFields.keepCommon(message.fields()), value, state);
+        Map<String, Object> common = NamedFields.keepCommon(message.fields());
+        return new TraceEvent(action, node, msg, common, value, voters, state, unknown, index);
     }
 
     /** This event with the configuration that was appended. */
     public TraceEvent withVoters(Voters appended) {
-        return new TraceEvent(action, node, msg, sent, value, appended, state, unknown);
+        return new TraceEvent(action, node, msg, sent, value, appended, state, unknown, index);
     }
 
     /** This answer to a read with the last index that it includes. */
@@ -133,6 +143,6 @@ public record TraceEvent(
 
     /** This event with the proposed value. */
     public TraceEvent withValue(String proposed) {
-        return new TraceEvent(action, node, msg, sent, proposed, state);
+        return new TraceEvent(action, node, msg, sent, proposed, voters, state, unknown, index);
     }
 }

@@ -65,7 +65,10 @@ public record TraceHeader(
         servers = List.copyOf(servers);
         observes = Collections.unmodifiableSortedSet(new TreeSet<>(observes));
         about = Collections.unmodifiableSortedMap(new TreeMap<>(about));
-        initial = Collections.unmodifiableMap(new LinkedHashMap<>(initial));
+        omits = Collections.unmodifiableSortedSet(new TreeSet<>(omits));
+        Map<String, Map<String, Object>> states = new LinkedHashMap<>(initial);
+        states.replaceAll((server, state) -> FieldCopies.of(state));
+        initial = Collections.unmodifiableMap(states);
         late = Collections.unmodifiableSortedSet(new TreeSet<>(late));
         witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
     }

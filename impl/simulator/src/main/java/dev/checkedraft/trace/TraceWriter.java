@@ -8,9 +8,10 @@ import dev.checkedraft.text.JsonWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -45,11 +46,10 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
             field("format", TraceHeader.FORMAT);
             field("version", header.version());
             field("servers", header.servers());
-            field("observes", inOrder(header.observes()));
-            field("late", header.late().isEmpty() ? null : inOrder(header.late()));
-            List<String> omits = TraceHeader.OMITTABLE.stream()
-                    .filter(header.omits()::contains)
-                    .toList();
+            field("observes", inOrder(header.observes(), TraceEvent.STATE_FIELDS));
+            field("late", header.late().isEmpty() ? null : inOrder(header.late(), TraceEvent.STATE_FIELDS));
+            List<String> omits = inOrder(header.omits(), TraceHeader.OMITTABLE);
+            omits.remove(TraceAction.HANDLE_REJOIN.label()); // internal: ServerFilter adds it
             field("omits", header.omits().isEmpty() ? null : omits);
             field("quorums", header.quorums());
             Membership membership = header.membership();
@@ -67,10 +67,11 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
         }
     }
 
-    private static List<String> inOrder(Set<String> fields) {
-        return Stream.concat(TraceEvent.STATE_FIELDS.stream(), Stream.of(TraceEvent.STORED, TraceEvent.VOTERS))
-                .filter(fields::contains)
-                .toList();
+    /** Sorts names: first the {@code usual} ones, in that order. Unknown names are kept, so that a reader rejects them. */
+    private static List<String> inOrder(Set<String> names, List<String> usual) {
+        List<String> sorted = new ArrayList<>(names);
+        sorted.sort(Comparator.comparingInt(name -> usual.contains(name) ? usual.indexOf(name) : usual.size()));
+        return sorted;
     }
 
     private void endLine() throws IOException {

@@ -98,7 +98,7 @@ final class Investigation {
         List<FailedRun> all = new ArrayList<>(unshrunk);
         if (canSearch(unshrunk.get(0))) {
             listener.accept("searching for schedules in which these findings lose data");
-            TargetedSearch search = new TargetedSearch(cluster, options, unshrunk, searchBudget());
+            TargetedSearch search = new TargetedSearch(cluster, options, unshrunk, searchBudget(), listener);
             for (FailedRun failed : search.searchAll(result -> announce(result, headline))) {
                 all.add(failed.withNote(foundBySearchNote(search.runs())));
             }
@@ -149,7 +149,7 @@ final class Investigation {
         }
         listener.accept("searching for a scenario that loses data in fewer than " + steps + " steps");
         RunResult scenario =
-                new ViolationSearch(cluster, options).search(Grade.UNSAFE, Grade.LOSES_DATA, searchBudget());
+                new ViolationSearch(cluster, options, listener).search(Grade.UNSAFE, Grade.LOSES_DATA, searchBudget());
         Failure failure = scenario == null ? null : scenario.failure();
         if (scenario == null || failure == null || (keepsName && !failure.isSameFinding(loss.failure()))) {
             return loss;
@@ -172,7 +172,7 @@ final class Investigation {
             return findings;
         }
         listener.accept(SEARCH_MESSAGE);
-        ViolationSearch search = new ViolationSearch(cluster, options);
+        ViolationSearch search = new ViolationSearch(cluster, options, listener);
         findings.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
         unshrunk.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
         RunResult result = search.search(grade, Grade.LOSES_DATA, searchBudget());
@@ -189,7 +189,7 @@ final class Investigation {
             return findings;
         }
         listener.accept(SEARCH_MESSAGE);
-        TargetedSearch search = new TargetedSearch(cluster, options, findings, searchBudget());
+        TargetedSearch search = new TargetedSearch(cluster, options, findings, searchBudget(), listener);
         FailedRun worse = search.searchFromSchedule(failed -> shrink(failed, budget));
         List<FailedRun> all = withSearchResult(findings, worse, search.runs());
         if (!search.unrelated().isEmpty()) {

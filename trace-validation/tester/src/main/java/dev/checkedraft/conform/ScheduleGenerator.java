@@ -9,6 +9,7 @@ import dev.checkedraft.port.PortLines;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.search.Rng;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -18,8 +19,17 @@ public final class ScheduleGenerator {
     private final Function<Schedule, ConformReport> replay;
     private final ConformOptions options;
 
-    /** The run behind a generated schedule. If it {@code fails} the test, it has already been shrunk. */
-    public record Sample(RunResult run, boolean fails) {}
+    /**
+     * The run behind a generated schedule. If it {@code fails} the test, it has already been shrunk.
+     *
+     * @param features the optional features that the run enabled
+     */
+    public record Sample(RunResult run, List<String> features, boolean fails) {
+        /** The run's schedule. It names the features, so that a replay enables them regardless of its options. */
+        public LinkedSchedule schedule() {
+            return run.schedule().with(run.setup().doing(features));
+        }
+    }
 
     private ScheduleGenerator(
             Supplier<TestCluster> clusters, Function<Schedule, ConformReport> replay, ConformOptions options) {
@@ -63,10 +73,13 @@ public final class ScheduleGenerator {
                 if (options.acceptance().fails(failed.failure())) {
                     FailedRun shortest = new Investigation(cluster, options, line -> {}).shrink(failed);
                     checkReproducible(shortest);
-                    return new Sample(shortest.result(), true);
+                    return new Sample(
+                            shortest.result(),
+                            cluster.features(shortest.result().setup()),
+                            true);
                 }
             }
-            return new Sample(run, false);
+            return new Sample(run, cluster.features(run.setup()), false);
         } catch (InterruptedException e) {
             throw interrupted(e);
         }

@@ -80,14 +80,24 @@ final class Shrinker {
             }
             return confirmed;
         }
+        Failure freshFailure = confirmed.findings().worst();
         confirmed = replayUntilFailure(original.schedule(), /* fresh= */ true, cluster.maxAttempts());
         if (reproduces(confirmed)) {
             notes.clear();
             return minimize(confirmed, schedule -> replayUntilFailure(schedule, /* fresh= */ true, attempts));
         }
-        notes.add("This schedule does not fail in fresh processes: the port carries over state that start must reset"
-                + (cluster.maxAttempts() == 1 ? "." : ", or the implementation is nondeterministic."));
+        notes.add(noteOnFreshReplay(freshFailure));
         return shortest;
+    }
+
+    /** @param other how the shrunk schedule failed in fresh processes; null if it passed */
+    private String noteOnFreshReplay(@Nullable Failure other) {
+        if (other != null) {
+            return "In fresh processes, as with --replay, this schedule fails differently, at step " + other.step()
+                    + ": " + other.text();
+        }
+        return "This schedule does not fail in fresh processes: the port carries over state that start must reset"
+                + (cluster.maxAttempts() == 1 ? "." : ", or the implementation is nondeterministic.");
     }
 
     private RunResult replayUntilFailure(LinkedSchedule schedule, boolean fresh, int attempts)

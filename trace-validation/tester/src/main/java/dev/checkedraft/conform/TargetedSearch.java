@@ -25,6 +25,7 @@ final class TargetedSearch {
     private final TestCluster cluster;
     private final ViolationSearch search;
     private final List<FailedRun> findings;
+    private final long budget;
     private final long costLimit;
 
     /** The grades and names of the worse findings that do not follow from the given ones. */
@@ -33,10 +34,17 @@ final class TargetedSearch {
     /**
      * @param findings non-empty and worst first; the first must have a grade
      * @param budget in units of {@link TestCluster#cost}
+     * @param progress receives a line about the progress of a long search
      */
-    TargetedSearch(TestCluster cluster, ConformOptions options, List<FailedRun> findings, long budget) {
+    TargetedSearch(
+            TestCluster cluster,
+            ConformOptions options,
+            List<FailedRun> findings,
+            long budget,
+            Consumer<String> progress) {
+        this.budget = budget;
         this.cluster = cluster;
-        this.search = new ViolationSearch(cluster, options);
+        this.search = new ViolationSearch(cluster, options, progress);
         this.findings = findings;
         this.costLimit = cluster.cost() + budget;
         for (FailedRun failed : findings) {
@@ -70,7 +78,7 @@ final class TargetedSearch {
         }
         List<FailedRun> results = new ArrayList<>();
         FailedRun worst = findings.get(0);
-        while (cluster.cost() < costLimit && !(isLoss(worst) && unresolved.isEmpty())) {
+        while (!(isLoss(worst) && unresolved.isEmpty()) && search.hasBudgetLeft(budget, costLimit)) {
             FailedRun next = runOnce();
             if (next != null && (isLoss(next) ? bugKeys.add(new Diagnosis(next).bugKey()) : isWorse(next, worst))) {
                 listener.accept(next);
@@ -100,7 +108,7 @@ final class TargetedSearch {
         search.restrictTo(names::contains);
         Set<String> unrelatedBugKeys = new HashSet<>();
         FailedRun best = null;
-        while (cluster.cost() < costLimit && (best == null || !isLoss(best))) {
+        while ((best == null || !isLoss(best)) && search.hasBudgetLeft(budget, costLimit)) {
             FailedRun next = runOnce();
             if (next == null || !isWorse(next, best == null ? findings.get(0) : best)) {
                 continue;

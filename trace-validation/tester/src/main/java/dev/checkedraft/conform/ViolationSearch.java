@@ -13,10 +13,12 @@ import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.Rng;
+import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -35,7 +37,11 @@ final class ViolationSearch {
     /** In {@link #search}, one run in this many is a {@link DirectedScenario}. */
     private static final int DIRECTED_INTERVAL = 8;
 
+    /** The search reports its progress each time it has cost this many inputs, which is several seconds. */
+    private static final int PROGRESS_INTERVAL = 50_000;
+
     private final TestCluster cluster;
+    private final Consumer<String> listener;
     private final RunPlanner planner;
     private final ConformOptions options;
     private final Rng rng;
@@ -56,7 +62,11 @@ final class ViolationSearch {
 
     private int directedRuns = 0;
 
-    ViolationSearch(TestCluster cluster, ConformOptions options) {
+    private long progressLines = 0;
+
+    /** @param listener receives a line about the progress of a long search */
+    ViolationSearch(TestCluster cluster, ConformOptions options, Consumer<String> listener) {
+        this.listener = listener;
         this.cluster = cluster;
         this.planner = new RunPlanner(cluster);
         this.options = options;
@@ -97,6 +107,18 @@ final class ViolationSearch {
         return runs + directedRuns;
     }
 
+    /** Whether the cluster's cost is still below the limit. If so, reports the progress when that is due. */
+    boolean hasBudgetLeft(long budget, long costLimit) {
+        long left = costLimit - cluster.cost();
+        long spent = budget - left;
+        if (left > 0 && spent / PROGRESS_INTERVAL > progressLines) {
+            progressLines = spent / PROGRESS_INTERVAL;
+            listener.accept("searched " + Plurals.of(runs(), "runs") + ", " + 100 * spent / budget
+                    + "% of the budget that --shorten sets");
+        }
+        return left > 0;
+    }
+
     /**
      * Returns the run with the worst finding, if that is worse than the baseline; otherwise null.
      *
@@ -108,7 +130,7 @@ final class ViolationSearch {
         long costLimit = cluster.cost() + budget;
         worstGrade = baseline;
         RunResult best = null;
-        while (cluster.cost() < costLimit && !worstGrade.isAtLeast(goal)) {
+        while (!worstGrade.isAtLeast(goal) && hasBudgetLeft(budget, costLimit)) {
             long costBefore = cluster.cost();
             RunResult directed =
                     (runs + directedRuns) % DIRECTED_INTERVAL == DIRECTED_INTERVAL - 1 ? directedRun() : null;

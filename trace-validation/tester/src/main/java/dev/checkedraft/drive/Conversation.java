@@ -9,4 +9,10 @@ import java.util.List;
  * @param inputs the lines sent to the process
  * @param answers its responses; one fewer than {@code inputs} if it failed to answer the last
  */
-public record Conversation(String node, List<String> inputs, List<String> answers) {}
+public record Conversation(String node, List<String> inputs, List<String> answers) {
+    public Conversation {
+        // A process appends to its own lines until its run ends, and formats them only on demand.
+        inputs = inputs instanceof DrivenProcess.Lines ? inputs : List.copyOf(inputs);
+        answers = answers instanceof DrivenProcess.Lines ? answers : List.copyOf(answers);
+    }
+}

@@ -1,13 +1,13 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.PortLines;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.port.ShortText;
 import dev.checkedraft.schedule.NodeIds;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public final class DrivenProcess implements AutoCloseable {
     private Lines answers = new Lines();
 
     /** Lines that are formatted only if a report shows them. */
-    private static final class Lines extends AbstractList<String> {
+    static final class Lines extends AbstractList<String> {
         final List<Supplier<String>> texts = new ArrayList<>();
 
         @Override
@@ -82,7 +82,7 @@ public final class DrivenProcess implements AutoCloseable {
             } catch (IOException e) {
                 throw new RunAborted(
                         Failure.Kind.NOT_STARTED,
-                        "cannot be started: " + JsonFields.shorten(String.valueOf(e.getMessage())));
+                        "cannot be started: " + ShortText.of(String.valueOf(e.getMessage())));
             }
             awaitsFirstInput = true;
         }

@@ -1,8 +1,8 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.port.ShortText;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Thrown to end a run because the node that received the last input failed, or because the test was stopped. */
@@ -31,8 +31,8 @@ public final class RunAborted extends RuntimeException {
         return new RunAborted(
                 Failure.Kind.MALFORMED,
                 "gave an invalid answer to"
-                        + " " + JsonFields.shorten(input, 60) + ": " + cause.getMessage() + "; the answer was "
-                        + JsonFields.shorten(answer, 60));
+                        + " " + ShortText.of(input, 60) + ": " + cause.getMessage() + "; the answer was "
+                        + ShortText.of(answer, 60));
     }
 
     public Failure.Kind kind() {

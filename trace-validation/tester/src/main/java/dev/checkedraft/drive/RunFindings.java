@@ -99,8 +99,7 @@ public final class RunFindings {
     }
 
     /** The earliest unknown finding of the worst grade; null if there is none. */
-    @Nullable
-    Failure worst() {
+    public @Nullable Failure worst() {
         return unknown().stream().min(Failure.WORST_FIRST).orElse(null);
     }
 }

@@ -9,6 +9,8 @@ import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.port.RaftFields;
+import dev.checkedraft.port.ShortText;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
@@ -97,7 +99,7 @@ final class AnswerParser {
                         throw new ProtocolException("\"again\" must contain a handshake response with \"protocol\":3");
                     }
                     default ->
-                        throw new ProtocolException("unknown field " + JsonFields.shorten(field)
+                        throw new ProtocolException("unknown field " + ShortText.of(field)
                                 + "; an answer has the fields \"did\" and \"state\"");
                 }
             }
@@ -118,7 +120,7 @@ final class AnswerParser {
         String text = PortJson.text(json, line);
         if (!text.equals(lastStateText)) {
             JsonFields fields = JsonFields.of(PortJson.read(text), "state");
-            firstLog = fields.has("log") ? fields.logChange("log").entries() : List.of();
+            firstLog = fields.has("log") ? RaftFields.logChange(fields, "log").entries() : List.of();
             isWitness |= fields.isTrue("witness");
             state = parseState(fields);
             lastStateText = text;
@@ -153,7 +155,7 @@ final class AnswerParser {
             }
             parsed.matchIndex(matchIndex);
         }
-        return fields.has("voters") ? parsed.voters(fields.voters("voters")) : parsed;
+        return fields.has("voters") ? parsed.voters(RaftFields.voters(fields, "voters")) : parsed;
     }
 
     private @Nullable String serverOrNull(JsonFields fields, String name) throws ProtocolException {
@@ -222,7 +224,7 @@ final class AnswerParser {
                     new Deeds.Told(event, read.string("value"), read.has("index") ? read.number("index", 0) : null));
         } else if (effect.has("state")) {
             JsonFields step = effect.only(List.of("state")).object("state");
-            effects.stepped(step.has("log") ? parseState(step).log(step.logChange("log")) : parseState(step));
+            effects.stepped(step.has("log") ? parseState(step).log(RaftFields.logChange(step, "log")) : parseState(step));
         } else if (effect.has("stop")) {
             if (effect.only(List.of("stop")).flag("stop")) {
                 effects.ended();
@@ -256,8 +258,8 @@ final class AnswerParser {
         }
         if (description.has("log")) {
             written.log(
-                    description.logChange("log").from(),
-                    description.logChange("log").entries());
+                    RaftFields.logChange(description, "log").from(),
+                    RaftFields.logChange(description, "log").entries());
         }
     }
 }

@@ -4,6 +4,8 @@ import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.port.AnswerLimits;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.port.RaftFields;
+import dev.checkedraft.port.ShortText;
 import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,7 @@ final class Descriptions {
             case "Heartbeat" -> MessageFields.heartbeat(term, from, to, description.number("leaderCommit", 0));
             default ->
                 throw new ProtocolException("a message type must be RequestVote, RequestVoteResponse, AppendEntries,"
-                        + " AppendEntriesResponse or Heartbeat, not " + JsonFields.shorten(type)
+                        + " AppendEntriesResponse or Heartbeat, not " + ShortText.of(type)
                         + "; for other messages, omit \"is\"");
         };
     }
@@ -48,7 +50,7 @@ final class Descriptions {
                 to,
                 description.number("prevLogIndex", 0),
                 description.number("prevLogTerm", 0),
-                description.entries("entries"),
+                RaftFields.entries(description, "entries"),
                 description.number("leaderCommit", 0));
     }
 

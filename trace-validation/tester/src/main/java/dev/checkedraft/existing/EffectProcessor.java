@@ -8,6 +8,7 @@ import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.schedule.NodeIds;
@@ -106,7 +107,7 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
             run.counts.applied++;
             run.counts.hasAppliedValue |= !applied.value().isEmpty();
             run.history.applied(applied.index(), applied.value());
-            String mildProblem = run.monitor.onApply(node, applied.index(), applied.value());
+            String mildProblem = run.monitor.onApply(node, applied.index(), ReportedMessage.UNKNOWN, applied.value());
             // The monitor records data loss itself. A milder problem, such as a gap in the applied indexes, is a
             // finding only if no unreported snapshot can explain it.
             boolean mayHideSnapshots = !run.context.hasStates() && run.monitor.machines.snapshots.areEnabled();
@@ -127,6 +128,9 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         boolean isInitial = run.context.step() == 0;
         boolean isReceived = input != null && input.hasEntries() && input.logIndex() == 0;
         long skipUpTo = isInitial || isReceived ? lastIndex : Math.min(lastIndex, snapshots.maxReceived(node.number));
+        if (skipUpTo > 0 && !isInitial) {
+            run.counts.used(Extra.SNAPSHOTS);
+        }
         snapshots.enable();
         snapshots.onPersist(node.number, skipUpTo);
         if (skipUpTo > 0 && (trigger.message != null || trigger.handlesDeferred)) {
@@ -136,6 +140,7 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
 
     private void checkReadResult(Deed effect) {
         if (effect instanceof Deeds.Told read && read.event().answersRead()) {
+            run.counts.used(Extra.READS);
             // Without a read index, the server may be holding the response until it has applied its commit index.
             Long index = read.index();
             long mayWaitFor = index == null ? node.commitIndex() : 0;

@@ -5,8 +5,8 @@ import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
-import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortText;
+import dev.checkedraft.port.ShortText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,18 +64,18 @@ final class EffectText {
         } else if (effect instanceof Sent sent) {
             return "sends " + sent;
         } else if (effect instanceof Applied applied) {
-            String value = applied.value().isEmpty() ? "a no-op" : JsonFields.shorten(applied.value());
+            String value = applied.value().isEmpty() ? "a no-op" : ShortText.of(applied.value());
             return "applies " + value + " at index " + applied.index();
         } else if (effect instanceof Deeds.Skipped skipped) {
             return "skips index " + skipped.index();
         } else if (effect instanceof Told read) {
             String index = read.index() == null ? "" : " with index " + read.index();
-            return read.event().label() + " " + JsonFields.shorten(read.read()) + index;
+            return read.event().label() + " " + ShortText.of(read.read()) + index;
         } else if (effect instanceof Deeds.Handles handles) {
             return "handles " + PortText.nativeText(handles.message(), "");
         } else if (effect instanceof Deeds.Synced synced) {
             String file = synced.file();
-            return file == null ? "syncs" : "syncs " + JsonFields.shorten(file);
+            return file == null ? "syncs" : "syncs " + ShortText.of(file);
         }
         return effect instanceof Deeds.Ended ? "shuts itself down" : "";
     }

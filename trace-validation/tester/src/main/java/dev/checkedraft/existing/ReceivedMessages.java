@@ -5,9 +5,9 @@ import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Handles;
 import dev.checkedraft.existing.Deeds.Sent;
-import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.port.ShortText;
 import dev.checkedraft.trace.ReportedMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ final class ReceivedMessages {
         Sent sent = lookUp(handles);
         if (sent == null) {
             throw RunAborted.misbehaved("handles a message that it has not received since it started: "
-                    + JsonFields.shorten(String.valueOf(handles.message())));
+                    + ShortText.of(String.valueOf(handles.message())));
         }
         return sent.description;
     }

@@ -6,9 +6,9 @@ import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.scenario.LongLines;
 import dev.checkedraft.lockstep.scenario.TestCase;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
+import dev.checkedraft.port.ShortText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -84,7 +84,7 @@ public final class ServerPort implements AutoCloseable {
         } catch (BadLineException e) {
             throw abort(new PortException(
                     Failure.Kind.MALFORMED,
-                    "answered features with \"" + JsonFields.shorten(listedFeatures) + "\": " + e.getMessage()));
+                    "answered features with \"" + ShortText.of(listedFeatures) + "\": " + e.getMessage()));
         }
     }
 
@@ -109,7 +109,7 @@ public final class ServerPort implements AutoCloseable {
                 if (!ask("features").equals(listedFeatures)) {
                     return "answered more than once";
                 } else if (expected.startsWith(Line.OK) && isTruncated(answer, expected)) {
-                    return "answered only \"" + JsonFields.shorten(answer) + "\"";
+                    return "answered only \"" + ShortText.of(answer) + "\"";
                 }
             }
             return null;
@@ -160,7 +160,7 @@ public final class ServerPort implements AutoCloseable {
         if (!answer.startsWith("ok ") && !Line.of(answer).isAnswer()) {
             throw new PortException(
                     Failure.Kind.MALFORMED,
-                    "answered " + JsonFields.shorten(input) + " with \"" + JsonFields.shorten(answer)
+                    "answered " + ShortText.of(input) + " with \"" + ShortText.of(answer)
                             + "\": an answer begins with ok, invalid or broken, and all other output"
                             + " belongs on stderr");
         }

@@ -35,7 +35,7 @@ public record AdapterNotes(Map<Occasion, String> texts) {
         Map<Occasion, String> texts = new EnumMap<>(Occasion.class);
         for (Occasion occasion : Occasion.values()) {
             if (notes.has(occasion.label())) {
-                texts.put(occasion, JsonFields.shorten(notes.string(occasion.label()), MAX_CHARACTERS));
+                texts.put(occasion, ShortText.of(notes.string(occasion.label()), MAX_CHARACTERS));
             }
         }
         return new AdapterNotes(texts);

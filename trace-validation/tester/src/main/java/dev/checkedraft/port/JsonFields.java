@@ -1,10 +1,6 @@
 package dev.checkedraft.port;
 
 import com.fasterxml.jackson.core.JsonParser;
-import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.LogChange;
-import dev.checkedraft.core.Snapshot;
-import dev.checkedraft.core.Voters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Typed access to the fields of a JSON object. A missing or mistyped field throws an exception with its path. */
@@ -22,8 +17,6 @@ public final class JsonFields {
 
     /** The fields in which null is a value. */
     private static final List<String> NULLABLE_FIELDS = List.of("action", "votedFor");
-
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private final String path;
     private final Map<?, ?> object;
@@ -75,7 +68,7 @@ public final class JsonFields {
             boolean isInPlace = position < names.size() && names.get(position).equals(name);
             position++;
             if (!isInPlace && !names.contains(String.valueOf(name))) {
-                throw new ProtocolException("unknown field " + path(shorten(String.valueOf(name)))
+                throw new ProtocolException("unknown field " + path(ShortText.of(String.valueOf(name)))
                         + "; expected one of " + String.join(", ", names));
             }
         }
@@ -199,20 +192,6 @@ public final class JsonFields {
         return objects;
     }
 
-    public List<Entry> entries(String name) throws ProtocolException {
-        List<Entry> entries = new ArrayList<>();
-        for (JsonFields entry : objects(name)) {
-            if (entry.has("voters")) {
-                entry.only(List.of("term", "voters"));
-                entries.add(Entry.of(entry.number("term", 1), entry.voters("voters")));
-            } else {
-                entry.only(List.of("term", "value"));
-                entries.add(new Entry(entry.number("term", 1), entry.string("value")));
-            }
-        }
-        return entries;
-    }
-
     public List<List<String>> stringLists(String name) throws ProtocolException {
         List<List<String>> lists = new ArrayList<>();
         for (Object element : list(name)) {
@@ -222,26 +201,6 @@ public final class JsonFields {
             lists.add(strings.stream().map(String::valueOf).toList());
         }
         return lists;
-    }
-
-    /** A configuration: one set of voters or two. */
-    public Voters voters(String name) throws ProtocolException {
-        try {
-            return new Voters(stringLists(name));
-        } catch (IllegalArgumentException e) {
-            throw new ProtocolException(path(name) + ": " + e.getMessage());
-        }
-    }
-
-    /** Snapshot metadata: the last index, its term and the configuration. */
-    Snapshot snapshot(String name) throws ProtocolException {
-        JsonFields snapshot = object(name).only(List.of("index", "term", "voters"));
-        return new Snapshot(snapshot.number("index", 1), snapshot.number("term", 1), snapshot.voters("voters"));
-    }
-
-    public LogChange logChange(String name) throws ProtocolException {
-        JsonFields change = object(name).only(List.of("from", "entries"));
-        return new LogChange(change.number("from", 1), change.entries("entries"));
     }
 
     /** Returns a field of any type, which must not be null. */
@@ -269,22 +228,12 @@ public final class JsonFields {
         return new ProtocolException(path(name) + " must be " + expected + ", not " + show(object.get(name)));
     }
 
-    private String path(String name) {
+    /** The position of a field, for error messages. */
+    String path(String name) {
         return path.isEmpty() ? name : path + "." + name;
     }
 
     private static String show(@Nullable Object value) {
-        return shorten(PortJson.write(value));
-    }
-
-    /** Truncates text to fit on one line of a report. */
-    public static String shorten(String text) {
-        return shorten(text, 80);
-    }
-
-    /** Truncates text to the given length and replaces control characters. */
-    public static String shorten(String text, int max) {
-        String printable = CONTROL.matcher(text).replaceAll(" ");
-        return printable.length() <= max ? printable : printable.substring(0, max - 3) + "...";
+        return ShortText.of(PortJson.write(value));
     }
 }

@@ -37,11 +37,11 @@ public final class Messages {
         Map<String, Object> message = new LinkedHashMap<>();
         for (String name : names) {
             Object value = name.equals("snapshot")
-                    ? fields.snapshot(name)
+                    ? RaftFields.snapshot(fields, name)
                     : switch (MessageKind.FieldType.of(name)) {
                         case TYPE, SERVER -> fields.string(name);
                         case FLAG -> fields.flag(name);
-                        case ENTRIES -> fields.entries(name);
+                        case ENTRIES -> RaftFields.entries(fields, name);
                         case NUMBER -> fields.number(name, 0);
                     };
             message.put(name, value);
@@ -66,7 +66,7 @@ public final class Messages {
             if (kind != null) {
                 return Message.of(kind, fields);
             } else if (optionMessage == null) {
-                return new InstallSnapshot(term, from, to, json.snapshot("snapshot"), json.number("leaderCommit", 0));
+                return new InstallSnapshot(term, from, to, RaftFields.snapshot(json, "snapshot"), json.number("leaderCommit", 0));
             }
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));

@@ -115,7 +115,7 @@ public final class PortLines {
 
     private static Answer handleOptionalInput(Port node, String kind, JsonFields input) throws ProtocolException {
         if (node instanceof FullPort full && kind.equals("changeVoters")) {
-            return full.changeVoters(input.object(kind).voters("voters"));
+            return full.changeVoters(RaftFields.voters(input.object(kind), "voters"));
         } else if (node instanceof FullPort full && kind.equals("transfer")) {
             return full.transfer(input.object(kind).string("to"));
         } else if (node instanceof FullPort full && kind.equals("read")) {
@@ -142,11 +142,11 @@ public final class PortLines {
                     start.count("heartbeatInterval"),
                     start.count("maxEntries"),
                     start.integer("seed"),
-                    start.has("voters") ? start.voters("voters") : Voters.of(start.strings("servers")));
+                    start.has("voters") ? RaftFields.voters(start, "voters") : Voters.of(start.strings("servers")));
             state = new DurableState(
                     new HardState(durable.number("currentTerm", 0), durable.stringOrNull("votedFor")),
-                    durable.has("snapshot") ? durable.snapshot("snapshot") : null,
-                    durable.entries("log"));
+                    durable.has("snapshot") ? RaftFields.snapshot(durable, "snapshot") : null,
+                    RaftFields.entries(durable, "log"));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));
         }
@@ -185,8 +185,8 @@ public final class PortLines {
                 Thread.interrupted(); // an interrupt that comes with a throwable is part of the crash
                 PortException crash = new PortException(
                         Failure.Kind.DIED,
-                        "threw " + JsonFields.shorten(e.toString(), 200) + " instead of responding to "
-                                + JsonFields.shorten(PortJson.write(input)));
+                        "threw " + ShortText.of(e.toString(), 200) + " instead of responding to "
+                                + ShortText.of(PortJson.write(input)));
                 crash.initCause(e);
                 throw crash;
             }

@@ -40,7 +40,7 @@ public final class PortText {
 
     /** The text that an adapter supplied for reports, in brackets; empty if it supplied none. */
     public static String remark(String text) {
-        return text.isEmpty() ? "" : " [" + JsonFields.shorten(text, MAX_CHARACTERS) + "]";
+        return text.isEmpty() ? "" : " [" + ShortText.of(text, MAX_CHARACTERS) + "]";
     }
 
     /**
@@ -50,7 +50,7 @@ public final class PortText {
      * @param text the adapter's display text, which takes precedence; may be empty
      */
     public static String nativeText(Object value, String text) {
-        return JsonFields.shorten(text.isEmpty() ? readable(value) : text, MAX_CHARACTERS);
+        return ShortText.of(text.isEmpty() ? readable(value) : text, MAX_CHARACTERS);
     }
 
     private static String readable(Object value) {
@@ -74,7 +74,7 @@ public final class PortText {
         } else if (json instanceof List<?> array) {
             return array.stream().map(PortText::withoutQuotes).collect(Collectors.joining(", ", "[", "]"));
         } else if (json instanceof String string) {
-            String shown = string.contains(" ") ? string : JsonFields.shorten(string, MAX_TOKEN_LENGTH);
+            String shown = string.contains(" ") ? string : ShortText.of(string, MAX_TOKEN_LENGTH);
             return string.isEmpty() ? "\"\"" : shown;
         }
         return PortJson.write(json);
@@ -93,8 +93,8 @@ public final class PortText {
         } else if (value instanceof Optional<?> optional) {
             return optional.isPresent() ? value(optional.get()) : "nobody";
         } else if (value instanceof String string) {
-            return JsonFields.shorten(string);
+            return ShortText.of(string);
         }
-        return JsonFields.shorten(PortJson.write(value));
+        return ShortText.of(PortJson.write(value));
     }
 }

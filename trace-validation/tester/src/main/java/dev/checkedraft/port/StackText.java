@@ -25,7 +25,7 @@ public final class StackText {
         }
         Throwable cause = thrown.getCause();
         for (int k = 0; cause != null && k < MAX_CAUSES; k++) {
-            lines.add("caused by " + JsonFields.shorten(cause.toString(), 200));
+            lines.add("caused by " + ShortText.of(cause.toString(), 200));
             lines.addAll(frames(cause.getStackTrace()));
             cause = cause.getCause();
         }

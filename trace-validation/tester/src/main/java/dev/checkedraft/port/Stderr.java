@@ -108,7 +108,7 @@ final class Stderr {
         return new String(text, from, length, StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.isBlank())
-                .map(line -> JsonFields.shorten(line.stripTrailing(), 200))
+                .map(line -> ShortText.of(line.stripTrailing(), 200))
                 .toList();
     }
 }

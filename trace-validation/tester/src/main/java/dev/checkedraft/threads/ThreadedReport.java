@@ -40,6 +40,13 @@ public record ThreadedReport(
         List<Finding> findings,
         TraceHeader header,
         List<TraceEvent> events) {
+    public ThreadedReport {
+        decisions = List.copyOf(decisions);
+        behind = List.copyOf(behind);
+        wrong = List.copyOf(wrong);
+        findings = List.copyOf(findings);
+        events = List.copyOf(events);
+    }
 
     /**
      * Lists all failures, except known divergences and their possible consequences. As in {@code raft validate

@@ -1,9 +1,9 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
+import dev.checkedraft.port.ShortText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -80,14 +80,14 @@ final class Interpreter implements AutoCloseable {
                 socket.setSoTimeout((int) patience.toMillis());
                 answer = answers.readLine();
             } catch (SocketTimeoutException e) {
-                throw new PortException(Failure.Kind.LATE, "gave no answer to " + JsonFields.shorten(input));
+                throw new PortException(Failure.Kind.LATE, "gave no answer to " + ShortText.of(input));
             } catch (IOException e) {
                 answer = null; // the node has ended
             }
             if (answer == null) {
                 throw new PortException(
                         answered ? Failure.Kind.DIED : Failure.Kind.NOT_STARTED,
-                        "ended instead of answering " + JsonFields.shorten(input));
+                        "ended instead of answering " + ShortText.of(input));
             }
             answered = true;
             return answer;

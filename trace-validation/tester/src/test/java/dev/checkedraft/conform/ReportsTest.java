@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.safety.rules.UncheckedReasons;
+import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.words.CaseFile;
@@ -229,6 +233,101 @@ class ReportsTest {
         ConformReport whole = new Conformance(votesTwice, options).check(totals -> {});
         assertFalse(whole.details().contains(note), whole.details()::toString);
         assertTrue(whole.schedule().size() < report.schedule().size(), whole::text);
+    }
+
+    /** n3 commits the no-op of an earlier term by counting replicas, and n2 is then elected without that entry. */
+    @Test
+    void figure8IsUnsafeWithOnlyNoOps(@TempDir Path folder) throws Exception {
+        PortingKit.Language python = PortingKit.Language.PYTHON;
+        assumeTrue(python.isHere(), "python3 is not installed");
+        Schedule schedule = Schedule.parse("""
+                nodes 3
+                timeout n3
+                deliver n3 n1 RequestVote
+                deliver n1 n3 RequestVoteResponse
+                timeout n2
+                timeout n2
+                deliver n2 n1 RequestVote -1
+                deliver n1 n2 RequestVoteResponse -1
+                deliver n2 n3 RequestVote -1
+                timeout n3
+                deliver n3 n2 RequestVote -1
+                deliver n3 n1 RequestVote -1
+                deliver n1 n3 RequestVoteResponse -1
+                send n3 n1 0 1 0
+                deliver n3 n1 AppendEntries -1
+                deliver n1 n3 AppendEntriesResponse -1
+                timeout n2
+                deliver n2 n1 RequestVote -1
+                deliver n1 n2 RequestVoteResponse -1
+                """);
+        PortingKit.Bug bug = PortingKit.bugs(python).stream()
+                .filter(each -> each.id().equals("figure-8"))
+                .findFirst()
+                .orElseThrow();
+        ConformOptions options = PortingKit.options(3, 1, Level.ALL).withFailOn(Grade.UNSAFE);
+        ConformReport report =
+                PortingKit.replay(PortingKit.python(PortingKit.broken(python, bug, folder)), options, schedule);
+        assertEquals(Grade.UNSAFE, report.grade(), report::text);
+        assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
+        Conformance.replay(JavaPort::new, options, schedule).mustConform();
+    }
+
+    /**
+     * Shrinks a failure of a port whose processes answer wrongly from their second start on.
+     *
+     * @param whenFresh changes the answers after the first start of a process
+     */
+    private static List<String> notesOnAgingPort(UnaryOperator<String> whenFresh) throws InterruptedException {
+        Pipe.Launcher port = () -> new ChangedPipe(new RecordingPipe(), answer -> answer) {
+            private int starts = 0;
+
+            @Override
+            public String ask(String input, Duration patience) throws PortException, InterruptedException {
+                starts += input.contains("\"start\"") ? 1 : 0;
+                String answer = super.ask(input, patience);
+                return starts > 1 ? answer.replace("\"Candidate\"", "\"Follower\"") : whenFresh.apply(answer);
+            }
+        };
+        LinkedSchedule election = LinkedSchedule.of(Schedule.parse("nodes 2\ntimeout n1"));
+        try (TestCluster cluster = TestCluster.ofPort(port, PortingKit.options(2, 1, Level.ALL))) {
+            cluster.replay(election.with(List.of()), /* fresh= */ true);
+            RunResult result = cluster.replay(election, /* fresh= */ false);
+            Shrinker shrinker = new Shrinker(cluster, new FailureLog.FailedRun(1, result.failure(), result), 0);
+            shrinker.shrink();
+            return shrinker.notes;
+        }
+    }
+
+    @Test
+    void noteSaysWhatHappensInFreshProcesses() throws InterruptedException {
+        String passes = notesOnAgingPort(answer -> answer).toString();
+        assertTrue(passes.contains("does not fail in fresh processes"), passes);
+        String fails = notesOnAgingPort(answer -> answer.replace("\"Candidate\"", "7")).toString();
+        assertTrue(fails.contains("fails differently, at step 1") && !fails.contains("does not fail"), fails);
+    }
+
+    @Test
+    void electionLevelDoesNotBlameThePortsMessages() throws InterruptedException {
+        ConformReport report = new Conformance(PortingKit.inProcess(), PortingKit.options(3, 2, Level.ELECTION))
+                .check(totals -> {});
+        String details = report.mustConform().details().toString();
+        assertTrue(details.contains(UncheckedReasons.ELECTION_LEVEL), details);
+        assertFalse(details.contains(UncheckedReasons.NO_LEADER_MESSAGE), details);
+    }
+
+    @Test
+    void longSearchShowsItsProgress() {
+        ConformOptions options = PortingKit.options(3, 1, Level.ALL);
+        List<String> lines = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.ofPort(PortingKit.inProcess(), options)) {
+            ViolationSearch search = new ViolationSearch(cluster, options, lines::add);
+            for (long left : List.of(200_000L, 150_000L, 140_000L, 100_000L, 0L)) {
+                assertEquals(left > 0, search.hasBudgetLeft(200_000, cluster.cost() + left));
+            }
+        }
+        assertEquals(2, lines.size(), lines::toString);
+        assertTrue(lines.get(0).contains("25%") && lines.get(1).contains("50%"), lines::toString);
     }
 
     /** If the first answer is late, the machine may be busy, so this is no failure of the port. */

@@ -35,7 +35,7 @@ public final class Invariant {
         Formulas.warnings(text, "formula").forEach(System.err::println);
         try {
             formulas = Formulas.parse(SpecLoader.builtIn(), text, "formula", isOfMembers);
-            runs = new RunSearch(formulas);
+            runs = new RunSearch(formulas, /* checksSafety= */ true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -64,7 +64,8 @@ public final class Invariant {
      * names a server, the run has it.
      *
      * @throws AssertionError if a formula is false after some step, or has no value there. The message has a shortened
-     *     run, in words and as text for {@link Schedule#parse}. Also if the run does not show what a formula reads
+     *     run, in words and as text for {@link Schedule#parse}. Also if the run violates a safety property, or does not
+     *     show what a formula reads
      */
     public void mustHoldInRandomRun(long seed) {
         mustHold(runs.randomRun(seed, formulas.names(), met));

@@ -12,6 +12,7 @@ import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.TraceValues;
 import dev.checkedraft.safety.recorded.TraceRules;
+import dev.checkedraft.trace.HeaderCheck;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -126,8 +127,10 @@ public final class TraceValidator {
      * Opens a validator for the trace with this header.
      *
      * @param name the trace's name in verdicts, such as its file
+     * @throws IllegalArgumentException if the header is invalid, for example because it observes an unknown field
      */
     public static TraceValidator open(TraceHeader header, ValidatorOptions options, String name) {
+        HeaderCheck.requireValid(header);
         return open(header, options, name, SpecEvaluator.of(header, options.spec()));
     }
 

@@ -120,13 +120,12 @@ public record FaultProfile(
         if (rng.chance(runsServers ? 0.3 : 0.1)) {
             return ticking(rng, setup.nodes());
         }
-        FaultProfile profile =
-                switch (rng.below(20)) {
-                    case 0 -> manyProposals();
-                    case 1, 2, 3 -> manyFaults(rng, setup.nodes());
-                    case 4, 5, 6, 7, 8, 9, 10 -> sendingSlices(rng);
-                    default -> seekingBugs(rng);
-                };
+        FaultProfile profile = switch (rng.below(20)) {
+            case 0 -> manyProposals();
+            case 1, 2, 3 -> manyFaults(rng, setup.nodes());
+            case 4, 5, 6, 7, 8, 9, 10 -> sendingSlices(rng);
+            default -> seekingBugs(rng);
+        };
         // Only runs with slices also get snapshots that the follower does not need.
         return runsServers && profile.slice == 0 ? profile.withSlices(0.02) : profile;
     }
@@ -138,7 +137,8 @@ public record FaultProfile(
 
     private FaultProfile withSlices(double newSlice) {
         return new FaultProfile(
-                drop, duplicate, crash, restart, partition, heal, propose, reorder, replay, seekBugs, fastClock, newSlice);
+                drop, duplicate, crash, restart, partition, heal, propose, reorder, replay, seekBugs, fastClock,
+                newSlice);
     }
 
     /** Only timers drive the cluster, with occasional message loss, delays, cuts and crashes. */

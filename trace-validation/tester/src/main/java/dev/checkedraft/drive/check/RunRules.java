@@ -166,13 +166,17 @@ public final class RunRules implements Promises {
         termsWithUnseenLeader.clear();
     }
 
-    /** The coverage so far, given the terms in which a node has reported being leader. */
-    public Checked checked(Set<Long> claimedTerms) {
+    /**
+     * The coverage so far, given the terms in which a node has reported being leader.
+     *
+     * @param whyUnseen the reason to give for each election whose winner sent no message as leader
+     */
+    public Checked checked(Set<Long> claimedTerms, String whyUnseen) {
         Set<Long> unseen = new HashSet<>(termsWithUnseenLeader);
         claimedTerms.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
         Checked all = new Checked();
         all.add(monitor.checked());
-        all.count(Checked.Subject.ELECTIONS, unseen.size(), UncheckedReasons.NO_LEADER_MESSAGE);
+        all.count(Checked.Subject.ELECTIONS, unseen.size(), whyUnseen);
         return all;
     }
 
@@ -218,7 +222,8 @@ public final class RunRules implements Promises {
         }
     }
 
-    public void onApply(NodeView node, long index, String value) {
+    /** @param term the term of the applied entry, which a port reports; {@code UNKNOWN} for an adapter */
+    public void onApply(NodeView node, long index, long term, String value) {
         Server server = server(node.name());
         List<Entry> log = server.log();
         // A node may apply an entry before persisting it, so its log gives the term only if the value matches. No-ops
@@ -226,7 +231,7 @@ public final class RunRules implements Promises {
         Entry own = index <= log.size() ? log.get((int) index - 1) : null;
         if (own != null
                 && own.value().equals(value)
-                && (!own.isNoOp() || (server.leads() && server.term() == own.term()))) {
+                && (own.term() == term || !own.isNoOp() || (server.leads() && server.term() == own.term()))) {
             commit(node.name(), own.term(), index, true);
         } else if (!value.isEmpty() && !hasDescribedWrites && log.size() == server.initialLength) {
             monitor.forgetLogs(); // the adapter evidently does not describe its log writes

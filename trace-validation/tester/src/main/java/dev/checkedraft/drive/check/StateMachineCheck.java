@@ -5,7 +5,7 @@ import dev.checkedraft.drive.check.CommittedLog.Comparison;
 import dev.checkedraft.drive.check.CommittedLog.Differs;
 import dev.checkedraft.drive.check.CommittedLog.Unknown;
 import dev.checkedraft.drive.check.ValueEncoding.Mismatch;
-import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ShortText;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.UncheckedReasons;
@@ -287,7 +287,7 @@ public final class StateMachineCheck {
     }
 
     private static String text(@Nullable String value) {
-        return value == null || value.isEmpty() ? "a no-op" : JsonFields.shorten(value);
+        return value == null || value.isEmpty() ? "a no-op" : ShortText.of(value);
     }
 
     public void onReadStart(String read, int node) {

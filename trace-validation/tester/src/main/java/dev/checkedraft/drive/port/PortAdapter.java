@@ -35,7 +35,7 @@ public final class PortAdapter implements Adapter {
 
     /**
      * @param patience the timeout for each answer
-     * @param extras the optional features to enable, except membership changes, which a run's setup controls
+     * @param extras the optional features to enable besides those of a run's setup, which alone controls membership changes
      */
     public PortAdapter(Pipe.Launcher launcher, Duration patience, Set<Extra> extras) {
         this.connections = DrivenProcess.pool(launcher, patience).stream()
@@ -51,7 +51,9 @@ public final class PortAdapter implements Adapter {
 
     @Override
     public List<String> options(Setup setup) {
-        return Extra.names(extras).stream()
+        return Extra.NAMES.stream()
+                .filter(name ->
+                        Extra.names(extras).contains(name) || setup.options().contains(name))
                 .filter(name -> !name.equals(Extra.MEMBERS.label()))
                 .toList();
     }

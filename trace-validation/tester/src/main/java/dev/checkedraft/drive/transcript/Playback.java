@@ -2,9 +2,9 @@ package dev.checkedraft.drive.transcript;
 
 import dev.checkedraft.drive.transcript.RunTranscript.Exchange;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
+import dev.checkedraft.port.ShortText;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class Playback implements Pipe.Launcher {
                 ? transcript.exchanges().get(server.next)
                 : null;
         if (recorded == null || (recorded.isStart() && !Exchange.isStart(input))) {
-            throw recordMismatch("a server receives " + JsonFields.shorten(input) + " after its last recorded input");
+            throw recordMismatch("a server receives " + ShortText.of(input) + " after its last recorded input");
         } else if (!recorded.input().equals(input)) {
             throw recordMismatch(describeDifference(input, recorded.input()));
         }
@@ -107,8 +107,8 @@ public final class Playback implements Pipe.Launcher {
     private static String describeDifference(String input, String recorded) {
         int from = Math.max(0, commonPrefixLength(input, recorded) - CHARS_SHOWN_BEFORE_DIFFERENCE);
         String omitted = from > 0 ? "..." : "";
-        return "a server receives " + omitted + JsonFields.shorten(input.substring(from)) + ", but the transcript has "
-                + omitted + JsonFields.shorten(recorded.substring(from));
+        return "a server receives " + omitted + ShortText.of(input.substring(from)) + ", but the transcript has "
+                + omitted + ShortText.of(recorded.substring(from));
     }
 
     private PortException recordMismatch(String description) {

@@ -2,7 +2,7 @@ package dev.checkedraft.drive.transcript;
 
 import dev.checkedraft.drive.transcript.RunTranscript.Exchange;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ShortText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -231,7 +231,7 @@ public final class TranscriptText {
     }
 
     private IllegalArgumentException malformed(String expected, String found) {
-        return new IllegalArgumentException(position + ": expected " + expected + ", found " + JsonFields.shorten(found)
+        return new IllegalArgumentException(position + ": expected " + expected + ", found " + ShortText.of(found)
                 + "; record the transcript again");
     }
 }

@@ -29,6 +29,8 @@ public final class UncheckedReasons {
     public static final String NOT_MARKED_COMPLETE = "the header does not say that the log is \"complete\"";
     public static final String NOT_ENDED = "the log was not fully read";
     public static final String NO_LEADER_MESSAGE = "no reported message identifies the leader";
+    public static final String ELECTION_LEVEL =
+            "the message rules need AppendEntries, which this level discards; the elections were compared with Raft.tla";
     public static final String NO_VOTES = "the adapter does not describe votes";
     public static final String HIDDEN_SNAPSHOT = "a message without a reported type may have carried a snapshot";
     public static final String OFFERED_SNAPSHOT = "a server may have installed a snapshot without reporting a write";

@@ -35,6 +35,7 @@ class UncheckedReasonsTest {
             the log entries contain none of the proposed values, so the servers were only compared with each other
             the log was not fully read
             the logs are not described, or messages disagree with them
+            the message rules need AppendEntries, which this level discards; the elections were compared with Raft.tla
             the terms of these entries are unknown
             the test did not request a read with that ID
             the trace does not show when the reads arrived
