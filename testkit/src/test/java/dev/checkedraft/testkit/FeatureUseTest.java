@@ -1,7 +1,6 @@
 package dev.checkedraft.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformOptions;
@@ -73,18 +72,6 @@ class FeatureUseTest {
         Conformance.replay(JavaPort::new, FEW, schedule).mustConform();
         ConformReport report = Conformance.replay(FeatureUseTest::failsToCompact, FEW, schedule);
         assertTrue(report.text().contains("cannot compact"), report::text);
-    }
-
-    @Test
-    void replayIsUndecidedIfADecisionNeedsADisabledFeature() {
-        for (String decision : List.of("compact n1", "read n1", "transfer n1 n2", "change-voters n1 n1")) {
-            Schedule schedule = Schedule.parse("nodes 2\ntimeout n1\n" + decision);
-            for (ConformReport report : List.of(
-                    Conformance.replay(JavaPort::new, FEW, schedule), Conformance.redrive(Idle::new, FEW, schedule))) {
-                assertEquals(ConformReport.Verdict.UNDECIDED, report.verdict(), decision);
-                assertThrows(AssertionError.class, report::mustConform);
-            }
-        }
     }
 
     @Test

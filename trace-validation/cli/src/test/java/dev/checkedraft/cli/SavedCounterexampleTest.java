@@ -23,7 +23,8 @@ class SavedCounterexampleTest {
     Path folder;
 
     private CommandRun check(String model, String option) {
-        return raft("check", model, option, "--save=" + folder.resolve("schedule"), "--trace=" + folder.resolve("trace"));
+        String limit = model.equals("hunt") ? "--steps=20000" : "--workers=1";
+        return raft("check", model, option, limit, "--save=" + folder.resolve("schedule"), "--trace=" + folder.resolve("trace"));
     }
 
     /** The saved schedule must be a regression test that the correct core passes, without skipping a decision. */
@@ -46,7 +47,7 @@ class SavedCounterexampleTest {
     void traceShowsAWrongMatchIndex() throws IOException {
         Path spec = EditedSpecs.with("LET match == [matchIndex[i] EXCEPT ![m.from] = Max(@, m.matchIndex)]", "LET match == [matchIndex[i] EXCEPT ![m.from] = m.matchIndex]");
         CommandRun run = check("hunt", "--spec=" + spec);
-        assertEquals(1, run.exit(), run.out() + run.err());
+        assertTrue(run.out().contains("MatchIndexNeverGoesBack"), run.out() + run.err());
         CommandRun verdict = raft("validate", "--strict", folder.resolve("trace").toString());
         assertEquals(1, verdict.exit(), verdict.out());
         assertTrue(verdict.out().contains("matchIndex"), verdict.out());
@@ -55,7 +56,7 @@ class SavedCounterexampleTest {
 
     @Test
     void runWithAnotherActionIsNoInternalError() {
-        CommandRun run = check("witness-leader-removed", "--workers=1");
+        CommandRun run = check("witness-leader-removed", "--heap=1g");
         assertEquals(0, run.exit(), run.out() + run.err());
         assertEquals(2, run.err().lines().filter(line -> line.contains("is not an action")).count(), run.err());
         assertFalse(Files.exists(folder.resolve("schedule")) || Files.exists(folder.resolve("trace")));

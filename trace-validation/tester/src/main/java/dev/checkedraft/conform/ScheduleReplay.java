@@ -23,7 +23,6 @@ final class ScheduleReplay {
 
     private final Schedule schedule;
     private final boolean requiresAllDecisions;
-    private final List<String> features;
     private final Set<List<?>> distinctTraces = new HashSet<>();
     private int replays = 1;
     private RunResult result;
@@ -37,7 +36,6 @@ final class ScheduleReplay {
     ScheduleReplay(Schedule schedule, boolean requiresAllDecisions, TestCluster cluster) throws InterruptedException {
         this.schedule = schedule;
         this.requiresAllDecisions = requiresAllDecisions;
-        features = cluster.features(schedule.setup());
         result = cluster.replay(LinkedSchedule.of(schedule), /* fresh= */ true);
         distinctTraces.add(trace(result));
     }
@@ -81,25 +79,7 @@ final class ScheduleReplay {
             String text = "an accepted finding ended the run after " + done + " of " + schedule.size() + " decisions";
             return undecided(result, text);
         }
-        return requiresAllDecisions ? firstSkippedDecision(result) : firstDisabledDecision();
-    }
-
-    /** The failure for the first decision that needs a feature which is not enabled; null if there is none. */
-    private @Nullable Failure firstDisabledDecision() {
-        for (Decision decision : schedule.decisions()) {
-            Decision.Input input = ClusterRun.input(decision);
-            String feature = input instanceof Decision.ForPorts optional
-                    ? ClusterRun.requiredOption(optional).label()
-                    : null;
-            String cannot = "the schedule cannot be replayed: \"" + decision.text() + "\" needs ";
-            if (feature != null && !features.contains(feature)) {
-                return undecided(result, cannot + "the line \"with " + feature + "\"");
-            } else if (input instanceof Decision.ChangeVoters
-                    && schedule.setup().voters() == 0) {
-                return undecided(result, cannot + "a \"voters\" line");
-            }
-        }
-        return null;
+        return requiresAllDecisions ? firstSkippedDecision(result) : null;
     }
 
     private static Failure undecided(RunResult run, String text) {

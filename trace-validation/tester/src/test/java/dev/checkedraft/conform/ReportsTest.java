@@ -291,7 +291,7 @@ class ReportsTest {
         };
         LinkedSchedule election = LinkedSchedule.of(Schedule.parse("nodes 2\ntimeout n1"));
         try (TestCluster cluster = TestCluster.ofPort(port, PortingKit.options(2, 1, Level.ALL))) {
-            cluster.replay(election.with(List.of()), /* fresh= */ true);
+            cluster.replay(election.with(List.of()), /* fresh= */ false);
             RunResult result = cluster.replay(election, /* fresh= */ false);
             Shrinker shrinker = new Shrinker(cluster, new FailureLog.FailedRun(1, result.failure(), result), 0);
             shrinker.shrink();
@@ -309,7 +309,7 @@ class ReportsTest {
 
     @Test
     void electionLevelDoesNotBlameThePortsMessages() throws InterruptedException {
-        ConformReport report = new Conformance(PortingKit.inProcess(), PortingKit.options(3, 2, Level.ELECTION))
+        ConformReport report = new Conformance(PortingKit.inProcess(), PortingKit.options(3, 10, Level.ELECTION))
                 .check(totals -> {});
         String details = report.mustConform().details().toString();
         assertTrue(details.contains(UncheckedReasons.ELECTION_LEVEL), details);
