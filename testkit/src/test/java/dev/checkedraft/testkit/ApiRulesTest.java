@@ -113,8 +113,11 @@ class ApiRulesTest {
             case "Setup.new" -> System.arraycopy(new Object[] {10, 20}, 0, arguments, 1, 2);
             case "AppendEntries.new" -> arguments[2] = "other";
             case "Answer.read" -> arguments[0] = arguments.length == 2 ? "{}" : "{\"number\":1}";
-            case "StateFields.of" -> arguments[0] = RaftNode.restart(Config.of("a", List.of("a"), 0), DurableState.INITIAL);
-            case "SimulatedHost.new" -> arguments[0] = (Supplier<?>) () -> Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {StateMachine.class}, (self, method, given) -> null);
+            case "StateFields.of" ->
+                arguments[0] = RaftNode.restart(Config.of("a", List.of("a"), 0), DurableState.INITIAL);
+            case "SimulatedHost.new" ->
+                arguments[0] = (Supplier<?>) () -> Proxy.newProxyInstance(
+                        type.getClassLoader(), new Class<?>[] {StateMachine.class}, (self, method, given) -> null);
             case "Message.of" -> {
                 arguments[0] = MessageKind.APPEND_ENTRIES;
                 Map<String, Object> fields = new Message.AppendEntries(1, "a", "b", 0, 0, List.of(), 0).fields();

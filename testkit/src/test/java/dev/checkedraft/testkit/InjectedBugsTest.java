@@ -134,9 +134,11 @@ class InjectedBugsTest {
 
     /** Each bug needs a part of the generator or a check that the others do not need. */
     @ParameterizedTest
-    @ValueSource(strings = {"empty-append-unchecked", "back-off-stuck", "change-before-commit", "matching-log-replaced"})
+    @ValueSource(
+            strings = {"empty-append-unchecked", "back-off-stuck", "change-before-commit", "matching-log-replaced"})
     @Tag("planted") // a search for each bug
-    void readmePropertyFindsBugsInProgressMembershipAndSnapshots(String bug) throws IOException, ClassNotFoundException {
+    void readmePropertyFindsBugsInProgressMembershipAndSnapshots(String bug)
+            throws IOException, ClassNotFoundException {
         List<Edit> noShrinking = List.of(new Edit("ClustersTest", "ShrinkingMode.FULL", "ShrinkingMode.OFF"));
         assertTrue(ExampleRun.of("ClustersTest#followsTheSpecAndRecovers", noShrinking, 1, scratch, coreWith(bug))
                 .hasFailed());

@@ -53,7 +53,8 @@ final class DecisionComponents {
         } else if (decision instanceof Compact) {
             return "compact " + node;
         } else if (decision instanceof Send send) {
-            return "send " + node + " " + NodeIds.name(send.to()) + " " + send.after() + " " + send.count() + " " + send.commit();
+            return "send " + node + " " + NodeIds.name(send.to()) + " " + send.after() + " " + send.count() + " "
+                    + send.commit();
         } else if (decision instanceof Deliver deliver) {
             return "deliver " + deliver.message().text();
         } else if (decision instanceof Drop drop) {

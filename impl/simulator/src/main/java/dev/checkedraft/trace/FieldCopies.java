@@ -22,9 +22,7 @@ public final class FieldCopies {
 
     /** Like {@link #of}, but keeps this package's own immutable maps, which some readers recognize. */
     static @Nullable Map<String, Object> ofMessage(@Nullable Map<String, Object> fields) {
-        return fields == null || fields instanceof KnownFields || fields instanceof SentMessages
-                ? fields
-                : of(fields);
+        return fields == null || fields instanceof KnownFields || fields instanceof SentMessages ? fields : of(fields);
     }
 
     private static Object ofValue(Object value) {

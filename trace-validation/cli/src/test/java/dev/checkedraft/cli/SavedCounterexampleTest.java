@@ -24,7 +24,13 @@ class SavedCounterexampleTest {
 
     private CommandRun check(String model, String option) {
         String limit = model.equals("hunt") ? "--steps=20000" : "--workers=1";
-        return raft("check", model, option, limit, "--save=" + folder.resolve("schedule"), "--trace=" + folder.resolve("trace"));
+        return raft(
+                "check",
+                model,
+                option,
+                limit,
+                "--save=" + folder.resolve("schedule"),
+                "--trace=" + folder.resolve("trace"));
     }
 
     /** The saved schedule must be a regression test that the correct core passes, without skipping a decision. */
@@ -36,7 +42,9 @@ class SavedCounterexampleTest {
 
     @Test
     void saysWhichStepTheCoreSkips() throws IOException {
-        Path spec = EditedSpecs.with("granted  == m.term = term /\\ voted \\in {Nil, m.from} /\\ upToDate", "granted  == m.term = term /\\ upToDate");
+        Path spec = EditedSpecs.with(
+                "granted  == m.term = term /\\ voted \\in {Nil, m.from} /\\ upToDate",
+                "granted  == m.term = term /\\ upToDate");
         CommandRun run = check("hunt", "--spec=" + spec);
         assertEquals(1, run.exit(), run.out() + run.err());
         assertTrue(run.out().contains("The core skips HandleRequestVoteResponse at "), run.out());
@@ -45,10 +53,13 @@ class SavedCounterexampleTest {
 
     @Test
     void traceShowsAWrongMatchIndex() throws IOException {
-        Path spec = EditedSpecs.with("LET match == [matchIndex[i] EXCEPT ![m.from] = Max(@, m.matchIndex)]", "LET match == [matchIndex[i] EXCEPT ![m.from] = m.matchIndex]");
+        Path spec = EditedSpecs.with(
+                "LET match == [matchIndex[i] EXCEPT ![m.from] = Max(@, m.matchIndex)]",
+                "LET match == [matchIndex[i] EXCEPT ![m.from] = m.matchIndex]");
         CommandRun run = check("hunt", "--spec=" + spec);
         assertTrue(run.out().contains("MatchIndexNeverGoesBack"), run.out() + run.err());
-        CommandRun verdict = raft("validate", "--strict", folder.resolve("trace").toString());
+        CommandRun verdict =
+                raft("validate", "--strict", folder.resolve("trace").toString());
         assertEquals(1, verdict.exit(), verdict.out());
         assertTrue(verdict.out().contains("matchIndex"), verdict.out());
         assertCorePassesSchedule();
@@ -58,7 +69,13 @@ class SavedCounterexampleTest {
     void runWithAnotherActionIsNoInternalError() {
         CommandRun run = check("witness-leader-removed", "--heap=1g");
         assertEquals(0, run.exit(), run.out() + run.err());
-        assertEquals(2, run.err().lines().filter(line -> line.contains("is not an action")).count(), run.err());
+        assertEquals(
+                2,
+                run.err()
+                        .lines()
+                        .filter(line -> line.contains("is not an action"))
+                        .count(),
+                run.err());
         assertFalse(Files.exists(folder.resolve("schedule")) || Files.exists(folder.resolve("trace")));
     }
 }

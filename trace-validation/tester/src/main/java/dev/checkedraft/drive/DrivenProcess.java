@@ -81,8 +81,7 @@ public final class DrivenProcess implements AutoCloseable {
                 pipe = launcher.launch(node);
             } catch (IOException e) {
                 throw new RunAborted(
-                        Failure.Kind.NOT_STARTED,
-                        "cannot be started: " + ShortText.of(String.valueOf(e.getMessage())));
+                        Failure.Kind.NOT_STARTED, "cannot be started: " + ShortText.of(String.valueOf(e.getMessage())));
             }
             awaitsFirstInput = true;
         }

@@ -224,7 +224,8 @@ final class AnswerParser {
                     new Deeds.Told(event, read.string("value"), read.has("index") ? read.number("index", 0) : null));
         } else if (effect.has("state")) {
             JsonFields step = effect.only(List.of("state")).object("state");
-            effects.stepped(step.has("log") ? parseState(step).log(RaftFields.logChange(step, "log")) : parseState(step));
+            effects.stepped(
+                    step.has("log") ? parseState(step).log(RaftFields.logChange(step, "log")) : parseState(step));
         } else if (effect.has("stop")) {
             if (effect.only(List.of("stop")).flag("stop")) {
                 effects.ended();

@@ -66,7 +66,8 @@ public final class Messages {
             if (kind != null) {
                 return Message.of(kind, fields);
             } else if (optionMessage == null) {
-                return new InstallSnapshot(term, from, to, RaftFields.snapshot(json, "snapshot"), json.number("leaderCommit", 0));
+                return new InstallSnapshot(
+                        term, from, to, RaftFields.snapshot(json, "snapshot"), json.number("leaderCommit", 0));
             }
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));

@@ -71,8 +71,7 @@ public record PortCapabilities(
         Map<Integer, Quorums> quorums = new HashMap<>();
         for (String key : byVoterCount.names()) {
             if (!key.matches("[1-9][0-9]?")) {
-                throw new ProtocolException(
-                        "quorums must have numbers of voters as keys, not " + ShortText.of(key));
+                throw new ProtocolException("quorums must have numbers of voters as keys, not " + ShortText.of(key));
             }
             int voters = Integer.parseInt(key);
             JsonFields sizes = byVoterCount.object(key).only(List.of("election", "commit"));

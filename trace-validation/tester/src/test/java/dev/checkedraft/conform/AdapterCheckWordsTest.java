@@ -65,7 +65,8 @@ class AdapterCheckWordsTest {
 
     @Test
     void testThatGoesOnDoubtsTheAdapterBeforeItsLastRun() throws IOException, InterruptedException {
-        Conformance test = test("no apply", OPTIONS.withRuns(2, 20).withKnown(Set.of()).withFailOn(Grade.UNSAFE));
+        Conformance test =
+                test("no apply", OPTIONS.withRuns(2, 20).withKnown(Set.of()).withFailOn(Grade.UNSAFE));
         List<String> events = new ArrayList<>();
         test.listen(events::add);
         ConformReport report = test.check(totals -> events.add("run"));

@@ -303,14 +303,15 @@ class ReportsTest {
     void noteSaysWhatHappensInFreshProcesses() throws InterruptedException {
         String passes = notesOnAgingPort(answer -> answer).toString();
         assertTrue(passes.contains("does not fail in fresh processes"), passes);
-        String fails = notesOnAgingPort(answer -> answer.replace("\"Candidate\"", "7")).toString();
+        String fails =
+                notesOnAgingPort(answer -> answer.replace("\"Candidate\"", "7")).toString();
         assertTrue(fails.contains("fails differently, at step 1") && !fails.contains("does not fail"), fails);
     }
 
     @Test
     void electionLevelDoesNotBlameThePortsMessages() throws InterruptedException {
-        ConformReport report = new Conformance(PortingKit.inProcess(), PortingKit.options(3, 10, Level.ELECTION))
-                .check(totals -> {});
+        ConformReport report =
+                new Conformance(PortingKit.inProcess(), PortingKit.options(3, 10, Level.ELECTION)).check(totals -> {});
         String details = report.mustConform().details().toString();
         assertTrue(details.contains(UncheckedReasons.ELECTION_LEVEL), details);
         assertFalse(details.contains(UncheckedReasons.NO_LEADER_MESSAGE), details);

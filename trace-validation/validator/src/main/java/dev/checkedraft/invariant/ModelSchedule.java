@@ -51,7 +51,8 @@ public final class ModelSchedule {
             if (Action.OF_RAFT.stream().noneMatch(action -> action.label().equals(step.action()))) {
                 return name + "is not an action of the original Raft.tla";
             }
-            boolean needsMessage = step.action().startsWith("Handle") || step.action().startsWith("Send");
+            boolean needsMessage =
+                    step.action().startsWith("Handle") || step.action().startsWith("Send");
             if (step.node() == null || (needsMessage && step.message().isEmpty())) {
                 return name + "has no server or no message, because the model does not record it";
             }
