@@ -1,6 +1,7 @@
 package example;
 
 import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.testkit.Schedules;
@@ -10,6 +11,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
+import net.jqwik.api.statistics.Statistics;
 
 class ListNodeTest {
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT;
@@ -27,6 +29,9 @@ class ListNodeTest {
     @Property(tries = 1000)
     @Tag("long") // a late fsync loses data in only a few of 1,000 runs
     void keepsEveryAppliedValue(@ForAll("schedules") Schedule schedule) {
-        Conformance.redrive(ListNodeAdapter::new, OPTIONS, schedule).mustConform();
+        ConformReport report = Conformance.redrive(ListNodeAdapter::new, OPTIONS, schedule);
+        report.mustConform();
+        Statistics.collect(report.totals().applied() > 0);
+        Statistics.coverage(applied -> applied.check(true).count(count -> count > 0));
     }
 }

@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
+import net.jqwik.api.statistics.Statistics;
 
 class TinyRaftTest {
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT;
@@ -30,7 +31,10 @@ class TinyRaftTest {
     @Property(tries = 100)
     @Tag("long") // checks each step of 300 runs
     void conformsUnderAnySchedule(@ForAll("schedules") Schedule schedule) {
-        Conformance.replay(TinyRaft::new, OPTIONS, schedule).mustConform();
+        ConformReport report = Conformance.replay(TinyRaft::new, OPTIONS, schedule);
+        report.mustConform();
+        Statistics.collect(report.totals().applied() > 0);
+        Statistics.coverage(applied -> applied.check(true).count(count -> count > 0));
     }
 
     @Example
