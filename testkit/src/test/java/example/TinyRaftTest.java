@@ -7,6 +7,8 @@ import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.testkit.Schedules;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.Map;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -49,5 +51,7 @@ class TinyRaftTest {
                 """);
         ConformReport report = Conformance.replay(TinyRaft::new, OPTIONS, saved).mustConform();
         assertEquals(5, report.schedule().size(), () -> "the schedule is stale: " + report.details());
+        TraceEvent last = report.events().get(report.events().size() - 1);
+        assertEquals(Map.of("term", 2L, "voteGranted", false), last.sent());
     }
 }
