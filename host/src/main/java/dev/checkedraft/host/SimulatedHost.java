@@ -41,6 +41,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * 10,000 more requests than steps, which ends an endless retry loop. From then on,
  * every request and every wait throws an {@link AssertionError} with the cause and the recent history.
  *
+ * <p><b>Join the last stage of each chain.</b> Any exception of a callback other than an {@code AssertionError} fails only
+ * its stage. An assertion in {@code thenAccept} never runs if the request fails, or if the simulation does not advance.
+ *
  * <p>Only the thread that created the host, and the clients of {@code run}, may use it. All callbacks share one
  * stack, so a callback must not wait for another callback.
  */
