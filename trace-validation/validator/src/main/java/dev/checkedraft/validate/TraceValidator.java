@@ -319,7 +319,10 @@ public final class TraceValidator {
         return only == null ? null : new ServerView(only, cluster.name(server));
     }
 
-    /** The verdict on the events so far. */
+    /**
+     * The verdict on the events so far, which is {@link Verdict.Accepted} if there are none. To judge a finished trace,
+     * use {@code TraceAssertions}, which passes no empty trace.
+     */
     public Verdict verdict() {
         return withRules(replay.verdict());
     }
