@@ -72,7 +72,8 @@ public final class Invariant {
     }
 
     /**
-     * Runs a schedule, such as one that {@code Schedules} of the test kit generates.
+     * Runs a schedule, such as one that {@code Schedules} of the test kit generates. Decisions that do not apply are
+     * skipped without notice. For a script, also assert that {@code SimulatedCore.run(schedule).skipped()} is empty.
      *
      * @throws AssertionError as {@link #mustHoldInRandomRun} does; and if the run does not show what a formula reads, like
      *     the entries of a log after a snapshot
