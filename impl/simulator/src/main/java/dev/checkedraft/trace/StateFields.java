@@ -15,7 +15,11 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class StateFields {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
-    /** All fields of a server of the Java core except its log. */
+    /**
+     * All fields of a server of the Java core except its log.
+     *
+     * @param peers the other servers, without this one: {@code config.peers()}, not {@code config.servers()}
+     */
     public static StateFields of(RaftState node, List<String> peers) {
         return all(field -> field.of(node, peers));
     }
