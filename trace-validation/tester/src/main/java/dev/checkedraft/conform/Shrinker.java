@@ -136,7 +136,7 @@ final class Shrinker {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         } else if (isOverBudget()) {
-            notes.add("Shrinking stopped at its limit; raise it with --shorten.");
+            notes.add("Shrinking stopped at its limit; raise it with --shorten, or in Java with withPatience.");
         }
         return best;
     }

@@ -225,7 +225,7 @@ class ReportsTest {
         Conformance hurried = new Conformance(votesTwice, options.withPatience(PortingKit.PATIENCE, Duration.ZERO));
         hurried.listen(news::add);
         ConformReport report = hurried.check(totals -> {});
-        String note = "Shrinking stopped at its limit; raise it with --shorten.";
+        String note = "Shrinking stopped at its limit; raise it with --shorten, or in Java with withPatience.";
         assertTrue(report.details().contains(note), report.details()::toString);
         assertTrue(news.get(0).startsWith("first finding: "), news::toString);
         assertTrue(news.get(1).matches("run \\d+ failed at step \\d+; shrinking its schedule"), news::toString);
