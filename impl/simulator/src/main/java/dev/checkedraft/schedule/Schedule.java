@@ -34,7 +34,8 @@ public record Schedule(Setup setup, List<Decision> decisions) {
     }
 
     /**
-     * Parses the text form. Empty lines and {@code #} comments are ignored.
+     * Parses the text form. Empty lines and {@code #} comments are ignored. It also reads a short schedule that jqwik
+     * has printed on one line.
      *
      * @throws ScheduleFormatException if it is malformed; the message names the line
      */

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Reads and writes the text form of schedules: one decision per line, as words separated by blanks. */
@@ -45,6 +46,13 @@ final class ScheduleText {
 
     /** The maximum length of an error message, which may quote a long word. */
     private static final int MAX_MESSAGE = 250;
+
+    /** The start of a printed schedule whose line breaks have become blanks. jqwik prints a short schedule that way. */
+    private static final Pattern JOINED_LINES = Pattern.compile("nodes \\d+ election-timeout ");
+
+    /** A blank that was a line break. It precedes a setting, a decision without a node, or a verb and its node. */
+    private static final Pattern FORMER_LINE_BREAK = Pattern.compile(" (?=(election-timeout|heartbeat-interval"
+            + "|max-entries|seed|base-term|base-log|names|voters|with|heal|recover|[a-z-]+ n\\d)( |$))");
 
     private final ScheduleLimits limits = new ScheduleLimits();
     private int nodes = 0;
@@ -104,7 +112,11 @@ final class ScheduleText {
                 continue;
             }
             try {
-                parser.line(new Words(content));
+                if (JOINED_LINES.matcher(content).lookingAt()) {
+                    FORMER_LINE_BREAK.splitAsStream(content).forEach(part -> parser.line(new Words(part)));
+                } else {
+                    parser.line(new Words(content));
+                }
             } catch (IllegalArgumentException e) {
                 String message = number + ": " + PrintableText.of(String.valueOf(e.getMessage()));
                 throw new ScheduleFormatException(

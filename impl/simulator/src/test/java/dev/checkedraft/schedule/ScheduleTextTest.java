@@ -34,6 +34,19 @@ class ScheduleTextTest {
         assertEquals(schedule, Schedule.parse(schedule.text()));
     }
 
+    @Property(tries = 50)
+    void parsesWhatJqwikPrintsOnOneLine(@ForAll long seed) {
+        Schedule schedule = Plan.of(seed, 100).run(TraceSink.NONE).schedule();
+        assertEquals(schedule, Schedule.parse(schedule.text().replace('\n', ' ')));
+    }
+
+    @Test
+    void tellsOptionsFromDecisionsOnOneLine() {
+        Schedule schedule = Schedule.parse(
+                "nodes 3\nvoters 2\nwith transfer reads\ntransfer n1 n2\nchange-voters n1 n2 n3\nheal\nrecover 9");
+        assertEquals(schedule, Schedule.parse(schedule.text().replace('\n', ' ')));
+    }
+
     @Test
     void addsUpOptionsOfSeveralLines() {
         Schedule schedule = Schedule.parse("nodes 3\nwith prevote reads\nwith slices reads\n");
