@@ -213,8 +213,10 @@ public final class TlcValueSet {
             }
         }
         if (!failing.isEmpty()) {
-            String last =
-                    known.keySet().stream().reduce((earlier, later) -> later).orElse("");
+            String last = "";
+            for (String value : known.keySet()) {
+                last = value;
+            }
             throw new NotEvaluated("found no set Value that satisfies the ASSUME at " + Nodes.place(failing.get(0))
                     + (last.isEmpty() ? "" : " and has the trace's values up to " + TlcConversion.plain(last))
                     + ": change the ASSUME, or list Value in the header's \"constants\"");
