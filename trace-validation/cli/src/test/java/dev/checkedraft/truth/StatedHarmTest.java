@@ -1,6 +1,5 @@
 package dev.checkedraft.truth;
 
-import dev.checkedraft.trace.PartFinder;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.trace.PartFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
