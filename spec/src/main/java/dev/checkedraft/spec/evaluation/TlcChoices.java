@@ -7,12 +7,14 @@ import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.FormalParamNode;
@@ -34,10 +36,10 @@ import tlc2.value.impl.Value;
  * numbers, TLC always picks the smallest candidate, and this class leaves the choice to TLC.
  */
 public final class TlcChoices {
-    /** The most positions at which to pick from the candidates. */
-    private static final int POSITIONS = 9;
+    /** The most positions at which to pick from the candidates: enough for all subsets of seven servers. */
+    private static final int POSITIONS = 128;
 
-    /** Before an event is rejected, this many random combinations of picks are also tried. */
+    /** How many random combinations of picks to try as well, before a rejection or if several sites have a choice. */
     private static final int COMBINATIONS = 100;
 
     private static final ThreadLocal<@Nullable Trial> TRIAL = new ThreadLocal<>();
@@ -48,23 +50,29 @@ public final class TlcChoices {
     /** One evaluation of an action, whose number says which candidates to pick. */
     private static final class Trial {
         final List<SemanticNode> sites;
-        /** The places of the sites that had several candidates, in any trial so far. */
-        final Set<String> open = new TreeSet<>();
+        /** The sites that had several candidates, in any trial so far. */
+        final Set<SemanticNode> open = new HashSet<>();
 
         int number;
         int mostCandidates;
+        /** Whether all positions have been tried, so that the number is now a seed. */
+        boolean isRandom;
 
         Trial(List<SemanticNode> sites) {
             this.sites = sites;
         }
 
+        int positions() {
+            return Math.min(mostCandidates, POSITIONS);
+        }
+
         Value pick(SemanticNode site, List<Candidate> candidates) {
             if (candidates.size() > 1) {
-                open.add(Nodes.place(site));
+                open.add(site);
                 mostCandidates = Math.max(mostCandidates, candidates.size());
             }
             // CHOOSE is a function, so equal sets of candidates must give the same pick.
-            int position = number < POSITIONS
+            int position = !isRandom
                     ? number % candidates.size()
                     : new SplittableRandom(candidates.stream()
                                     .mapToLong(one -> one.text.hashCode())
@@ -113,12 +121,17 @@ public final class TlcChoices {
         TRIAL.set(trial);
         try {
             T first = evaluation.get();
-            while (!trial.open.isEmpty()
-                    && ++trial.number < (first.isEmpty() ? COMBINATIONS : Math.min(trial.mostCandidates, POSITIONS))) {
+            int combinations = first.isEmpty() || trial.open.size() > 1 ? COMBINATIONS : 0;
+            while (!trial.open.isEmpty() && ++trial.number < trial.positions() + combinations) {
+                trial.isRandom = trial.number >= trial.positions();
                 T other = evaluation.get();
                 if (!first.containsAll(other) || !other.containsAll(first)) {
                     throw new NotEvaluated("the result depends on which candidate the CHOOSE at "
-                            + String.join(" or ", trial.open)
+                            + trial.open.stream()
+                                    .map(Nodes::place)
+                                    .distinct()
+                                    .sorted()
+                                    .collect(Collectors.joining(" or "))
                             + " picks, which TLA+ leaves open: write \\E instead, or a condition that only one meets");
                 }
             }
@@ -126,6 +139,16 @@ public final class TlcChoices {
         } finally {
             TRIAL.remove();
         }
+    }
+
+    /**
+     * Evaluates a property with different candidates of its CHOOSE expressions.
+     *
+     * @throws NotEvaluated if the results differ
+     */
+    public boolean holds(BooleanSupplier evaluation) {
+        return !steps(() -> evaluation.getAsBoolean() ? List.of(true) : List.of())
+                .isEmpty();
     }
 
     /** The value of a CHOOSE; null if TLC should evaluate it, or report that it has no value. */

@@ -11,6 +11,7 @@ import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceSource;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -85,6 +87,85 @@ class VariantOracleTest {
         System.out.println(style + ": " + verdicts);
         assertTrue(verdicts.containsKey(style.has("open") ? "undecided" : "accepted"), verdicts.toString());
         assertTrue(style.has("open") || verdicts.containsKey("diverged"), verdicts.toString());
+    }
+
+    /** Only the compiled replay supports {@code omits}, so it must judge these values itself. */
+    @Test
+    void aValueMayBeAStringOfTheOriginalSpec() throws ReflectiveOperationException {
+        UnaryOperator<String> validator =
+                validator("replace IN /\\ role[i] = Leader ==> IN /\\ role[i] = Leader /\\ value # Follower");
+        String trace = """
+                {'format':'checked-raft-trace','version':1,'servers':['n1'],'omits':['SendAppendEntries']}
+                {'event':'StartElection','node':'n1'}
+                {'event':'Propose','node':'n1','value':'%s'}
+                """;
+        assertVerdict("accepted 2", validator, trace.formatted("Leader"));
+        assertVerdict("accepted 2", validator, trace.formatted("RequestVote"));
+        assertVerdict("diverged after 1", validator, trace.formatted("Follower"));
+    }
+
+    /** The claim holds if TLC picks one server, and fails if it picks the other. */
+    @Test
+    void aPropertyThatDependsOnAChooseHasNoVerdict() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator("claim currentTerm'[CHOOSE j \\in Server : TRUE] = 0");
+        for (String node : List.of("n1", "n2")) {
+            for (String sent : List.of("", ",'sent':[{}]")) {
+                String verdict = validator.apply("""
+                        {"format":"checked-raft-trace","version":1,"servers":["n1","n2"]}
+                        {"event":"StartElection","node":"%s"%s}
+                        """.formatted(node, sent.replace('\'', '"')));
+                assertTrue(verdict.contains("depends on which candidate the CHOOSE"), verdict);
+            }
+        }
+    }
+
+    /** In alphabetical order, the first 11 of the 16 majorities contain n1. Without n1, the new term is 2. */
+    @Test
+    void everyCandidateOfAChooseIsTried() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator("replace LET term == currentTerm[i] + 1 ==> LET term =="
+                + " currentTerm[i] + IF i \\in (CHOOSE Q \\in SUBSET Server : IsMajority(Q)) THEN 1 ELSE 2");
+        String trace = """
+                {'format':'checked-raft-trace','version':1,'servers':['n5','n4','n3','n2','n1']}
+                {'event':'StartElection','node':'n1','state':{'currentTerm':%d}}
+                """;
+        assertVerdict("undecided after 0", validator, trace.formatted(2));
+        assertVerdict("undecided after 0", validator, trace.formatted(1));
+    }
+
+    /** The new term is 2 only if one CHOOSE picks its last candidate, and the other its first. */
+    @Test
+    void twoChoicesAreTriedIndependently() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator("replace LET term == currentTerm[i] + 1 ==> LET term =="
+                + " currentTerm[i] + IF (CHOOSE a \\in {\"n1\", \"n2\"} : TRUE) = (CHOOSE b \\in {\"n2\", \"n3\"} : TRUE)"
+                + " THEN 2 ELSE 1");
+        assertVerdict("undecided after 0", validator, """
+                {'format':'checked-raft-trace','version':1,'servers':['n2','n1','n3']}
+                {'event':'StartElection','node':'n1','state':{'currentTerm':2}}
+                """);
+    }
+
+    /** A value and a server are different model values, even if a trace gives them the same name. */
+    @Test
+    void aValueWithTheNameOfAServerIsNoServer() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator("add ASSUME Value \\cap Server = {} /\\ \"n2\" \\notin Value");
+        String trace = """
+                {'format':'checked-raft-trace','version':1,'servers':['%1$s']%2$s}
+                {'event':'StartElection','node':'%1$s'}
+                {'event':'Propose','node':'%1$s','value':'%1$s'}
+                """;
+        assertVerdict("accepted 2", validator, trace.formatted("n1", ",'omits':['SendAppendEntries']"));
+        assertVerdict("diverged after 1", validator, trace.formatted("n2", ""));
+    }
+
+    /** A validator for a variant that is given as lines of {@code variant-styles.txt}. */
+    private static UnaryOperator<String> validator(String... lines) throws ReflectiveOperationException {
+        return isolated(new VariantStyle("", List.of(lines)).raft());
+    }
+
+    /** In the trace, ' stands for ". */
+    private static void assertVerdict(String expected, UnaryOperator<String> validator, String trace) {
+        String actual = validator.apply(trace.replace('\'', '"'));
+        assertEquals(expected, actual.lines().findFirst().orElseThrow(), trace + actual);
     }
 
     private static boolean isAccepted(List<String> trace, Map<List<String>, Set<TlaValue>> claims, VariantStyle style) {
@@ -200,6 +281,8 @@ class VariantOracleTest {
                 return summary(verdict) + "\n" + verdict;
             } catch (IOException e) {
                 return "malformed\n" + e.getMessage();
+            } catch (NotEvaluated e) {
+                return "undecided\n" + e.getMessage();
             }
         }
 

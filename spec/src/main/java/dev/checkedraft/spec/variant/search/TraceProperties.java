@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
+import dev.checkedraft.spec.evaluation.TlcChoices;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.substitute.NotEvaluated;
@@ -39,7 +40,8 @@ final class TraceProperties {
      *
      * @param isEntryType whether the conjunct says that each log entry is in a constant set, so only new entries are checked
      */
-    record Part(Property property, boolean isIncremental, boolean isEntryType, boolean usesValues) {}
+    record Part(
+            Property property, boolean isIncremental, boolean isEntryType, boolean usesValues, TlcChoices choices) {}
 
     /** The properties that could not be evaluated, each with the reason. */
     final Map<String, String> unchecked = new LinkedHashMap<>();
@@ -75,7 +77,8 @@ final class TraceProperties {
                         part,
                         isIncremental,
                         isEntryType,
-                        !isEntryType && UsedVariables.of(part.formula).contains("Value")));
+                        !isEntryType && UsedVariables.of(part.formula).contains("Value"),
+                        new TlcChoices(part.formula)));
             }
         }
         return parts;
@@ -187,8 +190,9 @@ final class TraceProperties {
                 useValues(part.usesValues ? cluster.values.clientValues.soFar() : anyValue);
                 // With an index, a property can only require that a message was sent. So if it holds without the
                 // indexed messages, it also holds with them.
-                if (!property.holds(part.isEntryType && step.length > 0 ? withOnlyNewEntries(step) : step)
-                        && !(property.readsMessages() && property.holds(withAllMessages.apply(step)))) {
+                Run checked = part.isEntryType && step.length > 0 ? withOnlyNewEntries(step) : step;
+                if (!part.choices.holds(() -> property.holds(checked)
+                        || (property.readsMessages() && property.holds(withAllMessages.apply(step))))) {
                     return property;
                 }
             } catch (RuntimeException | StackOverflowError e) {

@@ -5,10 +5,14 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.eval.Functions;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
@@ -41,6 +45,16 @@ public final class Entries {
     private static final int MAX_COPIED = 1000;
 
     private static final Value NO_OP = new StringValue(Entry.NO_OP);
+
+    /**
+     * The strings of the original spec: its roles, message types and field names. A value with such a text is that
+     * string, so that an edited action may compare the two.
+     */
+    static final Set<String> SPEC_STRINGS = Stream.concat(
+                    Stream.of("Follower", "Candidate", "Leader", "value"),
+                    Stream.of(TraceMessage.values())
+                            .flatMap(kind -> Stream.concat(Stream.of(kind.label()), kind.fields().stream())))
+            .collect(Collectors.toUnmodifiableSet());
 
     private record CachedEntry(Entry entry, Value value) {}
 
@@ -92,9 +106,12 @@ public final class Entries {
         return new RecordValue(NAMES, values, true);
     }
 
-    /** The TLC value for an entry's value. A no-op is a string of the spec; any other value comes from the trace. */
+    /** The TLC value for an entry's value. It equals no string of the spec but a no-op and the {@link #SPEC_STRINGS}. */
     public static Value text(String value) {
-        return value.equals(Entry.NO_OP) ? NO_OP : new StringValue(TraceStrings.of(value));
+        if (value.equals(Entry.NO_OP)) {
+            return NO_OP;
+        }
+        return SPEC_STRINGS.contains(value) ? new StringValue(value) : new StringValue(TraceStrings.of(value));
     }
 
     /**

@@ -8,7 +8,6 @@ import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
-import dev.checkedraft.trace.TraceMessage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +20,14 @@ import tlc2.value.impl.StringValue;
 /**
  * Watches the client values of one trace, and stops the compiled replay at a value to which an edited spec gives a
  * meaning. That replay treats all values alike, so the replay against Next has to take over if an action has the value as
- * a literal, or an assumption excludes it.
+ * a new literal, or an assumption excludes it.
  */
 public final class TraceValues {
     private final Set<String> literals;
     private final @Nullable TlcValueSet assumed;
+
+    /** The servers whose names are no strings in an assumption. A value with such a name does not equal that server. */
+    private final Set<String> unnamedServers;
 
     /** @throws Unreplayable if no set of strings satisfies the assumptions, or an initial log has such a value */
     @SuppressWarnings("nullness:method.invocation") // all fields are set first
@@ -36,16 +38,19 @@ public final class TraceValues {
         } catch (NotEvaluated e) {
             throw Unreplayable.ofValue(e.reason());
         }
+        unnamedServers = new HashSet<>(header.servers());
+        if (assumed != null) {
+            unnamedServers.removeAll(Subformulas.strings(Stream.of(spec.tool().getAssumptions())));
+        }
         if (!literals.isEmpty() || assumed != null) {
             header.initial().values().forEach(this::checkLog);
         }
     }
 
-    /** The strings in these formulas that a value could equal, which leaves out the original names of fields. */
-    public static Set<String> literalsIn(Stream<? extends SemanticNode> formulas) {
+    /** The strings in these formulas that the compiled replay would never find equal to a value. */
+    static Set<String> literalsIn(Stream<? extends SemanticNode> formulas) {
         Set<String> strings = new HashSet<>(Subformulas.strings(formulas));
-        Stream.of(TraceMessage.values()).forEach(kind -> kind.fields().forEach(strings::remove));
-        strings.remove("value");
+        strings.removeAll(Entries.SPEC_STRINGS);
         return strings;
     }
 
@@ -80,14 +85,14 @@ public final class TraceValues {
     }
 
     private void check(String value) {
-        if (value.equals(Entry.NO_OP) || value.equals(Entries.OMITTED)) {
+        if (value.equals(Entry.NO_OP) || (value.equals(Entries.OMITTED) && !literals.contains(value))) {
             return;
         } else if (literals.contains(value)) {
             throw Unreplayable.ofValue("the value \"" + value + "\" is also a string in the spec");
         }
         try {
             if (assumed != null) {
-                assumed.add(new StringValue(value));
+                assumed.add(unnamedServers.contains(value) ? Entries.text(value) : new StringValue(value));
             }
         } catch (NotEvaluated e) {
             throw Unreplayable.ofValue(e.reason());
