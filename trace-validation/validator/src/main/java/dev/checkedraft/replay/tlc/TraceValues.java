@@ -54,7 +54,11 @@ public final class TraceValues {
         return strings;
     }
 
-    /** @throws Unreplayable if the event has a value that the compiled replay would misjudge */
+    /**
+     * Checks the values of the next event.
+     *
+     * @throws Unreplayable if the event has a value that the compiled replay would misjudge
+     */
     public void check(TraceEvent event) {
         if (literals.isEmpty() && assumed == null) {
             return;
