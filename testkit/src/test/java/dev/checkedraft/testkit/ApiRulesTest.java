@@ -1,6 +1,7 @@
 package dev.checkedraft.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,11 +9,14 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.host.service.StateMachine;
 import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceEvent;
@@ -36,11 +40,13 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -187,6 +193,42 @@ class ApiRulesTest {
     void headerInMemoryMayHaveAnyServerNames() {
         TraceValidator validator = TraceValidator.open(header(List.of("node 1"), Set.of(), Set.of()));
         assertTrue(validator.feed(TraceEvent.of(Action.START_ELECTION, "node 1", new StateFields())));
+    }
+
+    /** StateFields.initial and StateFields.of include the votes and matchIndex of a follower, which a file omits. */
+    @Test
+    void initialStateInMemoryMayHaveEveryFieldOfAFollower() {
+        RaftNode node = RaftNode.restart(Config.of("a", SERVERS, 0), new DurableState(new HardState(3, null), List.of()));
+        for (StateFields state : List.of(StateFields.initial().currentTerm(3), StateFields.of(node, List.of("b", "c")))) {
+            TraceHeader header = header(null, Map.of("a", state.map()));
+            assertTrue(acceptsElection(header, 4));
+            assertFalse(acceptsElection(header, 1));
+        }
+        for (StateFields state : List.of(
+                StateFields.initial().votesGranted(List.of("b")),
+                StateFields.initial().matchIndex(Map.of("b", 1L)))) {
+            TraceHeader header = header(null, Map.of("a", state.map()));
+            assertThrows(IllegalArgumentException.class, () -> TraceValidator.open(header));
+        }
+    }
+
+    @Test
+    void headerInMemoryMayHaveAnyVersionAndAbout() {
+        Membership membership = new Membership(Voters.of(SERVERS), true);
+        Map<String, String> about = new HashMap<>();
+        IntStream.range(0, 200).forEach(k -> about.put("key" + k, "value"));
+        for (TraceHeader header : List.of(
+                new TraceHeader(TraceHeader.ANY_RAFT, SERVERS, Set.of(), Map.of(), Set.of(), null, Map.of(), membership),
+                new TraceHeader(TraceHeader.MEMBERS, SERVERS, Set.of(), Map.of(), Set.of(), null, Map.of()),
+                new TraceHeader(SERVERS, Set.of(), about))) {
+            assertTrue(acceptsElection(header, 1));
+            assertFalse(acceptsElection(header, 2));
+        }
+    }
+
+    private static boolean acceptsElection(TraceHeader header, long term) {
+        return TraceValidator.open(header)
+                .feed(TraceEvent.of(Action.START_ELECTION, "a", new StateFields().currentTerm(term)));
     }
 
     /** A method that takes a header and returns a verdict, evidence or a validator must reject a misspelled field. */

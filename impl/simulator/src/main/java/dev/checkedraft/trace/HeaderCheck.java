@@ -4,6 +4,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Validates a header that a program has built, by writing it and parsing it again. So {@link HeaderParser} has the only
@@ -20,7 +23,7 @@ public final class HeaderCheck {
             return; // ServerFilter made this header from a valid one, and its states may name the excluded servers
         }
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        new TraceWriter(line, header).close();
+        new TraceWriter(line, asInFile(header)).close();
         try (TraceInput in = new TraceInput(new ByteArrayInputStream(line.toByteArray()), "header", LIMITS)) {
             new HeaderParser(in.lines, in.name, LIMITS).checkBuiltHeader();
         } catch (TraceFormatException e) {
@@ -28,5 +31,38 @@ public final class HeaderCheck {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /**
+     * Removes what only a file's syntax forbids. The result has the version that its other fields need, no {@code about},
+     * and no implied fields in its initial states.
+     */
+    private static TraceHeader asInFile(TraceHeader header) {
+        Map<String, Map<String, Object>> initial = new LinkedHashMap<>(header.initial());
+        initial.replaceAll((server, state) -> withoutImpliedFields(state));
+        return new TraceHeader(
+                header.membership() == null ? TraceHeader.ANY_RAFT : TraceHeader.MEMBERS,
+                header.servers(),
+                header.observes(),
+                Map.of(),
+                header.omits(),
+                header.quorums(),
+                initial,
+                header.membership(),
+                header.late(),
+                header.witnesses());
+    }
+
+    /** Removes empty votes and a matchIndex of zeros, which {@link StateFields#of} reports for every follower. */
+    private static Map<String, Object> withoutImpliedFields(Map<String, Object> state) {
+        Map<String, Object> rest = new LinkedHashMap<>(state);
+        rest.remove("votesGranted", List.of());
+        rest.remove("votesRefused", List.of());
+        if (!"Leader".equals(rest.get("role"))
+                && rest.get("matchIndex") instanceof Map<?, ?> indexes
+                && indexes.values().stream().allMatch(index -> index instanceof Long number && number == 0)) {
+            rest.remove("matchIndex");
+        }
+        return rest;
     }
 }

@@ -76,7 +76,7 @@ final class HeaderParser extends StateParser {
     /** The variables of an edited spec. */
     private List<String> variables = List.of();
 
-    /** Whether the header is from memory, where the syntax of names and the limits of version 1 do not matter. */
+    /** Whether the header is from memory, where the syntax of names does not matter. */
     private boolean isBuilt = false;
 
     HeaderParser(LineReader lines, String name, TraceLimits limits) {
@@ -236,7 +236,6 @@ final class HeaderParser extends StateParser {
         if (version < TraceHeader.VERSION || version > MEMBERS) {
             throw expected("version " + TraceHeader.VERSION + " to " + MEMBERS);
         }
-        version = isBuilt ? Math.max(version, ANY_RAFT) : version;
         return version;
     }
 
