@@ -6,6 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.core.Config;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Ready;
+import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.FullPort;
 import dev.checkedraft.port.JavaPort;
@@ -47,6 +52,58 @@ class FeatureUseTest {
                 !isObservable,
                 report.details().stream().anyMatch(line -> line.endsWith("cannot observe them: " + feature.label())),
                 report.details()::toString);
+    }
+
+    /** Describes the snapshots that it takes itself, but never sends one. It also sends messages without a description. */
+    private static final class OnlyCompacts extends EmbeddedRaft {
+        private Deeds deeds;
+        private AppendEntries afterCommitted;
+
+        @Override
+        public List<String> abilities() {
+            return List.of(Extra.SNAPSHOTS.label());
+        }
+
+        @Override
+        public void start(Config config, List<String> with, List<?> disk, Deeds newDeeds) {
+            deeds = newDeeds;
+            super.start(config, with, disk.stream().filter(Ready.class::isInstance).toList(), deeds);
+        }
+
+        @Override
+        public void receive(Object message) {
+            if (message instanceof Message described) {
+                super.receive(message);
+                deeds.sent("ping", described.from());
+            }
+            if (message instanceof AppendEntries append
+                    && append.prevLogIndex() > 0
+                    && append.prevLogIndex() <= append.leaderCommit()) {
+                afterCommitted = append;
+            }
+        }
+
+        @Override
+        public void electionTimeout() {
+            compact();
+            super.electionTimeout();
+        }
+
+        @Override
+        public void compact() {
+            long commitIndex = (Long) state().map().get("commitIndex");
+            if (afterCommitted != null && afterCommitted.prevLogIndex() <= commitIndex) {
+                deeds.wrote("snapshot").snapshot(afterCommitted.prevLogIndex(), afterCommitted.prevLogTerm());
+                deeds.synced();
+            }
+        }
+    }
+
+    @Test
+    void ownSnapshotIsNoInstalledSnapshot() {
+        ConformReport report =
+                Conformance.drive(OnlyCompacts::new, FEW.withSeed(3).withRuns(4, 200).withExtras(Set.of(Extra.SNAPSHOTS)));
+        assertTrue(report.text().endsWith("there was no installed snapshot"), report::text);
     }
 
     @Test

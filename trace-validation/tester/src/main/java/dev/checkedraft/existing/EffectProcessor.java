@@ -128,12 +128,14 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         boolean isInitial = run.context.step() == 0;
         boolean isReceived = input != null && input.hasEntries() && input.logIndex() == 0;
         long skipUpTo = isInitial || isReceived ? lastIndex : Math.min(lastIndex, snapshots.maxReceived(node.number));
-        if (skipUpTo > 0 && !isInitial) {
+        boolean handlesMessage = trigger.message != null || trigger.handlesDeferred;
+        // Without a message, a snapshot of committed entries is one that the server took itself.
+        if (skipUpTo > 0 && !isInitial && (handlesMessage || lastIndex > trigger.committedBefore)) {
             run.counts.used(Extra.SNAPSHOTS);
         }
         snapshots.enable();
         snapshots.onPersist(node.number, skipUpTo);
-        if (skipUpTo > 0 && (trigger.message != null || trigger.handlesDeferred)) {
+        if (skipUpTo > 0 && handlesMessage) {
             run.monitor.machines.onSnapshotInstall(node.number, skipUpTo, trigger.committedBefore);
         }
     }
