@@ -30,6 +30,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KraftTest {
     private static final int RUNS = Integer.getInteger("raft.kraft-runs", 20);
 
+    /** The verdict of a run without a failure that did not use a requested feature. Few runs install a snapshot. */
+    private static final String UNUSED_FEATURE = "undecided: no failure in ";
+
     /** Regular expressions for the reports. */
     private static final List<String> BUGS_WITH_FIXED_VOTERS =
             List.of("Restart: role: spec Follower, trace Candidate", "Full log truncation expected");
@@ -62,9 +65,12 @@ class KraftTest {
                 .withExtras(extras)
                 .withPatience(ConformOptions.DEFAULT.patience(), Duration.ZERO);
         Map<Long, String> found = new TreeMap<>();
+        boolean hasUsedAllFeatures = false;
         for (long seed = 1; seed <= RUNS; seed++) {
             ConformReport report = Conformance.drive(KraftServer::new, options.withSeed(seed));
-            if (report.verdict() != ConformReport.Verdict.CONFORMS) {
+            if (report.verdict() == ConformReport.Verdict.CONFORMS) {
+                hasUsedAllFeatures = true;
+            } else if (!report.text().startsWith(UNUSED_FEATURE)) {
                 String text = String.join("\n", report.lines());
                 found.put(
                         seed,
@@ -75,6 +81,7 @@ class KraftTest {
                                 .orElseGet(() -> fail(text)));
             }
         }
+        assertTrue(hasUsedAllFeatures, "no run used all requested features");
         assertTrue(found.size() <= RUNS / 10, () -> "seeds that show a known bug: " + found);
         if (RUNS > 20) {
             System.out.println("seeds that show a known bug, of " + RUNS + ": " + found);
