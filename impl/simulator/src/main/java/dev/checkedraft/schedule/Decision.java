@@ -8,8 +8,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * tick of a node that is down, changes nothing, so any subsequence of a schedule is a valid schedule. Nodes are
  * numbered 1 to {@value NodeIds#MOST}.
  *
- * <p>A component that is a node must be called {@code node}, {@code from} or {@code to}, and a list must be one of
- * nodes: the text form and the renumbering of nodes are derived from the components.
+ * <p>A new kind of decision needs its text and its renumbering of nodes in {@code DecisionComponents}.
  */
 public sealed interface Decision {
     /** The decision's line in a schedule's text form. */
