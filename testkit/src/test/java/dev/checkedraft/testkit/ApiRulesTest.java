@@ -198,8 +198,10 @@ class ApiRulesTest {
     /** StateFields.initial and StateFields.of include the votes and matchIndex of a follower, which a file omits. */
     @Test
     void initialStateInMemoryMayHaveEveryFieldOfAFollower() {
-        RaftNode node = RaftNode.restart(Config.of("a", SERVERS, 0), new DurableState(new HardState(3, null), List.of()));
-        for (StateFields state : List.of(StateFields.initial().currentTerm(3), StateFields.of(node, List.of("b", "c")))) {
+        RaftNode node =
+                RaftNode.restart(Config.of("a", SERVERS, 0), new DurableState(new HardState(3, null), List.of()));
+        for (StateFields state :
+                List.of(StateFields.initial().currentTerm(3), StateFields.of(node, List.of("b", "c")))) {
             TraceHeader header = header(null, Map.of("a", state.map()));
             assertTrue(acceptsElection(header, 4));
             assertFalse(acceptsElection(header, 1));
@@ -218,7 +220,8 @@ class ApiRulesTest {
         Map<String, String> about = new HashMap<>();
         IntStream.range(0, 200).forEach(k -> about.put("key" + k, "value"));
         for (TraceHeader header : List.of(
-                new TraceHeader(TraceHeader.ANY_RAFT, SERVERS, Set.of(), Map.of(), Set.of(), null, Map.of(), membership),
+                new TraceHeader(
+                        TraceHeader.ANY_RAFT, SERVERS, Set.of(), Map.of(), Set.of(), null, Map.of(), membership),
                 new TraceHeader(TraceHeader.MEMBERS, SERVERS, Set.of(), Map.of(), Set.of(), null, Map.of()),
                 new TraceHeader(SERVERS, Set.of(), about))) {
             assertTrue(acceptsElection(header, 1));

@@ -67,7 +67,8 @@ class FeatureUseTest {
         @Override
         public void start(Config config, List<String> with, List<?> disk, Deeds newDeeds) {
             deeds = newDeeds;
-            super.start(config, with, disk.stream().filter(Ready.class::isInstance).toList(), deeds);
+            super.start(
+                    config, with, disk.stream().filter(Ready.class::isInstance).toList(), deeds);
         }
 
         @Override
@@ -101,8 +102,8 @@ class FeatureUseTest {
 
     @Test
     void ownSnapshotIsNoInstalledSnapshot() {
-        ConformReport report =
-                Conformance.drive(OnlyCompacts::new, FEW.withSeed(3).withRuns(4, 200).withExtras(Set.of(Extra.SNAPSHOTS)));
+        ConformReport report = Conformance.drive(
+                OnlyCompacts::new, FEW.withSeed(3).withRuns(4, 200).withExtras(Set.of(Extra.SNAPSHOTS)));
         assertTrue(report.text().endsWith("there was no installed snapshot"), report::text);
     }
 
