@@ -2,7 +2,6 @@ package dev.checkedraft.cli;
 
 import dev.checkedraft.invariant.ModelSchedule;
 import dev.checkedraft.report.AtomicFile;
-import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.spec.result.Counterexample;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ final class CounterexampleSchedule {
         ModelSchedule.Conversion conversion;
         try {
             conversion = ModelSchedule.of(run);
-        } catch (IllegalArgumentException | SafetyViolation e) {
+        } catch (RuntimeException e) {
             // An edited spec may have values that no decision can hold, such as a message from a server to itself.
             System.err.println("raft: " + file + " was not written: the core cannot make this run: " + e.getMessage());
             return;
