@@ -43,6 +43,7 @@ class BoundedCheckTest {
             constant-quorum;                                     VIOLATED;  Weight =
             three-servers never-enabled;                         UNDECIDED; Never was never taken
             two-noops;                                           UNDECIDED; {s1, s2, s3}, Value = {v1} was not checked: no leader
+            tiny history-forbids;                                UNDECIDED; HistoryNext was not checked
             """)
     void verdict(String edits, Kind kind, String text) throws IOException, InterruptedException {
         assertVerdict(edits, Duration.ofHours(1), kind, text);

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Builds variants of Raft.tla from the named edits in the resource edits.txt. */
+/** Builds variants of Raft.tla and RaftProperties.tla from the named edits in the resource edits.txt. */
 final class EditedVariant {
     private static final Pattern REPLACEMENT = Pattern.compile("(?m)((?:^- .*\n)+)((?:^\\+ .*\n)+)");
 
@@ -23,17 +23,17 @@ final class EditedVariant {
     /** A copy of the spec with some edits, whose names are separated by spaces. */
     static SpecFiles with(String names) throws IOException {
         SpecFiles spec = SpecCopy.ORIGINAL.copy();
-        Path file = spec.root().resolve("Raft.tla");
-        String text = Files.readString(file);
+        Path raft = spec.root().resolve("Raft.tla");
         for (String name : names.split(" ", -1)) {
             for (MatchResult replacement :
                     REPLACEMENT.matcher(section(name)).results().toList()) {
                 String old = withoutMarks(replacement.group(1));
+                Path file = Files.readString(raft).contains(old) ? raft : raft.resolveSibling("RaftProperties.tla");
+                String text = Files.readString(file);
                 assertEquals(2, text.split(Pattern.quote(old), -1).length, name + " needs exactly one " + old);
-                text = text.replace(old, withoutMarks(replacement.group(2)));
+                Files.writeString(file, text.replace(old, withoutMarks(replacement.group(2))));
             }
         }
-        Files.writeString(file, text);
         return spec;
     }
 

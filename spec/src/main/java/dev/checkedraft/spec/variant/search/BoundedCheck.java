@@ -130,7 +130,9 @@ final class BoundedCheck {
                 }
                 findings.unchecked.putIfAbsent("the rest of the state space", whyUnfinished(result));
             }
-            if (!coversElection(readStates(states, isFinished), setting, firstTerm) && isFinished) {
+            List<String> found = readStates(states, isFinished);
+            checkSteps(found, setting);
+            if (!coversElection(found, setting, firstTerm) && isFinished) {
                 findings.unchecked.put(
                         Report.setting(setting), "no leader is elected within the bounds: check the model hunt");
             }
@@ -246,15 +248,30 @@ final class BoundedCheck {
         return states.subList(0, isFinished ? states.size() : Math.min(SAMPLE, states.size()));
     }
 
+    /** A run that consists of one state that TLC has listed. */
+    private Run startingAt(String text, Constants.Setting setting) {
+        TLCState state = TLCState.Empty.createEmpty();
+        Counterexample.Printed.variables(text)
+                .forEach((name, value) -> state.bind(UniqueString.uniqueStringOf(name), TlcConversion.of(value)));
+        return stepper.lastStep(null, setting, new Enumerator(spec, null, state));
+    }
+
+    /** Looks for a step of Spec that an edited HistoryNext does not allow, since TLC silently leaves out such a step. */
+    private void checkSteps(List<String> states, Constants.Setting setting) {
+        if (stepper.hasOriginalHistory) {
+            return;
+        }
+        for (String text : states) {
+            successors(startingAt(text, setting), setting).forEach(findings::checkHistory);
+        }
+    }
+
     /** Whether a state has a leader of a later term. Also notes the commits and actions that {@link Report} asks for. */
     private boolean coversElection(List<String> states, Constants.Setting setting, int firstTerm) {
         boolean hasElection = false;
         boolean hasAllActions = false;
         for (String text : states) {
-            TLCState state = TLCState.Empty.createEmpty();
-            Counterexample.Printed.variables(text)
-                    .forEach((name, value) -> state.bind(UniqueString.uniqueStringOf(name), TlcConversion.of(value)));
-            Run run = stepper.lastStep(null, setting, new Enumerator(spec, null, state));
+            Run run = startingAt(text, setting);
             hasElection |= highest(List.of(run), server -> server.leads() ? server.term() : firstTerm) > firstTerm;
             walks.mostCommitted = Math.max(walks.mostCommitted, run.outline().commits);
             hasAllActions = hasAllActions || NeverTaken.in(walks).isEmpty();

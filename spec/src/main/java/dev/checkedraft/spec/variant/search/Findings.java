@@ -43,14 +43,20 @@ final class Findings {
 
     /** Checks the last step of a run, and returns the properties that fail. A lemma that has failed before is always checked. */
     List<Property> check(Run run, boolean isThorough) {
-        String historyError = run.historyError;
         if (run.error != null) {
             invalid = invalid == null ? run : invalid;
             invalidSteps++;
-        } else if (historyError != null) {
+        }
+        checkHistory(run);
+        return failing(run, property -> property.isDue(run, isThorough || violated.containsKey(property)));
+    }
+
+    /** Notes if the history variables cannot record the last step of a run. */
+    void checkHistory(Run run) {
+        String historyError = run.historyError;
+        if (historyError != null) {
             unchecked.putIfAbsent("HistoryNext", historyError);
         }
-        return failing(run, property -> property.isDue(run, isThorough || violated.containsKey(property)));
     }
 
     /** Returns the proof's lemmas that fail. They are slow, but expose a mistake long before it violates safety. */

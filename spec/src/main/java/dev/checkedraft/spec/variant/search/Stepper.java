@@ -49,7 +49,7 @@ final class Stepper {
 
     private final LoadedSpec spec;
     private final Random random;
-    private final boolean hasOriginalHistory;
+    final boolean hasOriginalHistory;
     final Behaviors history;
     private final List<Property> constraints;
 
