@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.variant;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.variant.VariantVerdict.Kind;
@@ -44,6 +45,10 @@ class BoundedCheckTest {
             three-servers never-enabled;                         UNDECIDED; Never was never taken
             two-noops;                                           UNDECIDED; {s1, s2, s3}, Value = {v1} was not checked: no leader
             tiny history-forbids;                                UNDECIDED; HistoryNext was not checked
+            tiny instance-theorem unusual-theorems;              NO_VIOLATION; Abstract!Spec
+            three-servers unusual-theorems refusals-count;       VIOLATED;  ElectionSafety is violated
+            tiny local-helper;                                   VIOLATED;  AllEarly is violated
+            tiny false-unusual-theorem;                          UNDECIDED; NoCommits was not checked: a step within the bounds violates it
             """)
     void verdict(String edits, Kind kind, String text) throws IOException, InterruptedException {
         assertVerdict(edits, Duration.ofHours(1), kind, text);
@@ -51,6 +56,9 @@ class BoundedCheckTest {
 
     @Test
     void aSearchThatIsStoppedIsUndecided() throws IOException, InterruptedException {
-        assertVerdict("three-servers", Duration.ZERO, Kind.UNDECIDED, "the search stopped after 0 seconds");
+        VariantVerdict verdict =
+                assertVerdict("three-servers", Duration.ZERO, Kind.UNDECIDED, "the search stopped after 0 seconds");
+        String output = String.join("\n", verdict.lines());
+        assertFalse(output.contains("never taken") || output.contains("ever committed"), output);
     }
 }

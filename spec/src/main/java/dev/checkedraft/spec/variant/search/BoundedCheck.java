@@ -47,6 +47,9 @@ final class BoundedCheck {
     /** The most states to read after an unfinished search. */
     private static final int SAMPLE = 1000;
 
+    private static final String NO_RUN =
+            "a step within the bounds violates it, but TLC gives no run for a property of this form: check the model hunt";
+
     private final Walks walks;
     private final LoadedSpec spec;
     private final Stepper stepper;
@@ -120,8 +123,8 @@ final class BoundedCheck {
         // TLC stops at the first failure. If that does not decide the verdict, TLC starts again without the property.
         while (!isOver()) {
             List<Property> properties = openProperties();
-            CheckResult result =
-                    runTlc(new BoundedModel(walks, folder).write(setting, maxTerm, maxLog, properties, states));
+            BoundedModel model = new BoundedModel(walks, folder);
+            CheckResult result = runTlc(model.write(setting, maxTerm, maxLog, properties, states));
             boolean isFinished = result.outcome() instanceof CheckOutcome.Ok;
             if (!isFinished) {
                 replay(result, setting);
@@ -131,7 +134,7 @@ final class BoundedCheck {
                 findings.unchecked.putIfAbsent("the rest of the state space", whyUnfinished(result));
             }
             List<String> found = readStates(states, isFinished);
-            checkSteps(found, setting);
+            checkSteps(found, setting, model.leftOut);
             if (!coversElection(found, setting, firstTerm) && isFinished) {
                 findings.unchecked.put(
                         Report.setting(setting), "no leader is elected within the bounds: check the model hunt");
@@ -256,13 +259,23 @@ final class BoundedCheck {
         return stepper.lastStep(null, setting, new Enumerator(spec, null, state));
     }
 
-    /** Looks for a step of Spec that an edited HistoryNext does not allow, since TLC silently leaves out such a step. */
-    private void checkSteps(List<String> states, Constants.Setting setting) {
-        if (stepper.hasOriginalHistory) {
+    /**
+     * Checks what TLC cannot, on every step from its states: the properties that the model leaves out, and that an edited
+     * HistoryNext allows the step. TLC silently drops a step that HistoryNext does not allow.
+     */
+    private void checkSteps(List<String> states, Constants.Setting setting, List<Property> leftOut) {
+        if (stepper.hasOriginalHistory && leftOut.isEmpty()) {
             return;
         }
         for (String text : states) {
-            successors(startingAt(text, setting), setting).forEach(findings::checkHistory);
+            for (Run step : successors(startingAt(text, setting), setting)) {
+                findings.checkHistory(step);
+                for (Property property : leftOut) {
+                    if (findings.violates(step, property)) {
+                        findings.unchecked.putIfAbsent(property.name, NO_RUN);
+                    }
+                }
+            }
         }
     }
 

@@ -23,7 +23,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
 import tlc2.value.impl.ModelValue;
 import util.UniqueString;
 
@@ -36,6 +38,9 @@ final class BoundedModel {
     static final String CONSTRAINT = "StateConstraint";
 
     private static final String MODULE = "MCOneMessage";
+
+    /** The properties that {@link #write} could not put in a form that TLC accepts. */
+    final List<Property> leftOut = new ArrayList<>();
 
     private final Walks walks;
     private final LoadedSpec spec;
@@ -132,18 +137,70 @@ final class BoundedModel {
 
     private void addProperty(String name, Property property) {
         SemanticNode formula = property.formula;
-        if (Property.isConstant(formula)) {
-            // TLC rejects such a property, and the initial state has decided it.
+        boolean isTemporal = TlcFormulas.isTemporal(formula);
+        if (Property.isConstant(formula) || (!isTemporal && !property.isAlways)) {
+            // The initial states have decided it.
             return;
         }
-        // TLC would take \A i \in Server : [][A]_v for a liveness property.
-        boolean isNested =
-                TlcFormulas.isTemporal(formula) && Nodes.operator(formula).matches("\\$BoundedForall|=>");
-        boolean isAlways = isNested || (property.isAlways && !TlcFormulas.isTemporal(formula));
-        String text = isNested ? withoutAlways(formula) : quote(formula);
-        boolean isInvariant = isAlways && !isAboutSteps(formula);
-        define(name, isAlways && !isInvariant ? "[][" + text + "]_<<messages, AllButMessages_>>" : text);
+        boolean isNamed = spec.find(property.name).filter(formula::equals).isPresent();
+        boolean isVisible = isNamed || canQuote(formula);
+        String text = isNamed ? spec.module.nameOf(property.name) : quote(formula);
+        SemanticNode inner = withoutQuantifiers(formula);
+        if (isVisible && !isTemporal) {
+            addAlways(name, text, formula);
+        } else if (isVisible && !property.isAlways && isPlainSafety(formula)) {
+            define(name, text);
+            config.append("PROPERTY " + name + "\n");
+        } else if (isAlways(inner) && canQuote(formula) && quote(formula).split("\\[]", -1).length == 2) {
+            // TLC would take \A i \in Server : [][A]_v for a liveness property.
+            addAlways(name, withoutAlways(formula), Nodes.arguments(inner)[0]);
+        } else {
+            leftOut.add(property);
+        }
+    }
+
+    /** Has TLC check a text in every state, or in every step if {@code body} is an action. */
+    private void addAlways(String name, String text, SemanticNode body) {
+        boolean isInvariant = ((LevelNode) body).getLevel() < LevelConstants.ActionLevel;
+        define(name, isInvariant ? text : "[][" + text + "]_<<messages, AllButMessages_>>");
         config.append((isInvariant ? "INVARIANT " : "PROPERTY ") + name + "\n");
+    }
+
+    /** Whether a formula's text has the same meaning in another module: it needs no LOCAL name and no substitution. */
+    private static boolean canQuote(SemanticNode formula) {
+        OpDefNode definition = Nodes.mentioned(formula);
+        return !(formula instanceof SubstInNode)
+                && (definition == null || !definition.isLocal())
+                && Nodes.children(formula).stream().allMatch(BoundedModel::canQuote);
+    }
+
+    /** Whether a formula is a conjunction of initial predicates, {@code []P} and {@code [][A]_v}, which TLC can split. */
+    private static boolean isPlainSafety(SemanticNode formula) {
+        OpDefNode definition = Nodes.ownDefinition(formula);
+        if (!TlcFormulas.isTemporal(formula) || isAlways(formula)) {
+            return true;
+        } else if (formula instanceof SubstInNode instance) {
+            return isPlainSafety(instance.getBody());
+        } else if (definition != null) {
+            return definition.getArity() == 0 && isPlainSafety(definition.getBody());
+        }
+        return Nodes.isConjunction(formula) && Nodes.conjuncts(formula).stream().allMatch(BoundedModel::isPlainSafety);
+    }
+
+    /** Whether a formula is {@code []P} or {@code [][A]_v}. */
+    private static boolean isAlways(SemanticNode formula) {
+        return Nodes.operator(formula).equals("[]") && !TlcFormulas.isTemporal(Nodes.arguments(formula)[0]);
+    }
+
+    /** What follows a formula's leading {@code \A x \in S :} and constant conditions {@code C =>}. */
+    private static SemanticNode withoutQuantifiers(SemanticNode formula) {
+        String operator = Nodes.operator(formula);
+        if (operator.equals("$BoundedForall")) {
+            return withoutQuantifiers(Nodes.arguments(formula)[0]);
+        } else if (operator.equals("=>") && Property.isConstant(Nodes.arguments(formula)[0])) {
+            return withoutQuantifiers(Nodes.arguments(formula)[1]);
+        }
+        return formula;
     }
 
     private static boolean isAboutSteps(SemanticNode formula) {
