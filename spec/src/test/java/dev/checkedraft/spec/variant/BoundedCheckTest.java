@@ -49,6 +49,7 @@ class BoundedCheckTest {
             three-servers unusual-theorems refusals-count;       VIOLATED;  ElectionSafety is violated
             tiny local-helper;                                   VIOLATED;  AllEarly is violated
             tiny false-unusual-theorem;                          UNDECIDED; NoCommits was not checked: a step within the bounds violates it
+            tiny other-role-names;                               NO_VIOLATION; No violation
             """)
     void verdict(String edits, Kind kind, String text) throws IOException, InterruptedException {
         assertVerdict(edits, Duration.ofHours(1), kind, text);

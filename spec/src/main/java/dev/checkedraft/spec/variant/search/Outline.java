@@ -23,6 +23,7 @@ final class Outline {
     private static final UniqueString LOG = UniqueString.uniqueStringOf("log");
     private static final UniqueString ROLE = UniqueString.uniqueStringOf("role");
     private static final UniqueString CURRENT_TERM = UniqueString.uniqueStringOf("currentTerm");
+    private static final List<String> ROLES = List.of("Follower", "Candidate", "Leader");
 
     /**
      * One server's state.
@@ -72,7 +73,7 @@ final class Outline {
                 log.add(number(field(entry, "term")));
             }
             servers.add(new Server(
-                    name(ofServer(run, ROLE, k)),
+                    role(ofServer(run, ROLE, k), run.step.spec),
                     number(ofServer(run, CURRENT_TERM, k)),
                     log,
                     commits > log.size() || (commits > 0 && log.get(commits - 1) != committedTerm),
@@ -187,6 +188,19 @@ final class Outline {
         return value instanceof TupleValue sequence
                 ? List.of(sequence.elems)
                 : value instanceof FcnRcdValue function ? List.of(function.values) : List.of();
+    }
+
+    /** The name of a role in the shipped spec, even if the variant defines {@code Leader == "StateLeader"}. */
+    private static String role(@Nullable Value value, LoadedSpec spec) {
+        String name = name(value);
+        if (value != null && !ROLES.contains(name)) {
+            for (String role : ROLES) {
+                if (spec.isDefinedAs(role, value)) {
+                    return role;
+                }
+            }
+        }
+        return name;
     }
 
     /** The text of a string, or the name of a model value. */
