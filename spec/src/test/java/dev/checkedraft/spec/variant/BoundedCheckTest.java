@@ -50,6 +50,7 @@ class BoundedCheckTest {
             tiny local-helper;                                   VIOLATED;  AllEarly is violated
             tiny false-unusual-theorem;                          UNDECIDED; NoCommits was not checked: a step within the bounds violates it
             tiny other-role-names;                               NO_VIOLATION; No violation
+            tiny term1 bootstrap-entry only-bootstrap-committed; UNDECIDED; no cluster of several servers ever committed
             """)
     void verdict(String edits, Kind kind, String text) throws IOException, InterruptedException {
         assertVerdict(edits, Duration.ofHours(1), kind, text);

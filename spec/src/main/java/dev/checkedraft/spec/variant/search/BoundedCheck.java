@@ -114,6 +114,8 @@ final class BoundedCheck {
             findings.check(run, true);
         }
         int firstTerm = highest(initial, Outline.Server::term);
+        int firstCommits =
+                initial.stream().mapToInt(run -> run.outline().commits).max().orElse(0);
         int maxTerm = firstTerm + bounds.terms;
         int maxLog = highest(initial, server -> server.log().size()) + bounds.entries;
         String scope = "terms up to " + maxTerm + ", logs up to " + maxLog + ", "
@@ -135,7 +137,7 @@ final class BoundedCheck {
             }
             List<String> found = readStates(states, isFinished);
             checkSteps(found, setting, model.leftOut);
-            if (!coversElection(found, setting, firstTerm) && isFinished) {
+            if (!coversElection(found, setting, firstTerm, firstCommits) && isFinished) {
                 findings.unchecked.put(
                         Report.setting(setting), "no leader is elected within the bounds: check the model hunt");
             }
@@ -280,13 +282,13 @@ final class BoundedCheck {
     }
 
     /** Whether a state has a leader of a later term. Also notes the commits and actions that {@link Report} asks for. */
-    private boolean coversElection(List<String> states, Constants.Setting setting, int firstTerm) {
+    private boolean coversElection(List<String> states, Constants.Setting setting, int firstTerm, int firstCommits) {
         boolean hasElection = false;
         boolean hasAllActions = false;
         for (String text : states) {
             Run run = startingAt(text, setting);
             hasElection |= highest(List.of(run), server -> server.leads() ? server.term() : firstTerm) > firstTerm;
-            walks.mostCommitted = Math.max(walks.mostCommitted, run.outline().commits);
+            walks.mostCommitted = Math.max(walks.mostCommitted, run.outline().commits - firstCommits);
             hasAllActions = hasAllActions || NeverTaken.in(walks).isEmpty();
             if (!hasAllActions) {
                 successors(run, setting);

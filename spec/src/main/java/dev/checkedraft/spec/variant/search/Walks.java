@@ -58,7 +58,7 @@ final class Walks {
     int steps;
     int longestRun;
 
-    /** The most entries that a run of several servers has committed. */
+    /** The most entries that a run of several servers has committed, besides those of its initial state. */
     int mostCommitted;
 
     /** The number of steps that were not follow-ups. */
@@ -147,6 +147,7 @@ final class Walks {
         int growth = isLong ? length : (int) Draws.oneOf(random, 0, 0, 1, 1, 2, length);
         int mostEntries = Math.max(2, from.outline().longestLog() + growth);
         int end = inputs + length;
+        int firstCommits = from.prefixes().get(0).outline().commits;
         while (steps < limit
                 && inputs < end
                 && !findings.isFinal()
@@ -162,7 +163,7 @@ final class Walks {
                     archive.add(run);
                     failed.forEach(lemma -> archive.addFailure(lemma, longer));
                     if (run.setting.servers.size() > 1) {
-                        mostCommitted = Math.max(mostCommitted, run.outline().commits);
+                        mostCommitted = Math.max(mostCommitted, run.outline().commits - firstCommits);
                     }
                     longestRun = Math.max(longestRun, run.length);
                 }
