@@ -174,7 +174,7 @@ final class Stepper {
         return true;
     }
 
-    void noteTaken(Run run) {
+    private void noteTaken(Run run) {
         run.step.calls.forEach(call -> takenActions.add(LoadedSpec.nameOf(call.node)));
         takenArms.addAll(run.step.arms);
         takenDisjuncts.put(run.disjunct, run.step.choices.size());

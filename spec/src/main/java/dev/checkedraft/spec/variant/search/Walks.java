@@ -123,7 +123,7 @@ final class Walks {
         return cpuTime() - started < allowed(NANOS_PER_STEP * Math.max(limit, VariantCheck.STEPS));
     }
 
-    static long cpuTime() {
+    private static long cpuTime() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
