@@ -17,7 +17,11 @@ public final class HeaderCheck {
 
     private HeaderCheck() {}
 
-    /** @throws IllegalArgumentException if the header is invalid */
+    /**
+     * Checks a header by the rules for a header in a file.
+     *
+     * @throws IllegalArgumentException if the header is invalid
+     */
     public static void requireValid(TraceHeader header) {
         if (header.omits().contains(TraceAction.HANDLE_REJOIN.label())) {
             return; // ServerFilter made this header from a valid one, and its states may name the excluded servers
