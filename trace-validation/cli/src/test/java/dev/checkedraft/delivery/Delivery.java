@@ -39,7 +39,11 @@ public record Delivery(Layout layout, List<Step> steps) {
         READ
     }
 
-    /** @param amount the number of lines or bytes, or which variety of the step to take */
+    /**
+     * One thing that the server, logrotate or the validator does.
+     *
+     * @param amount the number of lines or bytes, or which variety of the step to take
+     */
     public record Step(Kind kind, int amount) {}
 
     public static Arbitrary<Delivery> any() {
