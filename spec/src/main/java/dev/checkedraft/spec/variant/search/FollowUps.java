@@ -62,7 +62,7 @@ final class FollowUps {
                     disjunct,
                     null,
                     List.of(),
-                    parameter == null ? List.of() : List.of(new Sampler.Choice(parameter, server)));
+                    parameter == null ? List.of() : List.of(new Solver.Choice(parameter, server)));
         }
 
         /** Counts how a server's backlog went: whether the action ran out of work, or had to be cut off. */
@@ -116,7 +116,7 @@ final class FollowUps {
         if (action == null) {
             return;
         }
-        List<Sampler.Choice> parameters = run.step.choices.stream()
+        List<Solver.Choice> parameters = run.step.choices.stream()
                 .filter(choice -> choice.site() instanceof FormalParamNode)
                 .toList();
         action.steps++;

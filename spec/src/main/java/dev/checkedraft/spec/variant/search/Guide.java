@@ -200,14 +200,14 @@ final class Guide {
     /** After a step such as Send(i, j), plans the same step for each other server of the episode as j. */
     private void planBroadcast(Run run) {
         broadcast.clear();
-        List<Sampler.Choice> choices = run.step.choices;
+        List<Solver.Choice> choices = run.step.choices;
         if (choices.size() < 2 || !Move.hasSame(servers, choices.get(1).value()) || random.nextInt(4) == 0) {
             return;
         }
         for (Value server : connected) {
             if (!Move.hasSame(List.of(choices.get(0).value(), choices.get(1).value()), server)) {
-                List<Sampler.Choice> others = new ArrayList<>(choices);
-                others.set(1, new Sampler.Choice(choices.get(1).site(), server));
+                List<Solver.Choice> others = new ArrayList<>(choices);
+                others.set(1, new Solver.Choice(choices.get(1).site(), server));
                 broadcast.add(new Move(run.disjunct, null, List.of(), others));
             }
         }

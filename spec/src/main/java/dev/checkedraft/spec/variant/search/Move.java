@@ -15,7 +15,7 @@ import tlc2.value.impl.Value;
  * @param servers the preferred servers: the first for the step's first choice, and any of the others for later choices
  * @param replayed values for the step's first choices, usually those of an earlier step
  */
-record Move(Disjunct disjunct, @Nullable Value message, List<Value> servers, List<Sampler.Choice> replayed) {
+record Move(Disjunct disjunct, @Nullable Value message, List<Value> servers, List<Solver.Choice> replayed) {
     static final Move ANY = new Move(Disjunct.WHOLE, null, List.of(), List.of());
 
     /** The value for the step's choice at this position; null if the choice is random. */

@@ -72,7 +72,7 @@ final class Run {
     /** The server that took the last step: its first parameter that is a server or a message to one. Null if none is. */
     @Nullable
     Value actor() {
-        for (Sampler.Choice choice : step.choices) {
+        for (Solver.Choice choice : step.choices) {
             Value server = Objects.requireNonNullElse(Outline.field(choice.value(), "to"), choice.value());
             if (Move.hasSame(setting.servers, server)) {
                 return server;

@@ -31,8 +31,8 @@ final class Shrinker {
         IdentityHashMap<Value, Value> replaced = new IdentityHashMap<>();
         Run at = prefixes.get(kept);
         for (Run old : prefixes.subList(kept + width + 1, prefixes.size())) {
-            List<Sampler.Choice> choices = old.step.choices.stream()
-                    .map(one -> new Sampler.Choice(one.site(), replaced.getOrDefault(one.value(), one.value())))
+            List<Solver.Choice> choices = old.step.choices.stream()
+                    .map(one -> new Solver.Choice(one.site(), replaced.getOrDefault(one.value(), one.value())))
                     .toList();
             Run next = stepper.step(at, new Move(old.disjunct, null, List.of(), choices));
             if (next != null && fails.test(next)) {

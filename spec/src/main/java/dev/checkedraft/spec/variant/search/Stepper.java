@@ -138,7 +138,7 @@ final class Stepper {
     }
 
     /** The run with a step that is known to be possible, even if it changes nothing. */
-    Run repeat(@Nullable Run from, Constants.Setting setting, List<Sampler.Choice> choices) {
+    Run repeat(@Nullable Run from, Constants.Setting setting, List<Solver.Choice> choices) {
         Run run = extend(from, setting, new Move(Disjunct.WHOLE, null, List.of(), choices), true);
         if (run == null) {
             throw new IllegalStateException("a step cannot be repeated");
