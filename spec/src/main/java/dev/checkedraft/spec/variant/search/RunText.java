@@ -52,7 +52,7 @@ final class RunText {
 
     private static Counterexample.Step step(
             Run run, LoadedSpec spec, Map<String, TlaValue> before, Map<String, TlaValue> after) {
-        List<Sampler.Call> actions = actions(run.step);
+        List<Solver.Call> actions = actions(run.step);
         String name = actions.stream().map(call -> LoadedSpec.nameOf(call.node)).collect(Collectors.joining(" > "));
         SemanticNode leaf = run.disjunct.leaf();
         List<TlaValue> arguments = actions.isEmpty() ? new ArrayList<>() : arguments(actions.get(0), run, spec);
@@ -85,11 +85,11 @@ final class RunText {
     }
 
     /** The action of a step, followed by any that it delegates to. Definitions that only dispatch are left out. */
-    static List<Sampler.Call> actions(Solver step) {
-        List<Sampler.Call> named = step.calls.stream()
+    static List<Solver.Call> actions(Solver step) {
+        List<Solver.Call> named = step.calls.stream()
                 .filter(call -> !Set.of("Next", "Receive", "Send").contains(LoadedSpec.nameOf(call.node)))
                 .toList();
-        List<Sampler.Call> actions = new ArrayList<>(
+        List<Solver.Call> actions = new ArrayList<>(
                 named.stream().filter(call -> isAction(call, step)).toList());
         while (actions.size() > 1 && actions.get(0).node.getArgs().length == 0) {
             actions.remove(0);
@@ -102,7 +102,7 @@ final class RunText {
                 : actions;
     }
 
-    private static boolean isAction(Sampler.Call call, Solver step) {
+    private static boolean isAction(Solver.Call call, Solver step) {
         // A call has no end if an error occurred in it.
         return call.endAssigned < 0
                 || step.assigned.stream()
@@ -113,7 +113,7 @@ final class RunText {
                         .containsAll(ESSENTIAL);
     }
 
-    private static List<TlaValue> arguments(Sampler.Call call, Run run, LoadedSpec spec) {
+    private static List<TlaValue> arguments(Solver.Call call, Run run, LoadedSpec spec) {
         List<TlaValue> values = new ArrayList<>();
         for (SemanticNode argument : call.node.getArgs()) {
             try {
