@@ -75,6 +75,7 @@ final class StopSignals {
         return handle.invoke(null, signal, handler);
     }
 
+    @SuppressWarnings("nullness") // the proxy is never null
     private Object handler() throws ReflectiveOperationException {
         MethodHandle onSignal = MethodHandles.lookup().bind(this, "onSignal", MethodType.methodType(void.class));
         return MethodHandleProxies.asInterfaceInstance(

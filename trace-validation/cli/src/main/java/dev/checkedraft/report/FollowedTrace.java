@@ -254,7 +254,7 @@ final class FollowedTrace extends TraceSource implements Closeable {
 
     private void closeLaterPart() throws IOException {
         Open file = current;
-        if (file != null && !file.equals(first)) {
+        if (file != null && !file.path.equals(path)) {
             file.file.close();
         }
     }

@@ -286,7 +286,8 @@ final class EventStep extends Enumerator {
     /** An action may send, and then require that this has not changed {@code messages}. */
     @Override
     boolean isUnchanged(SemanticNode node, Context context) {
-        return cluster.isIndexed && MessageUses.isSet(node) && target.containsKey(MessageUses.MESSAGES)
+        boolean hasSent = cluster.isIndexed && MessageUses.isSet(node) && target.containsKey(MessageUses.MESSAGES);
+        return hasSent
                 ? sent().stream().allMatch(message -> cluster.wasSent(message, from))
                 : super.isUnchanged(node, context);
     }
