@@ -81,8 +81,8 @@ final class ReplayChecks {
     }
 
     /** Reports a violation that appears once an event has corrected an {@link Assumption} about the logs. */
-    @Nullable
     @SuppressWarnings("ReferenceEquality") // a fast path: most events correct nothing
+    @Nullable
     Verdict afterCorrection(
             EventValues values, TraceLocation where, List<SpecState> assumed, List<SpecState> corrected) {
         if (corrected != assumed) {

@@ -222,7 +222,11 @@ public final class RunRules implements Promises {
         }
     }
 
-    /** @param term the term of the applied entry, which a port reports; {@code UNKNOWN} for an adapter */
+    /**
+     * Notes that a node has applied an entry, which shows that the node treats it as committed.
+     *
+     * @param term the term of the applied entry, which a port reports; {@code UNKNOWN} for an adapter
+     */
     public void onApply(NodeView node, long index, long term, String value) {
         Server server = server(node.name());
         List<Entry> log = server.log();
