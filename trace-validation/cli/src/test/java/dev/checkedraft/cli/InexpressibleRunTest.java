@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.checkedraft.report.ExitCode;
-import dev.checkedraft.spec.result.Counterexample.Step;
 import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.Counterexample.Step;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.variant.VariantVerdict;
 import dev.checkedraft.spec.variant.WalkedSpec;
