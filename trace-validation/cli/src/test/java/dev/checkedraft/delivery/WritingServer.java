@@ -93,7 +93,7 @@ public final class WritingServer {
         }
     }
 
-    /** @param creates whether logrotate creates the new file, as with its {@code create} directive */
+    /** @param creates whether logrotate creates the new file, or leaves that to the server */
     private void rotate(boolean creates) throws IOException {
         if (layout != Layout.LOG) {
             finishLine();
