@@ -45,9 +45,9 @@ public record TraceEvent(
         @Nullable Long index) {
 
     public TraceEvent {
-        msg = FieldCopies.ofMessage(msg);
-        sent = FieldCopies.ofMessage(sent);
-        state = FieldCopies.of(state);
+        msg = FieldCopies.unlessImmutable(msg);
+        sent = FieldCopies.unlessImmutable(sent);
+        state = FieldCopies.unlessImmutable(state);
         unknown = unknown.isEmpty() ? Set.of() : Collections.unmodifiableSet(new LinkedHashSet<>(unknown));
     }
 
