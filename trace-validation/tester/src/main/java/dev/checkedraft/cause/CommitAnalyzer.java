@@ -70,7 +70,7 @@ final class CommitAnalyzer {
                 .mapToObj(NodeIds::name)
                 .toList();
         String commits = "commits " + event.log.describe(index);
-        // Exactly half of the servers is enough, since that half overlaps every majority.
+        // With fixed voters, exactly half of the servers is safe, since that half overlaps every majority.
         boolean lacksQuorum = history.hasMembershipChanges
                 ? !EventIndex.isQuorum(event, replicas)
                 : 2 * replicas.size() < history.servers;
@@ -100,7 +100,7 @@ final class CommitAnalyzer {
         }
     }
 
-    /** The events in which a leader received a response from a server that lacks the entry, newest first. */
+    /** The events in which the leader got a response from a server outside {@code replicas}, newest first. */
     private List<Event> responsesFromNonReplicas(Event commit, List<String> replicas) {
         List<Event> events = new ArrayList<>();
         for (Event event : history.eventsOf(commit.node)) {

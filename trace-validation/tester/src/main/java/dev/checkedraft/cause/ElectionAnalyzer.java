@@ -153,7 +153,7 @@ final class ElectionAnalyzer {
                 .computeIfAbsent(new ServerTerm(response.to(), term), first -> new HashSet<>())
                 .add(event.name);
         Position own = lastPosition(event.logBefore);
-        // A vote granted after the election, as for a duplicate request, did not affect it.
+        // A vote granted after the candidate has won, for example on a duplicate request, cannot have elected it.
         if (request != null && history.knowsLogs && !leaders.contains(new ServerTerm(request.from(), term))) {
             Position candidateLast = new Position(request.logTerm(), request.logIndex());
             if (!candidateLast.isAtLeast(own)) {
@@ -184,7 +184,7 @@ final class ElectionAnalyzer {
         if (first == null || first.candidate.equals(candidate)) {
             return;
         }
-        // A double vote loses data only if both candidates win.
+        // A double vote can lose data only if both candidates win.
         LongPredicate endangers = ifElected(first.candidate, term).and(ifElected(candidate, term));
         SuspectStep mistake = explainDoubleVote(first, event, term, candidate);
         suspects.add(MistakeKind.VOTE, new SuspectStep(mistake.event(), mistake.text(), mistake.rule(), endangers));

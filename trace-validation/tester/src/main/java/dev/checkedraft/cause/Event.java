@@ -13,8 +13,8 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A {@link NodeEvent} together with its server's state and log before and after it. A message is <i>described</i> if
- * the implementation or its adapter has reported its Raft fields; otherwise it is opaque.
+ * One input that a server handled ({@link NodeEvent}), with the server's state and log before and after it. A message
+ * is <i>described</i> if the implementation or its adapter has reported its Raft fields; otherwise it is opaque.
  */
 final class Event {
     final NodeEvent source;
@@ -25,7 +25,7 @@ final class Event {
     final ObservedLog logBefore;
     final ObservedLog log;
     final long commitBefore;
-    /** The reported commit index, or else the last index that the server has applied since its start. */
+    /** The commit index after the event: the reported one, or else the last index applied since the server's start. */
     final long commit;
 
     /** The handled message; null if there is none, it is undescribed, or queued messages were handled too. */
@@ -77,7 +77,7 @@ final class Event {
         return (decision instanceof Decision.CrashWithin crash ? crash.input() : decision) instanceof Decision.Compact;
     }
 
-    /** A clause such as " on restart" that names the event's input; empty for a timer. */
+    /** A clause such as " on restart" that names what triggered the event; empty for other inputs, such as timers. */
     String describeTrigger() {
         ReportedMessage handled = message;
         if (!before.leads() && after.leads()) {
@@ -106,7 +106,7 @@ final class Event {
         return description != null && description.kind() == kind ? description : null;
     }
 
-    /** The request that a response sent in this event answers; null if unknown. */
+    /** The request that this event handled, if {@code response} answers it; otherwise null. */
     @Nullable
     ReportedMessage requestOf(ReportedMessage response) {
         ReportedMessage request = message;
@@ -122,7 +122,7 @@ final class Event {
         return source.log() != null;
     }
 
-    /** The term in which the server acts as leader; 0 if it does not. */
+    /** The term in which the server acts as leader, judging by its messages or else its role; 0 if it does not. */
     long ledTerm() {
         return sent.stream()
                 .filter(ReportedMessage::isFromLeader)

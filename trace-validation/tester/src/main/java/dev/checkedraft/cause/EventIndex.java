@@ -46,7 +46,7 @@ final class EventIndex {
         return event;
     }
 
-    /** Whether these servers are a quorum in the configuration before or after an event. */
+    /** Whether these servers are a quorum in the configuration that the event's server uses before or after it. */
     static boolean isQuorum(Event event, Collection<String> servers) {
         return event.before.voters().isQuorum(servers) || event.after.voters().isQuorum(servers);
     }
@@ -58,7 +58,7 @@ final class EventIndex {
                 : " of " + servers + " servers";
     }
 
-    /** A note that a non-voter must not count itself; empty for a voter. */
+    /** A sentence for the report, saying that a non-voter must not count itself; empty if the server is a voter. */
     static String nonVoterNote(Event event) {
         return event.before.voters().include(event.name) ? "" : ". It is not a voter, so it must not count itself";
     }
@@ -94,20 +94,23 @@ final class EventIndex {
         return message == null ? null : senders.get(message);
     }
 
-    /** The term of the request behind the response that this event received; the response's own term if unknown. */
+    /** The term of the request that a received response answers; the response's own term if that is unknown. */
     long requestTerm(Event event, ReportedMessage response) {
         Event responder = senderFor(event);
         ReportedMessage request = responder == null ? null : responder.requestOf(response);
         return request == null ? response.term() : request.term();
     }
 
-    /** The last event of a term's leader; null if the term has none. */
+    /** The last event in which a server acted as leader of this term; null if there is none. */
     @Nullable
     Event leaderOf(long term) {
         return leaders.get(term);
     }
 
-    /** Describes the server's last compaction, snapshot or restart, which often cause index errors. */
+    /**
+     * A sentence on the server's last compaction, snapshot install or restart before the event; empty if there was
+     * none. These often cause index errors.
+     */
     String recentLogChange(Event event) {
         Event change = last(
                 event.node,

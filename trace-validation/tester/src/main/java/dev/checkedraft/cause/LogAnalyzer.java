@@ -31,7 +31,7 @@ final class LogAnalyzer {
 
     private final EventIndex history;
     private final SuspectStep.Sink suspects;
-    /** Each server's obligations, in order. */
+    /** For each server, the log prefixes that it must keep, in the order in which the obligations arose. */
     private final Map<Integer, List<Obligation>> obligations = new HashMap<>();
 
     LogAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
@@ -73,7 +73,8 @@ final class LogAnalyzer {
     }
 
     /**
-     * Whether a commit relies on the server's own disk. It does unless a leader announced it, or the other servers form a quorum.
+     * Whether a server's commit of this index counts its own copy of the entry. It does, unless a leader announced the
+     * commit or the other servers that have the entry form a quorum.
      */
     private boolean countsOwnDisk(Event event, long index) {
         List<String> others = obligations.entrySet().stream()
@@ -161,7 +162,7 @@ final class LogAnalyzer {
         }
     }
 
-    /** Whether the entry after this index was already in the log before the event. */
+    /** Whether the log has an entry at {@code index + 1} that it already had before the event. */
     private static boolean keepsSuffix(Event event, long index) {
         return event.log.lastIndex() > index && !event.logBefore.lacks(index + 1, event.log.termAt(index + 1));
     }
@@ -236,7 +237,7 @@ final class LogAnalyzer {
         if (violated.isEmpty() || first > before.lastIndex()) {
             return;
         }
-        // From now on, the violated obligations cover only the entries that remain.
+        // Shorten the violated obligations to the remaining entries, so that each loss is reported only once.
         all.removeAll(violated);
         violated.forEach(obligation -> addObligation(
                 new Obligation(firstRemoved - 1, obligation.since, obligation.verb, obligation.needsDisk)));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Finds membership mistakes that let a server win an election with a quorum disjoint from an earlier commit's. */
+/** Finds mistakes in membership changes that let a server be elected by a quorum that lacks a committed entry. */
 final class MembershipAnalyzer {
     private static final String OVERLAP_RULE =
             "Any two active configurations must have overlapping quorums. So a leader makes one"
@@ -22,7 +22,7 @@ final class MembershipAnalyzer {
     /** The events in which a leader appended a configuration entry. */
     private final List<Event> changes = new ArrayList<>();
 
-    /** The event in which a leader has committed the highest index; null before the first. */
+    /** The event in which a leader committed the highest index so far; null until a leader has committed. */
     private @Nullable Event highestCommit = null;
 
     MembershipAnalyzer(EventIndex history, SuspectStep.Sink suspects) {
@@ -48,7 +48,10 @@ final class MembershipAnalyzer {
         }
     }
 
-    /** Finds the mistake if a new leader lacks the entry committed in {@code prior}, under another configuration. */
+    /**
+     * Reports a mistake if the leader elected in {@code event} lacks the entry that was committed in {@code prior}, and
+     * their two configurations need not have overlapping quorums.
+     */
     private void checkElection(Event event, Event prior) {
         Voters ownVoters = event.before.voters();
         Voters commitVoters = prior.before.voters();
@@ -82,7 +85,7 @@ final class MembershipAnalyzer {
         return other != null && other.event().step() < one.event().step() ? other : one;
     }
 
-    /** The event that appended the configuration in use before this event; null if there is none. */
+    /** The last earlier event that appended the configuration used by this event's server; null if there is none. */
     private @Nullable Event appendEvent(Event event) {
         return changes.stream()
                 .filter(change -> change.step() < event.step()
@@ -91,7 +94,11 @@ final class MembershipAnalyzer {
                 .orElse(null);
     }
 
-    /** Finds the event since which a server has used a configuration that is not in its log. */
+    /**
+     * Blames the event since which the server has used a configuration that is not in its log; null if there is none.
+     *
+     * @param consequence the text that ends the description
+     */
     private @Nullable SuspectStep configurationWithoutEntry(Event event, String consequence) {
         Voters ownVoters = event.before.voters();
         Event lastConsistent = history.last(
@@ -131,7 +138,11 @@ final class MembershipAnalyzer {
                         LATEST_CONFIGURATION_RULE);
     }
 
-    /** Finds a membership change that a leader appended while another could still take effect. */
+    /**
+     * Blames an event that appends a membership change too early, or without overlapping quorums; otherwise null.
+     *
+     * @param consequence the text that ends the description
+     */
     private @Nullable SuspectStep prematureChange(Event change, String consequence) {
         if (!changes.contains(change)) {
             return null;
@@ -143,7 +154,7 @@ final class MembershipAnalyzer {
         if (previous > change.commit) {
             why = "before it has committed " + log.describe(previous);
         } else if (Objects.equals(change.after.voters(), voters) && log.termAt(change.commit) < change.after.term()) {
-            // This rule does not apply if changes take effect only on commit.
+            // A new leader must first commit an entry of its term, unless changes take effect only on commit.
             why = "before it has committed an entry of its term " + change.after.term();
         } else if (voters != null && !change.before.voters().overlap(voters)) {
             why = "whose quorums need not overlap those of " + change.before.voters();
@@ -156,7 +167,7 @@ final class MembershipAnalyzer {
                 OVERLAP_RULE);
     }
 
-    /** Describes the log's latest configuration, relative to the one in use. */
+    /** A phrase that locates the log's latest configuration entry, and quotes it if it differs from {@code used}. */
     private static String describeLogged(ObservedLog log, Voters used) {
         long index = log.lastConfigurationIndex();
         if (index == 0) {

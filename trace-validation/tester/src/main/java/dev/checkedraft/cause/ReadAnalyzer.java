@@ -12,7 +12,7 @@ final class ReadAnalyzer {
     private final EventIndex history;
     /** The event in which the read arrived. */
     private final Event read;
-    /** The event in which the leader served it. */
+    /** The event in which the leader served the read. */
     private final Event answer;
 
     private final Voters voters;
@@ -20,7 +20,7 @@ final class ReadAnalyzer {
     /** The voters that responded to a request sent after the read began, including the leader if it votes. */
     private final Set<String> confirming = new TreeSet<>();
 
-    /** The non-voters that responded to such a request, excluding the leader. */
+    /** The non-voters, other than the leader, that responded to a request sent after the read began. */
     private final Set<String> nonVoters = new TreeSet<>();
 
     /** The voters that responded after the read began, but only to earlier requests. */

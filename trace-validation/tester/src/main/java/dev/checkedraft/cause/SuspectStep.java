@@ -15,17 +15,17 @@ record SuspectStep(Event event, String text, String rule, LongPredicate endanger
         this(event, text, rule, endangers, event);
     }
 
-    /** Receives a run's suspect steps as they are detected. */
+    /** Receives the suspect steps that the analyzers find. */
     interface Sink {
         void add(MistakeKind kind, SuspectStep suspect);
     }
 
-    /** Creates a step that endangers every entry. */
+    /** Creates a suspect step whose mistake can lose any entry. */
     SuspectStep(Event event, String text, String rule) {
         this(event, text, rule, index -> true);
     }
 
-    /** Creates a step that endangers the entries in a range. */
+    /** Creates a suspect step whose mistake can lose the entries from index {@code first} to {@code last}. */
     SuspectStep(Event event, String text, String rule, long first, long last) {
         this(event, text, rule, index -> first <= index && index <= last);
     }
