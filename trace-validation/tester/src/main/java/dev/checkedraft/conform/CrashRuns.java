@@ -25,12 +25,12 @@ import java.util.Map;
  * This needs a second pass, because an input's writes are known only after it has run.
  */
 final class CrashRuns {
-    /** One run in this many is repeated, since each repetition costs about as much as the run. */
+    /** One passing run in this many gets crash runs, since each crash run costs about as much as the run itself. */
     private static final int SAMPLE_INTERVAL = 4;
 
     /**
-     * The number of crash runs for an adapter that reports no states. Only a crash reveals its write order, and its runs are
-     * cheap.
+     * The crash runs per sampled run if the adapter reports no states; other adapters get one. Without states, only a
+     * crash reveals the order of writes, and runs are cheap.
      */
     private static final int CRASHES_WITHOUT_STATES = 4;
 
@@ -64,7 +64,10 @@ final class CrashRuns {
         return results;
     }
 
-    /** Groups the possible crash runs, so that frequent writes do not crowd out rare ones, such as a snapshot's. */
+    /**
+     * Groups the run's crash points by kind of write, so that frequent writes do not crowd out rare ones, such as a
+     * snapshot's. Each crash point becomes the scheduler of a crash run.
+     */
     private static List<List<Scheduler>> groupCrashesByKind(RunResult result, boolean crashesAll) {
         Map<String, List<Scheduler>> byKind = new LinkedHashMap<>();
         for (int step = 0; step < result.records().size(); step++) {

@@ -25,7 +25,7 @@ final class Diagnosis {
     final FailedRun failed;
     private final @Nullable Loss loss;
     private final @Nullable Cause cause;
-    /** The safety violations and deviations in the same run that lead up to the finding. */
+    /** The run's other safety rule violations and relevant deviations, up to the finding's step. */
     private final List<Failure> related = new ArrayList<>();
 
     Diagnosis(FailedRun failed) {
@@ -45,8 +45,8 @@ final class Diagnosis {
                 .sorted(Comparator.comparingInt(Failure::step))
                 .toList();
         earlier.stream().filter(other -> other.grade() == Grade.UNSAFE).forEach(related::add);
-        // Later deviations, and those on other servers, are probably consequences. But a bad membership change on one
-        // server can cause a violation on another.
+        // Deviations after the root cause, or on other servers, are probably its consequences, and are omitted. Runs
+        // with membership changes keep them: a bad change on one server can cause a violation on another.
         List<Failure> deviations = earlier.stream()
                 .filter(other -> other.grade() == Grade.DEVIATES)
                 .filter(other -> root == null
@@ -71,7 +71,10 @@ final class Diagnosis {
         return related.stream().map(Failure::name).toList();
     }
 
-    /** Whether the run has a finding with one of these names, and no other deviation explains the failure better. */
+    /**
+     * Whether this finding plausibly follows from one with these names: the run has such a finding no later than this
+     * one, and either it is among the related findings or no deviation is.
+     */
     boolean followsFrom(Set<String> names) {
         boolean hasNamedFinding = failed.result().findings().all().stream()
                 .anyMatch(other -> other.step() <= failed.failure().step() && names.contains(other.name()));
@@ -80,7 +83,7 @@ final class Diagnosis {
                         || related.stream().noneMatch(other -> other.grade() == Grade.DEVIATES));
     }
 
-    /** The last step in which the cause can show. Data lost in a crash shows only at the restart. */
+    /** The last step in which the root cause can appear as a deviation. For a crash, that is the server's restart. */
     private static int lastSymptomStep(Cause cause, RunResult run) {
         List<NodeEvent> events = run.history().upTo(run.steps().size()).stream()
                 .filter(event -> event.node == cause.node() && event.step() >= cause.visibleAt())
@@ -137,7 +140,7 @@ final class Diagnosis {
         return lines;
     }
 
-    /** Adds an indented line, unless it quotes a rule again. */
+    /** Adds an indented line, unless it quotes a rule that the lines already contain. */
     private static void addDetail(List<String> lines, String detail) {
         if (!detail.startsWith(RULE_PREFIX) || lines.stream().map(String::strip).noneMatch(detail::equals)) {
             lines.add("  " + detail);

@@ -68,7 +68,7 @@ final class FailureLog {
         }
     }
 
-    /** The earliest run with a finding, and the number of runs that have that finding. */
+    /** The earliest run that has a particular finding, and the number of runs that have it. */
     private record Occurrences(FailedRun first, int count) {
         Occurrences plus(Occurrences other) {
             return new Occurrences(other.first.run < first.run ? other.first : first, count + other.count);

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Selects the adapter's notes that apply to a failed run. An adapter can supply a note for message duplication, long
- * delays and even cluster sizes, for example to say that a university course's own tests never inject that fault.
+ * Selects the adapter's notes to print with a failed run. An adapter can supply a note for runs with duplicated
+ * messages, long delays or an even cluster size, for example that the implementation's own tests never try that.
  */
 final class FaultNotes {
     private FaultNotes() {}

@@ -23,10 +23,10 @@ final class Investigation {
      */
     private static final int INPUTS_PER_SECOND = 10_000;
 
-    /** Scales the search budget with the number of requested steps, so that a small test stays quick. */
+    /** The search budget is at most this many inputs per step of the whole test, so that a small test stays quick. */
     private static final int INPUTS_PER_STEP = 20;
 
-    /** Scenarios usually lose data in fewer steps than this, so they may replace a longer schedule. */
+    /** A data loss with a longer schedule starts a search for a {@code Scenario}, which usually needs fewer steps. */
     private static final int MAX_SCENARIO_STEPS = 40;
 
     private static final String SEARCH_MESSAGE = "searching for a schedule in which this loses data";
@@ -54,7 +54,8 @@ final class Investigation {
      */
     List<FailedRun> investigate(List<FailedRun> unshrunk, Function<FailedRun, String> headline)
             throws InterruptedException {
-        // Process launches are charged to the budget, so start from a state that does not depend on thread timing.
+        // Process launches are charged to the budget. Kill all processes, so that the number of launches does not
+        // depend on thread timing.
         cluster.kill();
         if (options.known() != null) {
             return investigateAll(unshrunk, headline);
@@ -75,13 +76,13 @@ final class Investigation {
         List<FailedRun> all = withSearch(selected, unshrunk);
         // By default, the report has at most two findings: the worst and the earliest.
         List<FailedRun> kept = showsAllFindings || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
-        // A search result has already been shrunk.
+        // A finding that the search added is first in the list, and has already been shrunk.
         boolean searchSucceeded = all.size() > selected.size();
         finished.add(
                 searchSucceeded ? kept.get(0) : preferShorterScenario(shrink(kept.get(0), budget), showsAllFindings));
         FailedRun reported = finished.get(0);
         for (FailedRun failed : kept.subList(1, kept.size())) {
-            // Milder findings share one budget. By default, those with longer schedules than a data loss are omitted.
+            // Milder findings share one budget. By default, one is omitted if its schedule exceeds the data loss's.
             FailedRun milder = shrink(failed, budget / kept.size());
             boolean isLonger =
                     milder.result().steps().size() > reported.result().steps().size();
@@ -92,7 +93,7 @@ final class Investigation {
         return finished();
     }
 
-    /** For {@code --go-on}: searches from every finding, and keeps one data loss per root cause. */
+    /** Investigates for {@code --go-on}: searches from every finding, and keeps one data loss per root cause. */
     private List<FailedRun> investigateAll(List<FailedRun> unshrunk, Function<FailedRun, String> headline)
             throws InterruptedException {
         List<FailedRun> all = new ArrayList<>(unshrunk);
@@ -127,7 +128,7 @@ final class Investigation {
         listener.accept("the search found: " + headline.apply(result));
     }
 
-    /** The results so far of the search for {@code --go-on}. Thread-safe. */
+    /** The worse findings that the {@code --go-on} search has found so far, not yet shrunk. Thread-safe. */
     List<FailedRun> searchResults() {
         return List.copyOf(searchResults);
     }
@@ -164,7 +165,7 @@ final class Investigation {
         return Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP);
     }
 
-    /** Returns the findings, preceded by a worse one if a search from the runs of either list finds any. */
+    /** Returns {@code findings}, preceded by a worse one if a search that extends the runs of both lists finds it. */
     private List<FailedRun> withSearch(List<FailedRun> findings, List<FailedRun> unshrunk) throws InterruptedException {
         FailedRun worst = findings.get(0);
         Grade grade = worst.failure().grade();
@@ -200,7 +201,7 @@ final class Investigation {
         return all;
     }
 
-    /** A port that hangs is too slow to search, and a nondeterministic one cannot be replayed. */
+    /** Whether a search is possible. A port that hangs is too slow, and a nondeterministic one cannot be replayed. */
     private boolean canSearch(FailedRun worst) {
         Failure failure = worst.failure();
         return budget > 0
@@ -209,7 +210,7 @@ final class Investigation {
                 && failure.kind() != Failure.Kind.NOT_DETERMINISTIC;
     }
 
-    /** @param worse the search result; null if there is none */
+    /** Prepends {@code worse} unless it is null, and notes the search of this many runs on the first finding. */
     private static List<FailedRun> withSearchResult(List<FailedRun> findings, @Nullable FailedRun worse, int runs) {
         List<FailedRun> all = new ArrayList<>(findings);
         if (worse != null) {
@@ -255,7 +256,7 @@ final class Investigation {
         return new FailedRun(failed.run(), shown == null ? failure : withStack(shown, failure), shortest, notes);
     }
 
-    /** Shrinking can repeat an exception so often that the JVM omits its stack trace. Then keeps the first one. */
+    /** Restores the original exception if shrinking threw it so often that the JVM now omits its stack trace. */
     private static Failure withStack(Failure shrunk, Failure original) {
         Throwable last = shrunk.thrown();
         boolean lostStack = last != null

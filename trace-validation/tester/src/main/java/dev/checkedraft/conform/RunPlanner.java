@@ -74,7 +74,7 @@ final class RunPlanner {
      */
     List<RunResult> scenarios(RandomRun plan) throws InterruptedException {
         List<RunResult> results = new ArrayList<>();
-        // A scenario would cost as much as a full run if every restart needed a new process.
+        // Skip the scenarios if every restart needs a new process, since each would cost as much as a full run.
         boolean restartsAreCheap = capabilities == null || capabilities.reuse();
         Rng rng = new Rng(plan.seed());
         long inputsLeft = plan.hasShortScenarios(cluster.isPort()) && restartsAreCheap
@@ -86,7 +86,7 @@ final class RunPlanner {
             RunResult result =
                     cluster.executeScenario(setup, run -> new Scenario(run, seed, /* sendsSlices= */ false).play());
             results.add(result);
-            // If the adapter reports no server states, most regular runs are already scenarios.
+            // One is enough if the adapter reports no server states, since most regular runs are then scenarios too.
             boolean continues = result.failure() == null && !result.counts().lacksStates;
             inputsLeft = continues ? inputsLeft - Math.max(1, result.counts().inputs) : 0;
         }

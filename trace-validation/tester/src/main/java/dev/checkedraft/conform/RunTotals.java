@@ -15,7 +15,7 @@ final class RunTotals {
     private final ConformOptions options;
     private final long startNanos = System.nanoTime();
     private final RunCounts counts = new RunCounts();
-    /** For each option of an existing implementation, the number of runs that enabled it. */
+    /** For each optional feature in the runs' setups, the number of runs that enabled it. */
     private final Map<String, Integer> optionRuns = new TreeMap<>();
 
     private long runs = 0;

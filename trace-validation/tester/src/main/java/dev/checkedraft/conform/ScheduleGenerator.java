@@ -20,9 +20,10 @@ public final class ScheduleGenerator {
     private final ConformOptions options;
 
     /**
-     * The run behind a generated schedule. If it {@code fails} the test, it has already been shrunk.
+     * The run that produced a generated schedule.
      *
      * @param features the optional features that the run enabled
+     * @param fails whether the run fails the test, in which case it has already been shrunk
      */
     public record Sample(RunResult run, List<String> features, boolean fails) {
         /** The run's schedule. It names the features, so that a replay enables them regardless of its options. */

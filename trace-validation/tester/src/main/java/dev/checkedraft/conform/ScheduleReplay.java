@@ -18,7 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * implementation need not be, so a race may show in only some replays.
  */
 final class ScheduleReplay {
-    /** The replay limit if traces differ. It finds a race that shows in one replay in 15 with 97% probability. */
+    /** The replay limit if the traces differ. It finds a race that shows in 1 of 15 replays with 97% probability. */
     private static final int MAX_REPLAYS = 50;
 
     private final Schedule schedule;
@@ -30,8 +30,8 @@ final class ScheduleReplay {
     /**
      * Replays the schedule once.
      *
-     * @param requiresAllDecisions whether every decision must apply. It is false for generated schedules, which are
-     *     numerous and therefore also get fewer replays
+     * @param requiresAllDecisions whether every decision must apply. If false, there are also fewer replays, since
+     *     property tests replay many schedules
      */
     ScheduleReplay(Schedule schedule, boolean requiresAllDecisions, TestCluster cluster) throws InterruptedException {
         this.schedule = schedule;
@@ -66,7 +66,7 @@ final class ScheduleReplay {
         return result.counts().isExisting() && distinctTraces.size() > 1;
     }
 
-    /** The replay that failed. If none did, the first in which all decisions had an effect, or else the first. */
+    /** The replay to report: the one that failed, else the first in which all decisions applied, else the first. */
     RunResult result() {
         return result;
     }
@@ -86,7 +86,7 @@ final class ScheduleReplay {
         return new Failure(Failure.Kind.UNDECIDED, run.steps().size(), text, List.of()).named(Failure.INCOMPLETE);
     }
 
-    /** Report notes on any nondeterminism. */
+    /** A note for the report if the replays of an existing implementation differed; otherwise empty. */
     List<String> notes() {
         String outcome = result.failure() == null
                 ? replays + " replays gave " + distinctTraces.size() + " different traces, and none failed."

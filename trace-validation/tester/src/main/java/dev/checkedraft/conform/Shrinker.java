@@ -17,7 +17,7 @@ final class Shrinker {
         RunResult run(LinkedSchedule schedule) throws InterruptedException;
     }
 
-    /** Idle ticks are split into at most this many chunks for removal. */
+    /** {@link #removeIdleTicks} splits the ticks without effect into at most this many chunks. */
     private static final int MAX_CHUNKS = 16;
 
     final List<String> notes = new ArrayList<>();
@@ -30,7 +30,7 @@ final class Shrinker {
     /** The shortest failing run of the current minimization. */
     private RunResult best;
 
-    /** The cost at which the current minimization ends. */
+    /** The {@link TestCluster#cost} at which the current minimization stops. */
     private long costLimit = 0;
 
     /** @param budget the {@linkplain TestCluster#cost cost} after which minimization returns its best result */
@@ -90,7 +90,7 @@ final class Shrinker {
         return shortest;
     }
 
-    /** @param other how the shrunk schedule failed in fresh processes; null if it passed */
+    /** Explains why the failure did not recur in fresh processes. {@code other} is what failed instead, or null. */
     private String noteOnFreshReplay(@Nullable Failure other) {
         if (other != null) {
             return "In fresh processes, as with --replay, this schedule fails differently, at step " + other.step()
@@ -143,7 +143,7 @@ final class Shrinker {
 
     /**
      * Removes idle ticks, which fire no timer, in chunks of decreasing size. Some must stay: for example, followers may
-     * withhold their votes until they have not heard from a leader for a while.
+     * withhold their votes until enough ticks have passed since they heard from a leader.
      */
     private void removeIdleTicks(Minimizer.Trial trial) {
         for (int chunks = 1; chunks <= MAX_CHUNKS && !isOverBudget(); chunks *= 2) {
@@ -171,12 +171,12 @@ final class Shrinker {
     }
 
     private boolean isSameFailure(Failure other) {
-        // One action may have several bugs, which --known distinguishes by name.
+        // One spec action may fail through several bugs, so the finding's name must match too, as for --known.
         boolean needsName = !cluster.isPort() || failure.isAtLeast(Grade.UNSAFE);
         return other.isSimilarTo(failure) && (!needsName || other.name().equals(failure.name()));
     }
 
-    /** Runs a candidate. If it fails, makes it the best run and returns the steps that applied; otherwise null. */
+    /** Runs a candidate. If it reproduces the failure, makes it the best run and returns its schedule; else null. */
     private @Nullable LinkedSchedule attempt(Runner runner, LinkedSchedule candidate) {
         if (!cluster.allows(candidate.setup())) {
             return null;

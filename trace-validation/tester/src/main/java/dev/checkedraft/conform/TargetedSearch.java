@@ -15,7 +15,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Searches for the safety violations that specific findings can cause, for {@code --go-on} and after a replay. Unlike
- * {@link ViolationSearch#search}, it continues after a violation from an unrelated bug.
+ * {@link ViolationSearch#search}, it continues when it finds a violation that an unrelated bug causes.
  */
 final class TargetedSearch {
     interface ScheduleShrinker {
@@ -28,11 +28,11 @@ final class TargetedSearch {
     private final long budget;
     private final long costLimit;
 
-    /** The grades and names of the worse findings that do not follow from the given ones. */
+    /** The grades and names of the worse findings that the search came across, but that have other causes. */
     private final Set<String> unrelated = new TreeSet<>();
 
     /**
-     * @param findings non-empty and worst first; the first must have a grade
+     * @param findings the findings to search from, worst first; there must be one, and the first must have a grade
      * @param budget in units of {@link TestCluster#cost}
      * @param progress receives a line about the progress of a long search
      */
@@ -61,8 +61,8 @@ final class TargetedSearch {
     }
 
     /**
-     * Searches until every finding has led to data loss. Returns one loss per new root cause, or else the worst new
-     * finding.
+     * Searches until every finding has led to data loss, or the budget is spent. Returns one data loss per new root
+     * cause, or else the worst new finding.
      *
      * @param listener receives each result as it is found
      */
@@ -91,7 +91,7 @@ final class TargetedSearch {
         return results;
     }
 
-    /** Stops targeting the findings that have led to this data loss. */
+    /** If {@code failed} is a data loss, stops searching from the findings that led to it. */
     private void markResolved(FailedRun failed, Set<String> unresolved) throws InterruptedException {
         if (isLoss(failed)) {
             List<String> explained = new Diagnosis(withSpecCheck(failed)).relatedNames();
@@ -100,10 +100,10 @@ final class TargetedSearch {
         }
     }
 
-    /** Returns the worst violation that one schedule's findings cause, shrunk; null if none exceeds their grade. */
+    /** Returns the worst violation that the given findings cause, shrunk; null if none is worse than they are. */
     @Nullable
     FailedRun searchFromSchedule(ScheduleShrinker shrinker) throws InterruptedException {
-        // Many bugs break the same rule, so a deviation identifies the bug best.
+        // Target the deviations if there are any: they identify a bug best, since many bugs break the same rule.
         Set<String> names = namesOf(Grade.DEVIATES).isEmpty() ? namesOf(Grade.UNSAFE) : namesOf(Grade.DEVIATES);
         search.restrictTo(names::contains);
         Set<String> unrelatedBugKeys = new HashSet<>();
@@ -113,7 +113,7 @@ final class TargetedSearch {
             if (next == null || !isWorse(next, best == null ? findings.get(0) : best)) {
                 continue;
             }
-            // A long run may contain the finding by coincidence. After shrinking, only relevant steps remain.
+            // A long run may contain a targeted finding by coincidence, so check the link again after shrinking.
             String bugKey = new Diagnosis(next).bugKey();
             FailedRun shortest = !unrelatedBugKeys.contains(bugKey) && followsFrom(withSpecCheck(next), names)
                     ? shrinker.shrink(next)
@@ -130,7 +130,7 @@ final class TargetedSearch {
         return best;
     }
 
-    /** Any violation counts if there are no names to match, as after a stall or a process death. */
+    /** Whether a violation follows from a named finding. True without names, as after a stall or a process death. */
     private static boolean followsFrom(FailedRun violation, Set<String> names) {
         return names.isEmpty() || new Diagnosis(violation).followsFrom(names);
     }

@@ -31,7 +31,7 @@ final class ViolationSearch {
     /** The number of prefixes kept per finding name. */
     private static final int MAX_PREFIXES = 30;
 
-    /** The first runs prefer three servers and no synthetic messages, so that their schedules are easy to read. */
+    /** For this many runs, the search prefers three servers and no synthetic messages, which are easier to read. */
     private static final int SIMPLE_RUNS = 150;
 
     /** In {@link #search}, one run in this many is a {@link DirectedScenario}. */
@@ -45,11 +45,12 @@ final class ViolationSearch {
     private final RunPlanner planner;
     private final ConformOptions options;
     private final Rng rng;
-    /** A separate generator, so that the other runs do not depend on which directed scenarios are supported. */
+    /** A separate random generator for directed scenarios, so that other runs do not depend on which ones fit. */
     private final Rng directedRng;
-    /** The prefixes that end in a rule violation or a deviation, by finding name. */
+    /** The prefixes that end in a safety rule violation, by finding name. */
     private final Map<String, List<LinkedSchedule>> unsafePrefixes = new TreeMap<>();
 
+    /** The prefixes that end in a deviation, by finding name. */
     private final Map<String, List<LinkedSchedule>> deviatingPrefixes = new TreeMap<>();
 
     /** Selects the finding names whose prefixes are extended. */
@@ -74,10 +75,10 @@ final class ViolationSearch {
         this.directedRng = new Rng(~options.seed());
     }
 
-    /** Keeps the prefix of a run up to one of its findings, for later extension. */
+    /** Keeps the prefix of a run that ends in a deviation or safety rule violation, so that later runs extend it. */
     void addPrefix(RunResult result, Failure finding) {
         LinkedSchedule schedule = result.upTo(finding).schedule();
-        // Remove synthetic messages: a real leader may never send them, so they lower the grade of later findings.
+        // Remove synthetic AppendEntries. A real leader may never send them, so they lower later findings' grades.
         List<Item> items = schedule.items().stream()
                 .filter(item -> !(ClusterRun.input(item.decision()) instanceof Send))
                 .toList();
@@ -96,7 +97,7 @@ final class ViolationSearch {
         prefixes.add(schedule.with(items));
     }
 
-    /** From now on, extends only the prefixes that end in these findings. */
+    /** From now on, extends only the prefixes whose finding names match. */
     void restrictTo(Predicate<String> names) {
         isTarget = isTarget.and(names);
         unsafePrefixes.keySet().removeIf(names.negate());
@@ -107,7 +108,7 @@ final class ViolationSearch {
         return runs + directedRuns;
     }
 
-    /** Whether the cluster's cost is still below the limit. If so, reports the progress when that is due. */
+    /** Whether the cluster's cost is still below the limit. Also sends the listener a progress line when one is due. */
     boolean hasBudgetLeft(long budget, long costLimit) {
         long left = costLimit - cluster.cost();
         long spent = budget - left;
@@ -134,7 +135,7 @@ final class ViolationSearch {
             long costBefore = cluster.cost();
             RunResult directed =
                     (runs + directedRuns) % DIRECTED_INTERVAL == DIRECTED_INTERVAL - 1 ? directedRun() : null;
-            // Directed scenarios target rare bugs, and must not starve the other runs.
+            // Refund the directed scenario's cost: it targets rare bugs, and must not starve the other runs.
             costLimit += cluster.cost() - costBefore;
             RunResult result = directed == null ? nextRun() : directed;
             Failure failure = result.failure();
@@ -190,7 +191,7 @@ final class ViolationSearch {
                 return extend(prefix);
             }
         } else if (runs > SIMPLE_RUNS && rng.chance(0.02)) {
-            // An ordinary random run, in place of those that the test skipped by ending early.
+            // Occasionally execute an ordinary random run, since the test may have skipped most by ending early.
             RandomRun plan = RandomRun.any(options.forGenerators(), rng, /* isForScenario= */ false);
             Setup setup = planner.setup(plan);
             return collectPrefixes(cluster.executeWithoutSpecCheck(setup, plan.steps(setup, cluster.isPort())), 0);

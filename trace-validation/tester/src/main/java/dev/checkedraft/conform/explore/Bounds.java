@@ -12,7 +12,7 @@ import java.util.List;
  * @param maxTerm the highest term
  * @param maxLog the maximum length of a log, including no-op entries
  * @param maxRestarts the total number of restarts, over all servers
- * @param voters the number of initial voters, starting with n1; 0 to disable membership changes
+ * @param voters the number of initial voters, which are n1, n2 and so on; 0 to disable membership changes
  */
 public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int voters) {
     static final int MAX_NODES = 5;
@@ -45,7 +45,7 @@ public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int vo
                         : ", " + Plurals.of(voters, "voters") + " initially and " + MAX_CHANGES + " membership change");
     }
 
-    /** The cluster that is explored. */
+    /** The setup of the cluster to explore. */
     Setup setup() {
         return Setup.of(nodes, 0).voting(voters);
     }

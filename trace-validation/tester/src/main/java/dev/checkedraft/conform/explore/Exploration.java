@@ -13,7 +13,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param localStates the number of distinct states of a single server, counting renamed copies separately
  * @param localSteps the number of distinct steps of a single server, up to renaming, each of which was checked against
  *     the spec
- * @param seconds the duration
+ * @param seconds how long the search took
  * @param violation the violation found; null if there is none
  * @param schedule the shortest schedule that leads to the violation, one step per line
  */

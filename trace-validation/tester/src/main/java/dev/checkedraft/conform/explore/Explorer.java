@@ -50,7 +50,7 @@ public final class Explorer {
     private final Interner<GlobalHistory> histories;
     private final PairTable<Integer> historySteps = new PairTable<>();
     private final Fingerprints seen = new Fingerprints();
-    /** The states already checked for safety. They exclude the network, which safety does not depend on. */
+    /** The cluster states already checked for safety, without their network facts, which safety does not depend on. */
     private final Fingerprints checked = new Fingerprints();
 
     private final ArrayDeque<int[]> queue = new ArrayDeque<>();
@@ -61,7 +61,7 @@ public final class Explorer {
     private long transitions = 0;
     private int[] parents = new int[1 << 16];
 
-    /** The step to each state, with the node in the upper 32 bits and its input in the lower. */
+    /** The step that first reached each cluster state: the node in the upper 32 bits, its input in the lower. */
     private long[] incomingSteps = new long[1 << 16];
 
     /** Prepares an exploration with symmetry reduction over server names. */
@@ -219,7 +219,7 @@ public final class Explorer {
         return inputs;
     }
 
-    /** The state after a step that changes a server. Its history is -1 if a second leader was elected in a term. */
+    /** The cluster state after a step that changes a server. Its history ID is -1 if a term now has two leaders. */
     int[] successor(int[] state, int node, int input, int nodeAfter) {
         int before = state[node];
         state[node] = nodeAfter;

@@ -1,11 +1,11 @@
 package dev.checkedraft.conform.explore;
 
 /**
- * A set of 64-bit fingerprints, as a hash table with open addressing. The probability that any two of n states share a
- * fingerprint is below n*n / 3.7e19.
+ * The set of visited states, stored as 64-bit hashes in an open-addressing table. The probability that any two of n
+ * states share a hash is below n*n / 3.7e19.
  */
 final class Fingerprints {
-    /** 0 marks an empty slot, so the fingerprint 0 is stored as 1. */
+    /** The slots of the hash table. 0 marks an empty slot, so the fingerprint 0 is stored as 1. */
     private long[] table = new long[1 << 16];
 
     private int size = 0;

@@ -12,11 +12,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A monotonic fact about an execution, such as "n1 requested votes in term 2". Each fact stands for a set of messages
- * that {@code spec/Raft.tla} allows to be in the network, so the explorer stores facts instead of messages.
+ * A fact about an execution that stays true once it holds, such as "n1 requested votes in term 2". Each fact stands for
+ * a set of messages that {@code spec/Raft.tla} allows to be in the network, so the explorer stores facts instead of
+ * messages.
  */
 sealed interface HistoryFact {
-    /** The messages to a server that may have been sent. */
+    /** The messages to this server that the fact allows to be in the network. */
     List<Message> messagesTo(String server);
 
     HistoryFact renamed(Renaming names);
@@ -26,12 +27,12 @@ sealed interface HistoryFact {
         return this;
     }
 
-    /** Merges this with another fact that has the same key. */
+    /** Returns a fact that covers the messages of both this fact and another with the same key. */
     default HistoryFact join(HistoryFact other) {
         return this;
     }
 
-    /** A candidate requested votes from all others, which may receive the request at any time. */
+    /** A candidate requested votes from all other servers, which may receive the request at any time. */
     record RequestedVotes(long term, String from, long lastLogIndex, long lastLogTerm) implements HistoryFact {
         @Override
         public List<Message> messagesTo(String server) {
@@ -46,7 +47,7 @@ sealed interface HistoryFact {
         }
     }
 
-    /** A server granted a candidate its vote in a term, or was in a state in which it would reject it. */
+    /** A server granted a candidate its vote in a term, or reached a state in which it would reject the request. */
     record Voted(long term, String from, String to, boolean granted) implements HistoryFact {
         @Override
         public List<Message> messagesTo(String server) {
@@ -60,7 +61,7 @@ sealed interface HistoryFact {
     }
 
     /**
-     * A server led a term and reached this log and commit index. Any slice of the log may have been sent, with any
+     * A server led a term and reached this log and commit index. It may have sent any range of this log, with any
      * commit index up to this one.
      */
     record Leadership(long term, String from, List<Entry> log, long commitIndex) implements HistoryFact {

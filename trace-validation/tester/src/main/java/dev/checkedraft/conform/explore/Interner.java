@@ -60,7 +60,7 @@ final class Interner<T extends Object> {
         return fingerprints[id * renamings.size() + renaming];
     }
 
-    /** FNV-1a, finished with SplitMix64. The text identifies a value, since records print all their components. */
+    /** Hashes a value's text with FNV-1a and SplitMix64. The text is unique, since records print all components. */
     private static long fingerprint(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int k = 0; k < text.length(); k++) {

@@ -25,12 +25,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The memoized transition function of a single server. Its states and inputs are ints. The core is deterministic, so
- * the result for each pair of state and input is computed once. It holds in every cluster state, because a spec action
- * touches only one server's variables and messages.
+ * the result for each pair of state and input is computed once. That result holds in every cluster state, because a
+ * spec action touches only one server's variables and messages.
  *
  * <p>Each step is repeated under every {@link Renaming} of the servers and with higher terms, and must have the same
- * result. So the core's symmetry in servers and terms is tested, not assumed. The spec is known to be symmetric, and is
- * consulted only once.
+ * result. So the core's symmetry in servers and terms is tested, not assumed. The spec is known to be symmetric, so
+ * only the original step is checked against it.
  */
 final class LocalSteps {
     // The input codes: these three, then the membership changes, then the messages.
@@ -46,7 +46,7 @@ final class LocalSteps {
 
     static final String VALUE = "v";
 
-    /** Term offsets: none, and those that put the first term at the maximum byte, short and int. */
+    /** The offsets by which terms are shifted: 0, and those that move term 1 to the maximum byte, short and int. */
     private static final int[] TERM_SHIFTS = {0, Byte.MAX_VALUE - 1, Short.MAX_VALUE - 1, Integer.MAX_VALUE - 1};
 
     /**
@@ -308,7 +308,7 @@ final class LocalSteps {
         }
     }
 
-    /** Describes a core whose state or output is so wrong that the check itself failed. */
+    /** Describes an exception in a check as a failure of the core, whose invalid state or output caused it. */
     static String describeCheckError(Throwable failure) {
         if (failure instanceof NotEvaluated notEvaluated) {
             throw notEvaluated; // the spec could not be evaluated, which is not the core's fault

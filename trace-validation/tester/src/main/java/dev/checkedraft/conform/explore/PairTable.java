@@ -17,7 +17,7 @@ final class PairTable<T extends Object> {
     private @Nullable Object[] values = new Object[1 << 10];
     private int size = 0;
 
-    /** The value for a pair. The function may use this table. */
+    /** The value for a pair, computed on first use. The function may itself use this table. */
     @SuppressWarnings("unchecked") // only values of T are stored
     T computeIfAbsent(int first, int second, PairFunction<T> function) {
         Object cached = values[slot(key(first, second))];

@@ -31,7 +31,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * could receive.
  */
 public final class PathCover {
-    /** A step of a test schedule: a decision, or the arrival of a message with this content. */
+    /** A step of a test schedule: either a decision, or the delivery of a message equal to {@code arriving}. */
     public record Move(
             @Nullable Decision decision, @Nullable Message arriving) {
         private static Move of(Decision decision) {
@@ -43,7 +43,7 @@ public final class PathCover {
         }
     }
 
-    /** A transition: a server's state and input. It is enabled in the explored cluster state with this ID. */
+    /** A transition of one server: its state and input, and the ID of a cluster state in which it is enabled. */
     private record Edge(int clusterStateId, int node, int nodeState, int input) {}
 
     private final Bounds bounds;
@@ -116,7 +116,7 @@ public final class PathCover {
         return minimum;
     }
 
-    /** Starts with the deepest transitions, since the paths to them cover many others. */
+    /** Builds paths until all transitions are covered, deepest first, since the paths to those cover many others. */
     private List<List<Move>> buildPaths() {
         List<List<Move>> paths = new ArrayList<>();
         List<Edge> deepestFirst = new ArrayList<>(edges.values());
@@ -136,7 +136,10 @@ public final class PathCover {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Waypoint(int[] cluster, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
 
-    /** Turns the explorer's shortest path to a transition into moves, adding the sends of the messages it receives. */
+    /**
+     * Turns the explorer's shortest path to a transition into moves. The explorer delivers any message that the spec
+     * allows, but a test can deliver only messages that were sent, so this adds the moves that cause each message.
+     */
     private final class PathBuilder {
         private final List<Waypoint> waypoints = new ArrayList<>();
 
@@ -158,7 +161,10 @@ public final class PathCover {
             }
         }
 
-        /** Records that a step's messages exist from this position on. AppendEntries get explicit sends instead. */
+        /**
+         * Records that a step's messages are available from this path position on. AppendEntries are skipped, because
+         * {@link #ensureSent} adds an explicit send for each.
+         */
         private void recordSent(int nodeState, int input, int position) {
             for (Message message : local.sent(nodeState, input)) {
                 if (!(message instanceof AppendEntries)) {
@@ -216,7 +222,7 @@ public final class PathCover {
             }
         }
 
-        /** Ensures that a message has been sent before the step at this position. */
+        /** Adds a send, or a request's delivery, so that a message is sent before the step at this path position. */
         private void ensureSent(Message message, int position) {
             Integer firstSent = sent.get(message);
             if (firstSent != null && firstSent <= position) {
@@ -251,7 +257,7 @@ public final class PathCover {
                     && log.subList(prev, prev + m.entries().size()).equals(m.entries());
         }
 
-        /** A request that elicits this response at this position without a state change; null if there is none. */
+        /** A request that gets this response at this path position, without a state change; null if there is none. */
         private @Nullable Message requestFor(Message response, int position) {
             int[] cluster = waypoints.get(position).cluster;
             int responder = nodeStateOf(response.from(), position);

@@ -32,10 +32,10 @@ import java.util.stream.Stream;
 final class ReceivableMessages {
     /** A server's reactions to all messages that follow from a fact. */
     static final class Reactions {
-        /** The messages that change the server's state, or to which it reacts wrongly. Must not be modified. */
+        /** The input codes of the messages that change the server's state, or that it mishandles. Do not modify. */
         final int[] inputs;
 
-        /** The messages that correctly leave the server's state unchanged. Must not be modified. */
+        /** The input codes of the messages that correctly leave the server's state unchanged. Do not modify. */
         final int[] selfLoops;
 
         /** Whether the explorer has already passed these reactions to its listener. */
@@ -70,7 +70,7 @@ final class ReceivableMessages {
         this.facts = new Interner<>(renamings, (names, fact) -> fact.renamed(names));
     }
 
-    /** A server's reactions to a fact's messages. Self-loops are executed once here, and later only counted. */
+    /** A server's reactions to a fact's messages. Those that change no state run once here, and are later counted. */
     Reactions reactions(int state, int fact) {
         return reactions.computeIfAbsent(state, fact, this::tryMessages);
     }
@@ -128,7 +128,7 @@ final class ReceivableMessages {
         return result;
     }
 
-    /** Adds a fact to the buffer, or joins it with the one that has the same key. */
+    /** Adds a fact to the buffer, or merges it into the buffered fact that has the same key. */
     private void add(int fact) {
         int key = keyIdByFact[fact];
         for (int k = 0; k < length; k++) {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * A symmetry of Raft: a permutation of server names and an offset for all terms. Raft treats servers alike and only
- * compares and increments terms, so only one state per equivalence class needs to be explored.
+ * compares and increments terms, so states that differ only by a renaming behave alike.
  *
  * @param servers all servers
  * @param renamed their new names, in the same order

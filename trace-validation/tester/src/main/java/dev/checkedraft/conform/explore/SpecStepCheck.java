@@ -74,8 +74,9 @@ final class SpecStepCheck implements StepCheck {
     }
 
     /**
-     * Describes what is wrong with the addresses of the sent messages; null if nothing is. Trace events name the
-     * recipient only for AppendEntries, and have one body for all other messages of a step, so those are checked here.
+     * Describes what is wrong with the senders and recipients of a step's messages; null if nothing is. The spec check
+     * cannot see this: a trace event names the recipient only for AppendEntries, and stores one body for all other
+     * messages of a step.
      */
     private static @Nullable String checkAddresses(RaftNode before, @Nullable Message message, Ready ready) {
         List<String> expected = List.of();
@@ -101,7 +102,7 @@ final class SpecStepCheck implements StepCheck {
 
     /**
      * Checks that the core starts an election or accepts a proposal exactly when the spec allows it. SendAppendEntries
-     * is not checked: the spec's leader may send any slice of its log with any commit index up to its own, whereas the
+     * is not checked: the spec's leader may send any range of its log with any commit index up to its own, whereas the
      * core sends only entries from nextIndex on, up to the configured maximum, with its actual commit index.
      */
     @Override
@@ -165,7 +166,7 @@ final class SpecStepCheck implements StepCheck {
                 : "the spec's " + event.action().label() + " leads to a different state: " + allowed.get(0);
     }
 
-    /** Whether any spec step from this state matches the event. It compares them in Java, as trace validation does. */
+    /** Whether a spec step from this state matches the event. The comparison is in Java, as in trace validation. */
     private boolean matchesSpecStep(TLCState before, TraceEvent event) {
         EventValues values = new EventValues(event, tlcValues);
         SetEnumValue messages = Variables.messages(before);
@@ -227,7 +228,7 @@ final class SpecStepCheck implements StepCheck {
     /** The spec's initial state, with one server's variables replaced by these fields. */
     private TLCState initialStateWith(String node, Map<String, Object> fields) {
         TLCState state = spec.initial().copy();
-        // The event only serves to convert the fields to TLC values.
+        // This Restart event is never checked. It only serves to convert the fields to TLC values.
         TraceEvent restart = new TraceEvent(Action.RESTART, node, null, null, null, fields);
         Value reported = Variables.at(tlcValues.event(restart, tlcValues.observes(Set.of()), false), "state");
         for (Map.Entry<String, Object> field : fields.entrySet()) {

@@ -19,7 +19,7 @@ interface StepCheck {
     @Nullable
     String mismatch(RaftNode before, @Nullable String value, @Nullable Message message, RaftNode after, Ready ready);
 
-    /** Describes a local action that the spec enables but the core cannot take, or vice versa; null if none. */
+    /** Describes an election or proposal that the spec allows but the core refuses, or vice versa; null if none. */
     default @Nullable String missingAction(RaftNode node) {
         return null;
     }

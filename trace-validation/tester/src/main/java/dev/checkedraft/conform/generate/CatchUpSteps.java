@@ -35,7 +35,7 @@ public record CatchUpSteps(long seed) implements Scheduler {
         run.recover();
     }
 
-    /** Sends bursts of requests to all likely leaders for some ticks. Returns the total number of proposals so far. */
+    /** For this many ticks, sends proposals and reads to all likely leaders. Returns the new total of proposals. */
     private static int applyLoad(ClusterRun run, Rng rng, int ticks, int proposalsBefore) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
         double rate = rng.oneOf(0.1, 0.3, 0.6);

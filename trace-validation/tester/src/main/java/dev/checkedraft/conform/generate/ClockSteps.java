@@ -23,7 +23,7 @@ final class ClockSteps implements Scheduler {
         if (run.level == Level.ELECTION) {
             return;
         }
-        List<NetworkMessage> messages = run.messages(); // a live view
+        List<NetworkMessage> messages = run.messages(); // a live view, which grows as the nodes send
         run.recover();
         int nextMessage = messages.size();
         for (int tick = 0; tick < 2 * maxTimeout; tick++) {

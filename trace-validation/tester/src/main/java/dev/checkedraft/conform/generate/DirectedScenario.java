@@ -44,7 +44,7 @@ public enum DirectedScenario {
     /** Whether the scenario can run in this setup, given the features that the adapter offers. */
     public boolean fits(Setup setup, List<String> offered) {
         return switch (this) {
-            // A server with an older log does not get past its PreVote.
+            // With PreVote, a server with an older log could not campaign at all.
             case INTERRUPTED_VOTE -> setup.nodes() >= 3 && setup.voters() == 0 && !has(setup, Extra.PRE_VOTE);
             case STALE_CONFIGURATION -> setup.nodes() >= 4 && setup.voters() >= 3 && has(setup, Extra.SNAPSHOTS);
             case DEPOSED_LEADER_READS -> has(setup, Extra.READS) && (mayRemoveLeader(setup) || mayHaveLearner(setup));

@@ -60,10 +60,10 @@ final class ExistingSteps implements Scheduler {
                     ? randomCrashWithin(interrupted)
                     : new Crash(crash.node());
         } else if (mayCrash && decision instanceof Deliver deliver && isSnapshot(deliver, run) && rng.chance(0.3)) {
-            // Installing a snapshot takes several writes, and snapshots are too rare for other crashes to hit them.
+            // Installing a snapshot takes several writes, and snapshots are too rare for random crashes to hit them.
             return randomCrashWithin(deliver);
         } else if (run.hasOption(Extra.SNAPSHOTS) && mayStartCatchUp(decision)) {
-            // Servers that were partitioned or down now need entries that the leaders no longer have.
+            // Compact now, so that servers that were partitioned or down need entries that the leaders no longer have.
             run.leaders().forEach(leader -> run.step(new Compact(leader)));
         } else if (decision instanceof Propose propose && rng.chance(0.1)) {
             return new Propose(randomNode(run), propose.value());

@@ -32,7 +32,7 @@ public final class OverlappingChangeSteps implements Scheduler {
     @Override
     public void decide(ClusterRun run) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
-        // Without snapshots, runs with reads or CheckQuorum use only the overlaps that exercise those features.
+        // Without snapshots, runs with reads or CheckQuorum skip the overwrite, which exercises neither feature.
         boolean mayOverwrite =
                 run.hasOption(Extra.SNAPSHOTS) || !(run.hasOption(Extra.READS) || run.hasOption(Extra.CHECK_QUORUM));
         for (int k = 0; k < ROUNDS; k++) {
@@ -99,7 +99,7 @@ public final class OverlappingChangeSteps implements Scheduler {
             }
             run.step(new Compact(newLeader));
         }
-        // Otherwise the old leader could receive the entries, and would need no snapshot.
+        // Drop the delayed messages. Otherwise the old leader could receive the entries, and need no snapshot.
         List.copyOf(run.links().inFlight()).forEach(message -> run.step(new Drop(message.ref())));
         run.step(new HealAll());
         runForTimeouts(run, progress, 1);

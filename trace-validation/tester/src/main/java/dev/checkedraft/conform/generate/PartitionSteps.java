@@ -17,15 +17,18 @@ import dev.checkedraft.sim.search.Rng;
 import java.util.List;
 
 /**
- * Generates a timer-driven run with partitions. Each one isolates a node, cuts the links to the leader, or cuts all
- * other links. After the partition heals, the leader transfers leadership.
+ * Generates a timer-driven run with partitions. Each partition isolates a random node, cuts the links into the leader,
+ * or cuts all links but those. The leader is asked to transfer leadership during and after each partition.
  */
 final class PartitionSteps implements Scheduler {
     private final Rng rng;
     private final int rounds;
     private final boolean losesMessages;
 
-    /** @param losesMessages whether to drop the messages held by a partition, so that a follower needs a snapshot */
+    /**
+     * @param losesMessages whether to drop the messages that every second partition holds back, so that a follower
+     *     needs a snapshot
+     */
     PartitionSteps(long seed, int rounds, boolean losesMessages) {
         this.rounds = rounds;
         this.losesMessages = losesMessages;
@@ -75,8 +78,8 @@ final class PartitionSteps implements Scheduler {
     }
 
     /**
-     * Sends a proposal, a read and a compaction to every leader. One of them may have been deposed without noticing,
-     * and must not answer the read.
+     * Sends a proposal, a read and a compaction request to every node that considers itself leader. A node that has
+     * been deposed without noticing must not answer the read.
      */
     private static void sendRequestsToLeaders(ClusterRun run, ProgressCheck progress, int value) {
         List<Integer> leaders = run.leaders();
@@ -86,7 +89,7 @@ final class PartitionSteps implements Scheduler {
         leaders.forEach(leader -> run.step(new Compact(leader)));
     }
 
-    /** A transfer to any node. This may be the leader itself, which must reject it. */
+    /** A leadership transfer to a random node. The target may be the leader itself, which must then reject it. */
     private Transfer randomTransfer(int leader, ClusterRun run) {
         return new Transfer(leader, 1 + rng.below(run.setup().nodes()));
     }

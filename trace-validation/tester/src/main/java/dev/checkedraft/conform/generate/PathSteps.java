@@ -14,7 +14,7 @@ import java.util.List;
 /** Executes one path of a {@link PathCover}, for {@code raft conform --cover}. */
 public final class PathSteps implements Scheduler {
     private final List<Move> moves;
-    /** The number of messages on the path that were never sent; 0 for a correct port. */
+    /** The number of messages that the path should deliver but that no node has sent; 0 for a correct port. */
     private int unsentMessages = 0;
 
     public PathSteps(List<Move> moves) {

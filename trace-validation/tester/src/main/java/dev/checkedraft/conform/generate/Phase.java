@@ -35,7 +35,7 @@ record Phase(
         RESUMED,
         /** The server starts an election, unless it already leads in the highest term. */
         NEW,
-        /** The farthest server campaigns second in the same term. Voters learn the term before they vote. */
+        /** The farthest server also campaigns in the same term. Voters learn the term before they vote. */
         CONTESTED,
         /** The vote requests are delivered but the responses are held back, so the phase has no leader. */
         RESPONSES_HELD,
@@ -50,7 +50,7 @@ record Phase(
         }
     }
 
-    /** A client request. Membership changes favor the servers nearest to the leader. */
+    /** A client request in a phase. A membership change keeps or adds the servers that the leader contacts first. */
     enum Request {
         VALUE,
         /** The client waits until the leader has committed its log, and has left joint consensus. */
@@ -62,6 +62,7 @@ record Phase(
         REPLACE_VOTERS
     }
 
+    /** How far the leader replicates its log in a phase. */
     enum Replication {
         NOTHING,
         /** The largest possible minority receives all entries. */
@@ -74,6 +75,7 @@ record Phase(
         ANNOUNCED_COMMIT
     }
 
+    /** What the followers that the replication did not reach receive at the end of a phase. */
     enum CatchUp {
         NOTHING,
         /** The remaining followers receive the leader's requests, but their responses are held back. */
@@ -102,7 +104,7 @@ record Phase(
             LATE_MESSAGES,
             /** Earlier messages are delivered again. */
             DUPLICATE_MESSAGES,
-            /** One duplicate is delivered, along with all resulting messages, whose responses look fresh. */
+            /** One earlier message is delivered again, then all resulting messages. Its response looks fresh. */
             DUPLICATE_EXCHANGE,
             /** One request of each type from the leader's earlier phases is delivered, as is its response. */
             STALE_REQUESTS,

@@ -90,14 +90,14 @@ final class PhaseGenerator {
         Request change = rng.chance(0.7) ? preferredChange : randomChange();
         List<Request> requests = new ArrayList<>();
         for (int k = rng.oneOf(1, 2, 2, 2); k > 0; k--) {
-            // A rejection is not always visible: some implementations append an empty entry instead of the change.
+            // Usually commit first, since a rejection may be invisible: some leaders append an empty entry instead.
             requests.addAll(rng.chance(0.7) ? List.of(Request.COMMIT, change) : List.of(change));
         }
         requests.add(Request.VALUE);
         return requests;
     }
 
-    /** A phase that commits one more value, often with a different quorum, and may inject faults into it. */
+    /** A final phase in which the last leader commits one more value, often with another quorum and with faults. */
     Phase lastCommit(Phase last) {
         List<Integer> servers = rng.chance(0.6) ? Phase.reverseFollowers(last.servers()) : last.servers();
         List<Fault> faults = faultKinds.stream()

@@ -63,7 +63,7 @@ public final class PortSteps implements Scheduler {
         return decision instanceof Propose propose ? withUnusualValue(propose) : decision;
     }
 
-    /** Appends a suffix that {@link TestValues} expands to an edge-case value. */
+    /** Sometimes appends a suffix to a proposal's value, which {@link TestValues} expands to an edge-case value. */
     private Propose withUnusualValue(Propose propose) {
         if (needsLongValue) {
             needsLongValue = false;

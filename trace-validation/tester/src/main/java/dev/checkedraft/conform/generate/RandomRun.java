@@ -135,7 +135,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
             setup = setup.with(3, setup.maxEntries());
         }
         if (options.strict() && !capabilities.onAppend()) {
-            // Strict mode forbids changes that take effect on commit. If --members asks for them, the run says so.
+            // --strict forbids changes that take effect on commit. If --members asks for them, the run is undecided.
             supported.remove(PortCapabilities.MEMBERS);
         }
         // These three only modify another feature, so they are not drawn by themselves.
@@ -155,7 +155,7 @@ public record RandomRun(GeneratorOptions options, int number, boolean isForScena
             if (hasLearners && draw(Aspect.LEARNERS, 2) == 0) {
                 enabled.add(PortCapabilities.LEARNERS);
             }
-            // No synthetic messages, since an adapter cannot build a native configuration entry from a description.
+            // Membership runs get no synthetic AppendEntries: an adapter cannot build a native configuration entry.
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
             // Real clusters often grow from one server. Start from one voter only if the user gave neither --nodes nor
             // --with.

@@ -52,10 +52,13 @@ public final class Scenario {
     private final boolean hasReads;
     private final boolean sendsSlices;
 
-    /** Decides whether to open with {@link ScenarioPrefixes#staleRequests}. */
+    /** The random generator that decides whether to open with {@link ScenarioPrefixes#staleRequests}. */
     private final Rng rarePrefixRng;
 
-    /** Whether this is a {@link DirectedScenario}, which always campaigns and scripts its own reads. */
+    /**
+     * Whether this is a {@link DirectedScenario}, whose candidates campaign even if they cannot win, and which gets no
+     * random reads.
+     */
     private boolean isDirected = false;
 
     private Phase phase;
@@ -105,7 +108,7 @@ public final class Scenario {
         playScenario(directed.phases(run.setup(), rng), 0);
     }
 
-    /** Extends the run by this many phases and a failover, sometimes after delivering its latest messages. */
+    /** Extends the run by this many random phases and a failover, sometimes after delivering its last messages. */
     public void play(int phases) {
         playScenario(phases > 0 ? List.of(phase) : List.of(), Math.max(0, phases - 1));
     }
@@ -177,7 +180,7 @@ public final class Scenario {
         readEverywhere();
     }
 
-    /** Runs a phase except for its final faults, and returns whether its leader was elected. */
+    /** Runs a phase up to the end of its catch-up stage, and returns whether its leader was elected. */
     private boolean electAndReplicate(Phase next) {
         phase = next;
         contacted = 1;
@@ -216,7 +219,8 @@ public final class Scenario {
                 electAndReplicate(Phase.commitOneValue(Phase.withFirst(rival, order), Election.RESUMED));
             }
         }
-        // Ranks the servers by their last AppendEntries: 0 if there was none, and its recipient just below its sender.
+        // Estimate how outdated each server is from the last AppendEntries that it sent or received: 0 if there was
+        // none, and a recipient ranks just below the sender.
         long[] lastHeard = new long[nodes.size() + 1];
         for (NetworkMessage message : network.sent(sent -> sent.kind() == MessageKind.APPEND_ENTRIES)) {
             lastHeard[message.from()] = message.age() + 2;
@@ -308,7 +312,10 @@ public final class Scenario {
                 .forEach(this::read);
     }
 
-    /** Submits reads, possibly with stale messages. Servers with a newer term are usually kept out of reach. */
+    /**
+     * Submits up to two reads to a node, and sometimes redelivers old messages to it. Messages to and from servers with
+     * a newer term are usually held back, so that a deposed leader does not notice.
+     */
     private void read(int node) {
         for (int k = hasReads && !isDirected ? rng.oneOf(0, 0, 1, 1, 2) : 0; k > 0; k--) {
             int firstNew = run.messages().size();
@@ -359,7 +366,11 @@ public final class Scenario {
         }
     }
 
-    /** Replicates to one more follower at a time. {@code endsExchange} cuts the exchange with a follower short. */
+    /**
+     * Replicates to one more follower at a time, until {@code isEnough} holds.
+     *
+     * @param endsExchange whether to stop delivering messages to and from the current follower
+     */
     private void replicateUntil(BooleanSupplier isEnough, BooleanSupplier endsExchange) {
         contacted = 1;
         while (contacted < nodes.size() && hasLeader() && !isEnough.getAsBoolean()) {
@@ -398,7 +409,7 @@ public final class Scenario {
         }
     }
 
-    /** The leader brings the last server of a group up to date. */
+    /** Lets the leader bring the last server of the group up to date, stopping early if {@code until} holds. */
     private void catchUp(List<Integer> group, BooleanSupplier until) {
         int follower = group.get(group.size() - 1);
         BooleanSupplier isDone = () -> until.getAsBoolean() || !hasLeader();

@@ -30,7 +30,7 @@ final class ScenarioElections {
     private final ScenarioNetwork network;
     private final Rng rng;
 
-    /** Whether voters probably reject candidates while they have a live leader. */
+    /** Whether voters seem to have leases, that is, to reject candidates while they hear from a live leader. */
     private boolean hasLeases;
 
     ScenarioElections(ClusterRun run, ScenarioNetwork network, Rng rng) {
@@ -113,7 +113,7 @@ final class ScenarioElections {
                 .isQuorum(servers.stream().map(NodeIds::name).toList());
     }
 
-    /** Delivers the second candidate's vote requests, and then the responses. */
+    /** Delivers the vote requests of a contested election's second candidate, and then the responses. */
     void deliverRivalVotes(Phase phase) {
         if (rng.chance(0.15)) {
             // Between the two requests of one term, the voters get late responses from the next term.
@@ -131,7 +131,7 @@ final class ScenarioElections {
             expireLeases(phase);
         }
         int contacted = 1;
-        // A candidate that is behind first has to learn the term of its voters.
+        // A candidate in an old term first has to learn its voters' term, so it may need several attempts.
         boolean isBehind = true;
         for (int attempt = 0; attempt < MAX_ATTEMPTS && isBehind && !run.leads(candidate); attempt++) {
             isBehind = run.currentTerm(highestTermNode(phase)) > run.currentTerm(candidate);

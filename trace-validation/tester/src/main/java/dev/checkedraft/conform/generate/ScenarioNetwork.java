@@ -33,7 +33,10 @@ final class ScenarioNetwork {
 
     private static final int MAX_LATE_MESSAGES = 24;
 
-    /** The latest crash point in a vote: a server may write and fsync its term, its vote's term and its vote separately. */
+    /**
+     * The most effects before a crash while voting. A server may write and fsync its term, its vote's term and its vote
+     * separately.
+     */
     private static final int MAX_EFFECTS = 6;
 
     private final ClusterRun run;
@@ -68,7 +71,7 @@ final class ScenarioNetwork {
         return submit(input, crashes, effectsBeforeCrash);
     }
 
-    /** Submits an input, and crashes the server after one of its first writes or fsyncs. */
+    /** Submits an input, and crashes the server after one of the input's first effects, such as a write or fsync. */
     void submitWithCrash(Input input) {
         submit(input, true, 1 + rng.below(MAX_EFFECTS));
     }
@@ -76,7 +79,7 @@ final class ScenarioNetwork {
     private boolean submit(Input input, boolean crashes, int effectsBeforeCrash) {
         int node = input.node();
         int sentBefore = run.messages().size();
-        // Adapters support only CrashWithin, and ports only CrashDuring.
+        // Try both kinds of crash, since adapters support only CrashWithin, and ports only CrashDuring.
         boolean applies = (crashes && run.level == Level.ALL)
                 ? run.step(new CrashWithin(input, effectsBeforeCrash, rng.chance(0.85) ? effectsBeforeCrash : 0))
                         || run.step(new CrashDuring(input, effectsBeforeCrash - 1))
@@ -161,7 +164,7 @@ final class ScenarioNetwork {
         return deliveries > 0;
     }
 
-    /** The oldest deliverable message. Those to the group's first server take priority. */
+    /** The oldest deliverable message within the group, preferring those to its first server; null if there is none. */
     private @Nullable NetworkMessage nextMessage(int first, boolean onlyNewest, List<Integer> group) {
         boolean[][] hasNewer = new boolean[run.setup().nodes() + 1][run.setup().nodes() + 1];
         NetworkMessage next = null;
@@ -217,7 +220,11 @@ final class ScenarioNetwork {
         deliver(late.subList(Math.max(0, late.size() - MAX_LATE_MESSAGES), late.size()));
     }
 
-    /** Delivers a random sample of earlier messages. Newest-first order keeps newer ones from masking a bug. */
+    /**
+     * Delivers up to {@code limit} random earlier messages again.
+     *
+     * @param newestFirst whether to end with the oldest, so that newer messages cannot mask a bug that it triggers
+     */
     void redeliver(List<Integer> receivers, int limit, boolean newestFirst) {
         deliver(
                 Phase.shuffled(rng, sent(message -> receivers.contains(message.to()) && !hasNewerTerm(message)))
@@ -261,7 +268,7 @@ final class ScenarioNetwork {
         return (message.from() == one && message.to() == other) || (message.from() == other && message.to() == one);
     }
 
-    /** Whether a message is likely to depose its recipient. */
+    /** Whether a message's sender had a higher term than its recipient has now, so that it could depose a leader. */
     private boolean hasNewerTerm(NetworkMessage message) {
         return message.age() < terms.size() && terms.get((int) message.age()) > run.currentTerm(message.to());
     }

@@ -28,7 +28,7 @@ final class ScenarioPrefixes {
         this.servers = servers;
     }
 
-    /** Chooses a prefix for a cluster of at least three servers. */
+    /** Chooses the opening phases for a cluster of at least three servers. */
     List<Phase> choose(Setup setup, boolean hasSnapshots) {
         List<Phase> phases = new ArrayList<>(hardCase(setup, hasSnapshots));
         double chanceBySize = servers.size() == 3 ? 0.4 : 0.1;
@@ -71,8 +71,8 @@ final class ScenarioPrefixes {
     }
 
     /**
-     * A leader sends requests of every type, and then restarts or is deposed. Those stale requests arrive around its
-     * re-election. The others then commit without it, so it must not serve reads.
+     * Phases in which a leader sends requests of every type, and then restarts or is deposed. The stale requests arrive
+     * around its re-election. The other servers then commit without it, so it must not serve reads.
      */
     List<Phase> staleRequests(boolean hasSnapshots) {
         CatchUp catchUp =
@@ -100,14 +100,14 @@ final class ScenarioPrefixes {
                 Phase.commitOneValue(leaderLast, Election.NEW));
     }
 
-    /** Two servers campaign in one term. The voters compact and restart between the two requests. */
+    /** Two servers campaign in one term. The voters compact their logs and restart between the two vote requests. */
     private List<Phase> contestedElection() {
         return List.of(Phase.commitOneValue(Phase.shuffled(rng, servers), Election.CONTESTED)
                 .with(new Fault(Kind.COMPACT, Trigger.ELECTION, Target.QUORUM))
                 .with(new Fault(Kind.RESTART, Trigger.ELECTION, Target.QUORUM)));
     }
 
-    /** Two successive leaders each start a membership change as soon as elected. Only the second commits. */
+    /** Two successive leaders each start a membership change as soon as elected. Only the second change commits. */
     private List<Phase> competingChanges() {
         Request firstChange = rng.oneOf(Request.ADD_NEAREST, Request.REMOVE_FARTHEST, Request.REMOVE_FARTHEST);
         List<Integer> reversed = new ArrayList<>(servers);
@@ -122,7 +122,7 @@ final class ScenarioPrefixes {
                         CatchUp.NOTHING));
     }
 
-    /** A server learns of two membership changes late, amid crashes or by snapshot. It then misses a commit. */
+    /** A server learns of two membership changes late, by snapshot or amid its crashes. It then misses a commit. */
     private List<Phase> missedChanges(Setup setup, boolean hasSnapshots) {
         Request change = setup.nodes() - setup.voters() >= 2 && rng.chance(0.7)
                 ? Request.ADD_NEAREST
@@ -134,11 +134,12 @@ final class ScenarioPrefixes {
                 Phase.commitOneValue(servers, Election.RESUMED));
     }
 
-    /** A snapshot overlaps the lagging followers' logs. The leader then needs those followers for a quorum. */
+    /** Phases in which a snapshot covers part of a lagging follower's log, or of the entries sent to that follower. */
     private List<Phase> overlappingSnapshot() {
         Phase commitWithLaggards = Phase.commitOneValue(Phase.reverseFollowers(servers), Election.RESUMED);
         return switch (rng.below(3)) {
-            // The delayed responses commit the rest, and the leader's snapshot is then behind the follower's log.
+            // The leader compacts after a partial commit. Delayed responses then commit the rest, and the leader's
+            // snapshot ends before the follower's log does.
             case 0 ->
                 List.of(new Phase(
                                 servers,
@@ -147,7 +148,7 @@ final class ScenarioPrefixes {
                                 Replication.PARTIAL_COMMIT,
                                 CatchUp.DELAYED)
                         .with(new Fault(Kind.COMPACT, Trigger.CATCH_UP, Target.LEADER)));
-            // The leader's next request begins within the follower's snapshot.
+            // The followers compact while their responses are held, so the leader's next request starts in a snapshot.
             case 1 ->
                 List.of(
                         new Phase(
