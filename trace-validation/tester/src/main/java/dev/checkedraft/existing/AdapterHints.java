@@ -93,7 +93,7 @@ record AdapterHints(SpecChecker checker, TraceEvent event, Explanation explanati
         return hints;
     }
 
-    /** The message in an event's {@code msg} field; null if it has none. */
+    /** The message in an event's {@code msg} field, which is usually the handled message; null if it has none. */
     private static @Nullable ReportedMessage eventMessage(TraceEvent event) {
         TraceMessage kind = event.action().told();
         var fields = event.msg();
@@ -134,7 +134,7 @@ record AdapterHints(SpecChecker checker, TraceEvent event, Explanation explanati
             } else if (earlier.action() == TraceAction.RESTART) {
                 return false;
             }
-            // A success with matchIndex 0 may be the placeholder from StepEvents.traceMissingResponse.
+            // A success with matchIndex 0 may be no real response, but the placeholder of traceMissingResponse.
             boolean lacksResponse = response == null || (response.accepts() && response.matchIndex() == 0);
             if (request != null && !request.isResponse() && lacksResponse && matches.test(request)) {
                 return true;

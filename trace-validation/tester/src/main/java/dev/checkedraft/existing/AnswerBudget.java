@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A token bucket that limits a server's total output between two restarts. A run retains every record and message, so
+ * A token bucket that limits a server's total output between two starts. A run retains every record and message, so
  * individually valid answers could still exhaust memory. Correct implementations stay far below the limit.
  */
 final class AnswerBudget {
     private static final int INITIAL_EFFECTS = 10_000;
     private static final int EFFECTS_PER_INPUT = 32;
 
-    /** Each input earns one more effect per this many bytes, since each of its entries may cause a write and an fsync. */
+    /** An input adds one effect to the budget per this many bytes, since each entry may cause a write and an fsync. */
     private static final int INPUT_BYTES_PER_EFFECT = 8;
 
     private static final int INITIAL_BYTES = 16 << 20;

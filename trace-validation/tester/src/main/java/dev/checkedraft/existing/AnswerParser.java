@@ -28,7 +28,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * implementation's native messages and disk records are kept as opaque text.
  */
 final class AnswerParser {
-    /** The fields whose values are kept as text. */
+    /** The JSON fields that hold the implementation's native messages and records, which are kept as text. */
     private static final Set<String> NATIVE_FIELDS = Set.of("write", "send", "handles");
 
     private static final List<TraceAction> READS =
@@ -39,7 +39,7 @@ final class AnswerParser {
     private final String node;
     private final List<String> servers;
 
-    /** The text of the last state. The next one is often the same, and then need not be parsed. */
+    /** The JSON text of the last reported state. The next state is often the same, and then need not be parsed. */
     private String lastStateText = "";
 
     /** The last answer if it had no effects; else empty. Most ticks repeat it, and need not be parsed again. */
@@ -54,7 +54,7 @@ final class AnswerParser {
         this.servers = servers;
     }
 
-    /** The last state, without the log. */
+    /** The last state that the adapter reported, without the log. */
     StateFields state() {
         return state;
     }
@@ -94,7 +94,7 @@ final class AnswerParser {
                         }
                     }
                     case "again" -> {
-                        // A revised handshake. If it is valid, detect throws Detected, which restarts the test.
+                        // A revised handshake. If it is valid, detect() throws Detected, which restarts the test.
                         PortCapabilities.detect(PortJson.text(json, line));
                         throw new ProtocolException("\"again\" must contain a handshake response with \"protocol\":3");
                     }
@@ -236,7 +236,7 @@ final class AnswerParser {
         }
     }
 
-    /** Parses the rest of a write. Its {@code "is"} field describes the Raft state that the record changes. */
+    /** Parses a write's optional fields. Its {@code "is"} field describes the Raft state that the record changes. */
     private void readWrite(JsonFields effect, Deeds.Written written) throws ProtocolException {
         written.text = effect.has("text") ? effect.string("text") : "";
         if (effect.has("file")) {

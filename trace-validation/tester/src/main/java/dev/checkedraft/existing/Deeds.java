@@ -30,10 +30,10 @@ public final class Deeds {
     /** The boundary between two spec steps, with the server's state after the first. */
     record Stepped(StateFields state) implements Deed {}
 
-    /** The log has changed in memory. A later record writes the change. */
+    /** A log change in memory, which a later record writes to disk. */
     record Changed(LogChange log) implements Deed {}
 
-    /** The following effects belong to a message that the server had queued. */
+    /** Marks that the server now handles a message that it had queued. The following effects belong to that message. */
     record Handles(Object message) implements Deed {}
 
     /** The state machine applied an entry. */
@@ -132,7 +132,7 @@ public final class Deeds {
             this.record = record;
         }
 
-        /** The record is in a file that the server syncs separately, with {@link Deeds#synced(String)}. */
+        /** Names the record's file, which the server syncs separately with {@link Deeds#synced(String)}. */
         public Written file(String name) {
             file = name;
             return this;

@@ -39,7 +39,7 @@ final class Descriptions {
     private static MessageFields appendEntries(JsonFields description, long term, String from, String to)
             throws ProtocolException {
         if (description.value("entries") instanceof Map<?, ?>) {
-            // A snapshot replaces the log up to an index. Of its entries, only the last one's term is known.
+            // An object in "entries" describes a snapshot, of which only the last index and its term are known.
             JsonFields size = description.object("entries").only(List.of("length", "lastTerm"));
             return MessageFields.snapshot(
                     term, from, to, size.number("length", 1, AnswerLimits.SNAPSHOT_INDEX), size.number("lastTerm", 1));

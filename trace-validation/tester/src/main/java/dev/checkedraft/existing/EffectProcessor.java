@@ -37,7 +37,10 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         }
     }
 
-    /** Makes three passes, so that applied values are checked after all writes, and reads after all applied values. */
+    /**
+     * Carries out one input's effects in three passes: writes and sends, then applied values, then read results. So
+     * each check sees everything that it depends on.
+     */
     void process(List<Deed> effects, Trigger trigger) {
         performWritesAndSends(effects, trigger);
         effects.forEach(effect -> updateStateMachine(effect, trigger));
@@ -69,9 +72,9 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
     }
 
     /**
-     * Puts a message on the network. Schedules select messages by Raft's four message kinds, so a heartbeat counts as
-     * an AppendEntries. A message that the adapter has not described gets the kind that {@link StateEstimate} guessed.
-     * If there is no guess, it counts as a RequestVoteResponse if the input was a message, and otherwise as a
+     * Puts a message on the network, labeled with one of the four Raft message kinds by which schedules select
+     * messages. A heartbeat counts as an AppendEntries. An undescribed message gets the kind that {@link StateEstimate}
+     * guessed. Without a guess, it counts as a RequestVoteResponse if the input was a message, and otherwise as a
      * RequestVote.
      *
      * @param handled the message that the server is handling; null if there is none, or it is not described
@@ -119,8 +122,8 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
     }
 
     /**
-     * Tells the state machine check how far a written snapshot lets the server skip entries. Only a snapshot that it
-     * started with or received counts: one that it took itself holds only entries that it has already applied.
+     * Tells the state machine check up to which index a written snapshot lets the server skip entries. Only a snapshot
+     * that the server started with or received allows that: its own snapshots hold only entries that it has applied.
      */
     private void recordSnapshot(long lastIndex, Trigger trigger) {
         SnapshotBounds snapshots = run.monitor.machines.snapshots;
@@ -129,7 +132,7 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
         boolean isReceived = input != null && input.hasEntries() && input.logIndex() == 0;
         long skipUpTo = isInitial || isReceived ? lastIndex : Math.min(lastIndex, snapshots.maxReceived(node.number));
         boolean handlesMessage = trigger.message != null || trigger.handlesDeferred;
-        // Without a message, a snapshot of committed entries is one that the server took itself.
+        // Count a snapshot install, unless the server took a snapshot of committed entries without any message.
         if (skipUpTo > 0 && !isInitial && (handlesMessage || lastIndex > trigger.committedBefore)) {
             run.counts.used(Extra.SNAPSHOTS);
         }
@@ -143,7 +146,7 @@ record EffectProcessor(ClusterRun run, ExistingNode node, SimulatedDisk disk, Re
     private void checkReadResult(Deed effect) {
         if (effect instanceof Deeds.Told read && read.event().answersRead()) {
             run.counts.used(Extra.READS);
-            // Without a read index, the server may be holding the response until it has applied its commit index.
+            // Without a read index, the server may delay its response until it has applied up to its commit index.
             Long index = read.index();
             long mayWaitFor = index == null ? node.commitIndex() : 0;
             run.monitor.onReadResult(node, read.read(), index == null ? 0 : index, mayWaitFor);

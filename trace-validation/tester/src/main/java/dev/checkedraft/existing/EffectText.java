@@ -17,6 +17,8 @@ final class EffectText {
     private EffectText() {}
 
     /**
+     * Describes the effects, one per line. If a crash interrupts them, the last line says where.
+     *
      * @param deferred the queued message that each {@code Handles} effect refers to
      * @param completed the number of effects that complete before a crash
      */

@@ -19,35 +19,36 @@ import java.util.List;
  */
 public interface RaftServer {
     /**
-     * Starts the server as a follower. Called exactly once, before all other methods. If the server acts at once after
-     * its start, such as a cluster of one that elects itself, this is a separate step: call {@link Deeds#stepped}
+     * Starts the server as a follower. Called at most once per object, and before all other methods except
+     * {@link #abilities}, {@link #changesVotersOnAppend} and {@link #needsOrderedLinks}. If the server acts right after
+     * its start, for example by electing itself as the only voter, call {@link Deeds#stepped} with the follower state
      * first.
      *
      * @param config the names of all servers, and the timeouts in ticks. All randomness should come from its seed
-     * @param with the options to enable, out of {@link #abilities}
+     * @param with the optional features to enable, out of {@link #abilities}
      * @param disk the records that the server wrote and that survived its crashes, oldest first
      * @param did records the server's effects: writes, fsyncs, sends and applied entries
      */
     void start(Config config, List<String> with, List<?> disk, Deeds did);
 
-    /** The clock ticks. */
+    /** Advances the server's clock by one tick. */
     void tick();
 
-    /** A message arrives. */
+    /** Handles a message. It is the object that its sender passed to {@link Deeds#sent(Object, String) Deeds.sent}. */
     void receive(Object message);
 
     /** A client proposes a value. A server that is not the leader may reject, drop or forward it. */
     void propose(String value);
 
     /**
-     * The state, without the log. Steps are only checked if it has term, role and commit index. Other fields may be
-     * omitted, and are then not checked.
+     * The server's current state, without the log. Trace validation needs the term, role and commit index. Other fields
+     * may be omitted, and are then not checked.
      */
     default StateFields state() {
         return new StateFields();
     }
 
-    /** The log of a server that starts with an empty disk. */
+    /** The initial log of a server that starts with an empty disk, such as a bootstrap configuration entry. */
     default List<Entry> firstLog() {
         return List.of();
     }
@@ -95,13 +96,10 @@ public interface RaftServer {
     /** Requests log compaction up to the last applied entry. */
     default void compact() {}
 
-    /** Delivers a synthetic AppendEntries, which the tester has created and which has no native form. */
+    /** Handles a synthetic AppendEntries from the tester. The adapter must convert it to the native form. */
     default void receiveSlice(AppendEntries message) {}
 
-    /**
-     * The server has crashed, or the run is over. Everything that it does from now on is ignored. Stop its threads
-     * here.
-     */
+    /** Called when the server crashes or the run ends. Stop its threads here; any later effects are ignored. */
     default void stop() {}
 
     /** A message that was sent with {@link Deeds#sentAndAsks} has arrived. */

@@ -18,7 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Remembers the messages delivered to a server since its last start. A server may queue a message, and later report
- * with a {@link Handles} effect that it now handles it.
+ * with a {@link Handles} effect that it now handles that message.
  */
 final class ReceivedMessages {
     private final List<Sent> received = new ArrayList<>();
@@ -59,7 +59,7 @@ final class ReceivedMessages {
         return null;
     }
 
-    /** Compares JSON by value, since an adapter process may serialize the same message differently. */
+    /** Whether {@code handled} is the sent message. JSON is compared by value, since an adapter may reformat it. */
     private static boolean matches(Sent sent, Object handled) {
         Object message = sent.message instanceof ExistingNode.Slice slice ? slice.message() : sent.message;
         if (!(handled instanceof String text)) {

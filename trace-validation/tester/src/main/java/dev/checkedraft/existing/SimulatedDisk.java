@@ -28,7 +28,7 @@ final class SimulatedDisk {
 
     private int snapshotEnd = 0;
 
-    /** The log entries that each snapshot covered when written. The snapshot preserves them across a crash. */
+    /** For each snapshot of the server's own log, the entries that it covered. They are restored after a crash. */
     private final Map<Written, List<Entry>> snapshotEntries = new HashMap<>();
 
     void setInitialLog(List<Entry> entries) {
@@ -47,7 +47,7 @@ final class SimulatedDisk {
         return last == 0 || (last <= log.size() && log.get((int) last - 1).term() == message.lastTerm());
     }
 
-    /** The last index whose entry is known only from a snapshot. */
+    /** The last index of the log prefix that is known only from a snapshot; 0 if there is none. */
     int snapshotEnd() {
         return snapshotEnd;
     }
@@ -85,7 +85,7 @@ final class SimulatedDisk {
         applyToLog(record);
     }
 
-    /** Whether a record is a snapshot whose last entry the log has. */
+    /** Whether a record is a snapshot whose last index and term match an entry in the current log. */
     private boolean isSnapshotOfLog(Written record) {
         int index = (int) record.snapshotIndex;
         return index > 0 && index <= log.size() && log.get(index - 1).term() == record.snapshotTerm;

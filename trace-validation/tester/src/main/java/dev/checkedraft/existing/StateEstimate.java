@@ -27,9 +27,9 @@ final class StateEstimate {
     private final boolean isSingleNode;
 
     private boolean leads = false;
-    /** Whether the server has requested votes without writing anything, as in PreVote. */
+    /** Whether the server's last campaign began without a write, as a PreVote does. */
     private boolean isPreCandidate = false;
-    /** Incremented by each election, and raised by the terms of received messages. */
+    /** The estimated term. Each election increments it, and a message from a later term raises it. */
     private long term = 0;
 
     private long lastApplied = 0;
@@ -115,7 +115,10 @@ final class StateEstimate {
         term += persistsTerm ? 1 : 0;
     }
 
-    /** Labels each sent message with a type and term, and learns from applied entries and described requests. */
+    /**
+     * Labels each sent message with an estimated kind and term, and updates the estimate from applied entries and
+     * described requests. {@code handled} is the message being handled, or null.
+     */
     private void observeEffects(List<Deed> effects, @Nullable NetworkMessage handled) {
         for (Deed effect : effects) {
             if (effect instanceof Applied applied) {

@@ -62,7 +62,7 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
         return writes;
     }
 
-    /** Whether this step could have caused a message that is sent later. */
+    /** Whether this step could have caused a message that the server sends later, for example after an fsync. */
     boolean mayHaveCaused(ReportedMessage message) {
         return message.isResponse()
                 ? isAnsweredBy(message)

@@ -49,7 +49,8 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
         }
         StateFields afterResponse = stateAfterResponse(lastState, effects, after, input);
         if (lowersMatchIndex(lastState, input, after)) {
-            // A leader that also commits must first have counted the response, with a matchIndex it never reported.
+            // If the leader also commits, it must first have counted the response, with a matchIndex that it never
+            // reported. Otherwise the response changes nothing, and lowering matchIndex is the next step.
             boolean commits = ReportedState.of(after).commitIndex()
                     > ReportedState.of(lastState).commitIndex();
             afterResponse = (commits && afterResponse != null) ? afterResponse.without("matchIndex") : lastState;
@@ -214,7 +215,7 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
         }
         long newCommit = Math.min(newState.commitIndex(), disk.log().size());
         long firstCommit = votersWaitForCommit ? firstConfigurationIndex(oldCommit, newCommit) : newCommit;
-        // A commit may rest on a matchIndex that the leader has lowered since.
+        // A commit may depend on a matchIndex that the leader has lowered since, so use the higher value.
         Map<String, Long> highestMatches = new LinkedHashMap<>(newState.matchIndex());
         if (newCommit > oldCommit) {
             oldState.matchIndex().forEach((server, index) -> highestMatches.merge(server, index, Math::max));

@@ -183,8 +183,8 @@ final class StepTracer {
     }
 
     /**
-     * Traces the buffered steps that a message may depend on while a term or vote is still unsynced: the idle steps before that
-     * write, and a new term that is already durable.
+     * Traces the buffered steps that a sent message may depend on while a term or vote write is still unsynced: the
+     * steps without effect before that write, and a new term that is already durable.
      */
     private void traceUpToUnsyncedTermOrVote() {
         while (!untraced.isEmpty() && untraced.element().outcome().isIdle()) {
@@ -339,7 +339,7 @@ final class StepTracer {
             StepSplitter.Part part = parts.get(partIndex);
             int size = part.effects().size();
             if (size == 0 && effectsLeft > 0) {
-                // This step survives only if a later effect does.
+                // This part has no effects of its own, so it survives the crash only if a later effect does.
                 StateFields traced = states.normalize(lastState, part.after(), part.input());
                 untraced.add(new Step(new ArrayList<>(), traced, part.input(), Step.Outcome.CHANGED));
                 lastState = part.after();
@@ -373,8 +373,8 @@ final class StepTracer {
         List<Deed> lastEffects = new ArrayList<>(completed);
         lastEffects.addAll(effects.subList(completedEffects, effects.size()));
         untraced.add(new Step(lastEffects, tracedAfter, part.input(), Step.Outcome.CHANGED));
-        // If an effect has revealed the last step, all steps survive. Otherwise, only those up to the last durable
-        // write do.
+        // If a message or a durable commit index has exposed the last step, all steps survive the crash. Otherwise,
+        // only the steps up to the last durable write do.
         while (!untraced.isEmpty() && (isRevealed || hasUntracedDurableWrite())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();
@@ -390,7 +390,7 @@ final class StepTracer {
         }
     }
 
-    /** Whether an effect reveals its whole step: a described message, or a higher durable commit index. */
+    /** Whether an effect proves that its whole step happened: a described message, or a higher durable commit index. */
     private boolean revealsWholeStep(Deed effect) {
         return effect instanceof Written written
                 ? written.commitIndex > events.tracedCommitIndex() && disk.isDurable(written)

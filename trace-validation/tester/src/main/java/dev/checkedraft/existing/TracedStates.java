@@ -66,7 +66,7 @@ final class TracedStates {
         minCommitIndex = committed;
     }
 
-    /** How far the trace's commit index is ahead of one that the server reports; 0 if it is not. */
+    /** How far the trace's commit index is ahead of the reported one, which a restart may reset; 0 if it is not. */
     long forgottenCommits(StateFields reported) {
         return Math.max(0, minCommitIndex - ReportedState.of(reported).commitIndex());
     }
