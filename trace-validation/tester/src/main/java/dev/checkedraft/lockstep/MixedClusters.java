@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Tests interoperability in clusters of Java servers and ports. Each restart picks an implementation at random, so each
- * also reads the other's records. Only the {@link SimulatedCluster}'s checks apply; answers are not compared.
+ * Tests interoperability in clusters that mix Java servers and a port. Each restart picks one of the two at random, so
+ * each must also read the other's disk records. Only the {@link SimulatedCluster}'s checks apply; answers are not
+ * compared.
  */
 public final class MixedClusters implements AutoCloseable {
     private final ServerPort port;
@@ -33,7 +34,7 @@ public final class MixedClusters implements AutoCloseable {
     }
 
     /**
-     * Runs one cluster.
+     * Simulates one mixed cluster under faults, and checks that it then recovers.
      *
      * @throws Violation if the cluster gives a wrong answer, or stalls
      * @throws BadLineException if an answer of the port is malformed

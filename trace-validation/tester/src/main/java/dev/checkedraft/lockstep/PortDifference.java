@@ -14,12 +14,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * A test case in which a port's answer differs from the Java server's.
  *
- * @param testCase the case, truncated after the differing input or the batch in which the port hung
+ * @param testCase the case, truncated after the differing input, or after the batch of inputs in which the port failed
  * @param answer the port's answer to that input; empty if the port failed
  * @param failure the reason for a missing answer; otherwise null
  */
 public record PortDifference(TestCase testCase, String answer, ServerPort.@Nullable Failed failure) {
-    /** The number of input bytes to pipeline. It fits the pipe buffer of every operating system. */
+    /** The most input bytes to send before reading the answers. They fit the pipe buffer of every operating system. */
     private static final int BATCH_BYTES = 4_000;
 
     private static final int DETERMINISM_REPLAYS = 5;
@@ -30,7 +30,7 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
         if (batched == null || !batched.hasDied()) {
             return batched;
         }
-        // The crash lost the whole batch's answers, so retry without batching.
+        // The port died, and all answers of that batch were lost. Retry without batching to find the fatal input.
         PortDifference unbatched = find(port, batched.testCase, /* batchBytes= */ 0);
         return unbatched == null ? batched : unbatched;
     }
@@ -71,7 +71,7 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
         return failure != null && failure.kind() == Failure.Kind.DIED;
     }
 
-    /** Whether the port hung or wrote garbage. Such a case is not shrunk, since each attempt could time out. */
+    /** Whether the port hung or wrote an invalid line. Such a case is not shrunk, since each attempt could time out. */
     public boolean breaksProtocol() {
         return failure != null && !hasDied();
     }
@@ -80,7 +80,7 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
      * Shrinks the case while the port still fails in the same way on the same kind of input.
      *
      * @param features the features that the shorter test case may use
-     * @param shouldStop whether to give up and return the shortest case so far
+     * @param shouldStop tells when to give up and return the shortest case so far
      */
     public PortDifference shrink(ServerPort port, Set<Feature> features, BooleanSupplier shouldStop) {
         List<PortDifference> shortest = new ArrayList<>(List.of(this));
@@ -97,7 +97,7 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
         return shortest.get(0);
     }
 
-    /** Whether fresh processes of the port disagree with each other on this case. */
+    /** Whether replays of this case in fresh processes of the port give different results. */
     public boolean isNondeterministic(ServerPort port) {
         Set<String> outcomes = new HashSet<>();
         for (int k = 0; k < DETERMINISM_REPLAYS && outcomes.size() < 2 && !breaksProtocol(); k++) {

@@ -25,7 +25,7 @@ public final class ServerPort implements AutoCloseable {
     /** Interpreters, JVMs and build tools may take this long for their first answer. */
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The line length with which a port is probed. If the probe fails, the port gets only shorter lines. */
+    /** The line length that a port should handle. If it cannot, {@link TestCase#MAX_INPUT_LENGTH} applies. */
     public static final int LONG_LINE_LENGTH = 1_000_000;
 
     static final TestCase LONG_LINE_CASE = LongLines.testCase(LONG_LINE_LENGTH);
@@ -62,7 +62,7 @@ public final class ServerPort implements AutoCloseable {
     /** The answer to {@code features}, which is each process's first input. */
     private String listedFeatures = "";
 
-    /** 0 until the port has been probed. */
+    /** The result of {@link #maxLineLength()}; 0 until its first call. */
     private int maxLineLength = 0;
 
     private @Nullable String longLineFailure = null;
@@ -72,7 +72,7 @@ public final class ServerPort implements AutoCloseable {
         this.responseTimeout = responseTimeout;
     }
 
-    /** The same port in a separate process. */
+    /** A new connection to the same port, with a process of its own. */
     ServerPort newInstance() {
         return new ServerPort(launcher, responseTimeout);
     }
@@ -88,7 +88,10 @@ public final class ServerPort implements AutoCloseable {
         }
     }
 
-    /** Probes the maximum line length. A fixed buffer is a limit of the port's I/O code, not a server bug. */
+    /**
+     * The longest line to send the port. The first call tries very long lines, since a fixed buffer is only a limit of
+     * the port's I/O code, and should not be reported as a server bug.
+     */
     public int maxLineLength() {
         if (maxLineLength == 0) {
             longLineFailure = tryLongLines();
@@ -100,7 +103,10 @@ public final class ServerPort implements AutoCloseable {
         return maxLineLength;
     }
 
-    /** Describes a failure that a fixed line buffer can cause, if any. {@link Lockstep} reports other wrong answers. */
+    /**
+     * Sends very long lines, and describes any failure that a fixed line buffer could cause; null if there is none.
+     * {@link Lockstep} reports other wrong answers.
+     */
     private @Nullable String tryLongLines() {
         try {
             for (int k = 0; k < LONG_LINE_CASE.size(); k++) {
@@ -118,7 +124,7 @@ public final class ServerPort implements AutoCloseable {
         }
     }
 
-    /** A truncated input is rejected, and a truncated answer is a prefix of the expected one. */
+    /** Whether an answer suggests a cut-off line: it rejects the input, or is a prefix of the expected answer. */
     private static boolean isTruncated(String answer, String expected) {
         return !answer.startsWith(Line.OK) || (expected.startsWith(answer) && !expected.equals(answer));
     }

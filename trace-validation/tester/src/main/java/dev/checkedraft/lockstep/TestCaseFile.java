@@ -24,7 +24,7 @@ public final class TestCaseFile {
         return text.toString();
     }
 
-    /** The input of each line; empty for a line without one. */
+    /** The input on each line of a file; an empty string for a blank line or a comment. */
     static List<String> inputs(Path file) throws IOException {
         return TextInput.read(file, MAX_BYTES)
                 .lines()

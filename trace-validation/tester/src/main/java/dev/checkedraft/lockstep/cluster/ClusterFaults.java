@@ -19,7 +19,10 @@ final class ClusterFaults {
             "InstallSnapshot",
             "Admit");
 
-    /** A server reminds its host about snapshots after 100 maximum election timeouts, and again after 200. */
+    /**
+     * The most election timeouts for which a host ignores snapshots. That is enough for two retries by the server,
+     * which waits 100 and then 200 maximum election timeouts.
+     */
     private static final int TIMEOUTS_UNTIL_SECOND_REMINDER = 450;
 
     private static final int IDLE_STEPS_PER_REQUEST = 1_000;
@@ -29,7 +32,7 @@ final class ClusterFaults {
     private final ClusterSetup setup;
     private final PacketNetwork network;
 
-    /** The enabled faults, repeated by weight. A run omits about half, so that the rest interact more often. */
+    /** The faults to draw from, each repeated by its weight. A run omits about half, so that the rest interact more. */
     private final List<Fault> enabled = new ArrayList<>();
 
     /** @param focus the feature whose faults are always enabled, with the highest weight */
@@ -224,7 +227,7 @@ final class ClusterFaults {
         request(leader, "changeVoters " + (random.oneIn(3) ? Tokens.list(expected) + " " : "") + Tokens.list(voters));
     }
 
-    /** Wipes a server's disk, usually only if a quorum still has its data. */
+    /** Wipes a server's disk and restarts it. Usually does nothing unless a quorum of voters would keep its data. */
     private void loseDisk(Host host) {
         boolean keepsQuorum = host.status().items("voters").size() > 2
                 && cluster.hosts().stream().noneMatch(other -> other != host && other.hasLostDisk());

@@ -32,8 +32,10 @@ public final class Disk {
     }
 
     /**
-     * Appends a record, and garbage-collects obsolete ones: immediately, late and out of order, or never.
+     * Appends a record, and deletes some of the records that are now obsolete. Depending on the disk's random setting,
+     * they are deleted at once, late and out of order, or never.
      *
+     * @param replacesEarlier whether the record makes all earlier ones obsolete
      * @throws IllegalArgumentException if the record cannot be decoded
      */
     public void write(String record, boolean replacesEarlier) {

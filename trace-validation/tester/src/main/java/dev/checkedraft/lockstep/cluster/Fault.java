@@ -28,7 +28,7 @@ enum Fault {
     HANG_DISK(Feature.ELECTIONS),
     CHANGE_LOAD(Feature.REPLICATION),
     WRITE_BURST(Feature.REPLICATION),
-    /** The leader appends writes that reach no quorum. */
+    /** An isolated leader appends writes, and a new leader appends others. The partition then heals. */
     WRITE_IN_MINORITY(Feature.REPLICATION),
     READ_BURST(Feature.READS),
     /** The followers restart and campaign while the leader, which may be isolated, may still hold a lease. */
@@ -38,7 +38,7 @@ enum Fault {
     LAG_FOLLOWER(Feature.SNAPSHOTS),
     /** A lagging follower's snapshot is delayed until the next leader's term. */
     DELAY_SNAPSHOT(Feature.SNAPSHOTS),
-    /** The leader's host neither creates snapshots nor reports transfers, until the server reminds it. */
+    /** The leader's host ignores snapshot requests and reports no snapshot transfers, so the server must retry them. */
     IGNORE_SNAPSHOTS(Feature.SNAPSHOTS),
     TRANSFER(Feature.TRANSFER),
     /** A leadership transfer overlaps another fault. */

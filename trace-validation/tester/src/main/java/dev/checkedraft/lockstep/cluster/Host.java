@@ -39,7 +39,7 @@ final class Host {
     private final Map<String, ChecksumMachine> snapshots = new HashMap<>();
     private Disk disk;
     private ChecksumMachine machine = ChecksumMachine.EMPTY;
-    private boolean hasAsyncWrites; // false if the server runs through "start", with records instead of Saves
+    private boolean hasAsyncWrites; // false with the synchronous storage API ("start")
     private int incarnation = 0;
     private int snapshotCount = 0;
 
@@ -136,7 +136,7 @@ final class Host {
         machine = isMachineDurable ? machine : ChecksumMachine.EMPTY;
     }
 
-    /** Crashes right after the next record is durable. */
+    /** Takes the server's output, persists its pending record, if any, and crashes before the server learns of that. */
     void crashAfterSave() {
         if (isRunning()) {
             takeOutput();
@@ -147,7 +147,7 @@ final class Host {
         crash();
     }
 
-    /** Crashes, and loses all that was durable. The next start rejoins. */
+    /** Crashes, and loses the disk, the snapshots and the state machine. The next start rejoins the cluster. */
     void loseDisk() {
         crash();
         disk = new Disk(random);

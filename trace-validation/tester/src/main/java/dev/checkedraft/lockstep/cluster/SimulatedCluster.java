@@ -15,12 +15,13 @@ import java.util.function.UnaryOperator;
  * protocol. It uses only the given features. A wrong answer or a stall throws a {@link Violation}.
  */
 public final class SimulatedCluster {
+    /** Supplies the cluster's servers, which may be Java servers or ports. */
     public interface Servers {
-        /** Returns a new incarnation of a server, as a function from input to answer. */
+        /** Creates the server for a host's next start, as a function from protocol input to answer. */
         UnaryOperator<String> next(String id);
     }
 
-    /** The number of election timeouts allowed for each kind of progress after the faults end. */
+    /** After the faults end, a write, a read and the voters' catch-up may each take this many election timeouts. */
     private static final int RECOVERY_TIMEOUTS = 100;
 
     final SeededRandom random;
@@ -46,7 +47,7 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Runs a cluster with extreme settings, under which it may legitimately stall.
+     * Runs a cluster under faults, with settings so extreme that it may legitimately stall.
      *
      * @param focus the feature whose faults come most often
      */
@@ -178,7 +179,7 @@ public final class SimulatedCluster {
         network.makeReliable();
         stepsPerRequest = 6;
         if (!completesRequest("propose")) {
-            // The servers that kept their disks may not form a quorum.
+            // A stall is excused after a disk loss, since the servers that kept their disks may not form a quorum.
             Violation.unless(
                     hosts().stream().anyMatch(Host::hasLostDisk),
                     "the cluster",

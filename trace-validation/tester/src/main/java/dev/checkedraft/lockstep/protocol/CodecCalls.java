@@ -25,7 +25,7 @@ final class CodecCalls {
         return describe(Ownership.decode(bytes, Save::decode));
     }
 
-    /** Merges a server's records into its complete state. */
+    /** Merges a server's records, given as a list token, into its complete durable state. */
     static Reply sum(String records) {
         List<byte[]> encoded = Tokens.items(records).stream().map(Tokens::bytes).toList();
         return describe(Save.sum(encoded));

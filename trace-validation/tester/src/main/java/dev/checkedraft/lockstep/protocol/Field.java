@@ -11,19 +11,19 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param name the field name; empty for a list item
  * @param type the type name in FORMATS.md
- * @param token a scalar's value in protocol syntax; empty for a list or group
+ * @param token a scalar's value in protocol syntax; empty for a list or group (a struct)
  * @param parts the children of a list or group
  * @param from the start offset in bytes
  * @param to the end offset, exclusive
  */
 public record Field(String name, String type, String token, List<Field> parts, int from, int to) {
-    /** The token of the part with this name; empty if there is no such part. */
+    /** The value of the child with this name, in protocol syntax; empty if there is no such child. */
     public String tokenOf(String part) {
         Field field = find(part);
         return field == null ? "" : field.token;
     }
 
-    /** The part with this name, which must exist. */
+    /** The child with this name, which must exist. */
     public Field part(String part) {
         Field field = find(part);
         if (field == null) {
@@ -41,12 +41,12 @@ public record Field(String name, String type, String token, List<Field> parts, i
         return null;
     }
 
-    /** The number in the part with this name, which must exist. */
+    /** The numeric value of the child with this name, which must exist. */
     public long number(String part) {
         return Tokens.number(part(part).token);
     }
 
-    /** Whether this field has named parts, unlike a scalar or a list. */
+    /** Whether this field is a group, that is, a struct with named children, rather than a scalar or a list. */
     public boolean isGroup() {
         return !parts.isEmpty() && !parts.get(0).name.isEmpty();
     }

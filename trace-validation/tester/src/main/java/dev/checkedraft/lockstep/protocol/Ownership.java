@@ -40,7 +40,7 @@ final class Ownership {
         overwrites.clear();
     }
 
-    /** Decodes a token's bytes, and overwrites them before the result is used. */
+    /** Decodes a hex token, and then overwrites the decoder's input, which exposes a result that still refers to it. */
     static <T> T decode(String token, Function<byte[], T> decoder) {
         byte[] bytes = Tokens.bytes(token);
         T result = decoder.apply(bytes);
@@ -48,7 +48,7 @@ final class Ownership {
         return result;
     }
 
-    /** Encodes bytes that the server has returned, and overwrites them, since they now belong to the caller. */
+    /** Converts bytes that the server has returned to hex, and then overwrites them, as their new owner may. */
     static String consume(byte[] bytes) {
         String token = Tokens.hex(bytes);
         overwrite(bytes);
@@ -59,7 +59,10 @@ final class Ownership {
         Arrays.fill(bytes, (byte) 0xdd);
     }
 
-    /** Encodes a result, and retains it for rechecking until it is released or replaced by one of the same name. */
+    /**
+     * Encodes a result of the server. If rechecking is on, keeps the encoder, so that {@link #release} can detect a
+     * later change. An earlier result with the same name is released first.
+     */
     Reply keep(String name, Supplier<Reply> encoder) {
         release(name);
         Reply reply = encoder.get();

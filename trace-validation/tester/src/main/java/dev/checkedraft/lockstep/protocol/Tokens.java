@@ -35,7 +35,7 @@ public final class Tokens {
         }
     }
 
-    // HexFormat's methods for whole arrays are several times slower, and most of a lockstep run is hex.
+    // HexFormat's array methods are several times slower, and hex conversion dominates a lockstep run.
     public static String hex(byte[] bytes) {
         byte[] digits = new byte[2 * bytes.length];
         for (int k = 0; k < bytes.length; k++) {
@@ -60,7 +60,7 @@ public final class Tokens {
         return bytes;
     }
 
-    /** Percent-encodes a name. The inverse is {@link #name}. */
+    /** Percent-encodes a name, such as a server's or a snapshot's. The inverse is {@link #name}. */
     public static String ofName(@Nullable String name) {
         return name == null ? NONE : escaped(name.getBytes(StandardCharsets.UTF_8));
     }

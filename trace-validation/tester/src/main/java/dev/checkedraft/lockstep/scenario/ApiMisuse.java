@@ -15,7 +15,7 @@ import java.util.List;
 final class ApiMisuse {
     private static final int MAX_INPUTS = 600;
 
-    /** Values at and beyond the ends of each setting's range. */
+    /** Server settings with values at and beyond the ends of their valid ranges. */
     static final List<String> BOUNDARY_SETTINGS = List.of(
             "clusterName=%",
             "clusterName=other",
@@ -92,7 +92,7 @@ final class ApiMisuse {
                 + random.oneOf("", " clusterName=new", " clusterName=new"));
     }
 
-    /** Starts the server with one mutated argument, which may be accepted, and then usually with the original. */
+    /** Adds a start call with one mutated argument or setting, which may be valid, and usually the original call. */
     private void mutateStart(Line input) {
         hasAsyncWrites = !input.head().equals("start");
         servers.add(input.argument(0));
@@ -174,7 +174,7 @@ final class ApiMisuse {
         inputs.add("clock " + Long.toUnsignedString(clock));
     }
 
-    /** Delivers a slightly altered copy of the next packet first. */
+    /** If the next input delivers a packet, first delivers a copy with one number or flag changed. */
     private void forge(Line next) {
         if (hasPacket(next)) {
             Line forged = Line.of(next.toString());

@@ -60,7 +60,7 @@ public final class BoundaryCases {
         }
         List<TestCase> cases = new ArrayList<>();
         for (CaseProfile profile : directed) {
-            if (boundary() != Boundary.GAP || random.oneIn(2)) { // A gap ends many cases early.
+            if (boundary() != Boundary.GAP || random.oneIn(2)) { // A jump in the numbers ends many cases early.
                 ValueMapping mapping = randomMapping(profile);
                 cases.add(rewritten(profile, mapping));
                 // This case may be the only test of some comparison, so every seed must run it near 2^58.
@@ -144,7 +144,10 @@ public final class BoundaryCases {
         return TestCase.fromInputs(inputs, features);
     }
 
-    /** Shifts numbers from 2^53 to 2^58, where adjacent integers are equal as doubles. Returns whether any moved. */
+    /**
+     * Moves the shifts that target 2^53 on to 2^58, where adjacent integers are equal as doubles. Returns whether any
+     * shift changed.
+     */
     private static boolean raiseBeyondDoubles(ValueMapping mapping) {
         List<ValueMapping.Shift> before = List.of(mapping.terms, mapping.indexes, mapping.counters);
         mapping.terms = raised(mapping.terms);
@@ -165,7 +168,7 @@ public final class BoundaryCases {
     private TestCase rewritten(CaseProfile profile, ValueMapping mapping) {
         List<String> inputs = CaseRewrite.apply(profile.inputs, profile.timeoutTerms, mapping);
         if (inputs.size() > 1 && features.contains(Feature.REPLICATION)) {
-            // A directed case ends at the first answer that kills its mutant. Extra calls reveal later effects.
+            // A directed case ends at the first answer that exposes its injected bug. Extra calls reveal later effects.
             inputs.addAll(List.of("status", "takeOutput", "saved", "takeOutput"));
         }
         return withinFeatures(TestCase.validPrefix(inputs, features));
@@ -221,13 +224,13 @@ public final class BoundaryCases {
         mapping.clockOffset = random.oneOf(1L << 32, 1L << 53, Long.MIN_VALUE, 0L) - duration / 2 - 1;
     }
 
-    /** Picks a value from 1 to {@code max}, usually a high one, and shifts it onto this round's boundary. */
+    /** Picks a value from 1 to {@code max}, usually a high one, and returns the shift that maps it to the boundary. */
     private ValueMapping.Shift shiftToBoundary(long max) {
         long pivot = max - random.mostlyLow((int) max);
         return switch (boundary()) {
             case INT32 -> new ValueMapping.Shift(0, (1L << 31) - pivot);
             case UINT32 -> new ValueMapping.Shift(0, (1L << 32) - pivot);
-            // Right at 2^53, a double still tells most neighbors apart.
+            // Prefer 2^58, since near 2^53 a double still tells most adjacent integers apart.
             case DOUBLE -> new ValueMapping.Shift(0, (1L << random.oneOf(53, 58, 58, 58)) - pivot);
             case GAP ->
                 random.oneIn(3)

@@ -92,7 +92,7 @@ final class BytesRewrite {
                     "matchIndex",
                     "from" -> mapping.indexes.apply(value);
             case "barrier", "acknowledged" -> mapping.indexes.applyIfNonzero(value);
-            // A response echoes a counter of the server under test, which cannot be shifted.
+            // A response echoes a counter of the server under test, whose own counters are not shifted.
             case "number", "attempt", "round" ->
                 kind.endsWith("Response") ? value : mapping.counters.applyIfNonzero(value);
             case "promise" -> mapping.timeScale * value;

@@ -24,7 +24,10 @@ final class CaseProfile {
     long leaseDuration = 0;
     boolean hasDefaultTiming = false;
 
-    /** Whether the case uses the synchronous API, where each snapshot needs a name, so indexes cannot be shifted. */
+    /**
+     * Whether the case uses the synchronous storage API. Its indexes cannot be shifted, since that adds a snapshot
+     * without a name, and this API requires one.
+     */
     boolean isSynchronous = false;
 
     CaseProfile(TestCase testCase) {

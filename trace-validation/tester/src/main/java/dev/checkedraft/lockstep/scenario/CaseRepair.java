@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Repairs a shrunk test case for ports that do not handle forged packets. Shrinking removes the calls that send a
- * request, which makes its response a forgery. This restores those calls and drops any remaining forgeries.
+ * Repairs a shrunk test case for ports that do not handle forged packets. Shrinking may remove the calls that make the
+ * server send a request, and the response then looks forged. This class restores those calls, and drops any packet that
+ * still looks forged.
  */
 final class CaseRepair {
     /** The calls that make the server send its queued requests, which may wait for up to two Saves. */
@@ -30,7 +31,7 @@ final class CaseRepair {
         return repair.recorder.testCase;
     }
 
-    /** Submits an input, after as many of the {@link #FLUSH} calls as it takes to make the input plausible. */
+    /** Submits an input once correct peers could have caused it, inserting {@link #FLUSH} calls until they could. */
     private void submitWhenPlausible(String text) {
         Line input = Line.of(text);
         for (int k = 0; !history.addInput(input); k++) {
@@ -44,8 +45,9 @@ final class CaseRepair {
     }
 
     /**
-     * Submits an AppendResponse with a lower attempt number, if that makes it plausible. The leader raises this number
-     * when it rewinds after a rejection, and shrinking may have removed such rejections.
+     * Submits an AppendResponse with a lower {@code attempt} field, if that matches a sent request; drops any other
+     * input. The leader increments the field when it rewinds after a rejection, and shrinking may have removed
+     * rejections.
      */
     private void submitForEarlierAttempt(Line input) {
         String packet = input.argument(0);

@@ -125,7 +125,10 @@ final class CaseRewrite {
         return limit < (1 << 16) ? limit + (limit / USUAL_ENTRY_BYTES) * mapping.padding : limit;
     }
 
-    /** Finds a seed that preserves the most election timeouts, which depend on the seed, server name and term. */
+    /**
+     * Finds a seed under which the rewritten case has the same election timeouts, in as many of its terms as possible.
+     * A timeout depends on the seed, the server's name and the term, and the mapping changes the last two.
+     */
     private long seedWithSameTimeouts(Line start) {
         List<String> range = Tokens.parts(start.fields().getOrDefault("electionTimeout", "10:20"), 2);
         Config before = config(

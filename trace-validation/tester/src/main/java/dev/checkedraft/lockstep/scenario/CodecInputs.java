@@ -26,7 +26,7 @@ final class CodecInputs {
         return CALLS.contains(Line.headOf(input));
     }
 
-    /** Calls that decode a sample of records and of each packet kind. */
+    /** Calls that decode a sample of the cases' records and packets of each kind, both intact and corrupted. */
     static List<String> decodeCalls(SeededRandom random, List<TestCase> cases) {
         Map<String, List<String>> byKind = new TreeMap<>();
         for (TestCase testCase : cases) {
@@ -56,7 +56,7 @@ final class CodecInputs {
         return one.length() < other.length() ? other : one;
     }
 
-    /** Calls that merge a case's records at random points, and convert the results to tables and back. */
+    /** Calls that merge a case's records so far, at random points, and convert the result to table rows and back. */
     static List<String> storageCalls(SeededRandom random, TestCase testCase) {
         List<String> written = new ArrayList<>();
         testCase.inputs().stream()

@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 /**
  * Loads the directed test cases: short input sequences that each exercise one condition or statement of the server.
- * Random clusters seldom deliver a stale packet just when a guard must reject it. Most cases were recorded from the
- * server's own tests and selected by mutation testing.
+ * They are needed because a random cluster seldom delivers, say, a stale packet just when the server must reject it.
+ * Most cases were recorded from the server's own tests and selected by mutation testing.
  */
 public final class DirectedCases {
-    /** The generated cases: one input per line, with a blank line between cases. */
+    /** The resource with the generated cases: one input per line, with a blank line between cases. */
     public static final String RESOURCE = "directed-cases.txt";
 
     /** A case and the features that it needs. It needs {@code SLIPS} if it misuses the API or forges a packet. */
@@ -45,7 +45,7 @@ public final class DirectedCases {
     private static final List<Directed> STORED =
             read(RESOURCE).map(Directed::fromInputs).toList();
 
-    /** Cases that mutation testing does not generate. */
+    /** The cases that mutation testing does not select: those in written-cases.txt, and the {@link InvalidCalls}. */
     private static final List<Directed> HANDWRITTEN = Stream.concat(
                     read("written-cases.txt"), InvalidCalls.all().stream())
             .map(Directed::fromInputs)
@@ -61,7 +61,7 @@ public final class DirectedCases {
 
     private DirectedCases() {}
 
-    /** The cases whose last required feature is this one, and that need only features the port has. */
+    /** The cases to run under {@code feature}: those that need it, no later one, and only {@code features}. */
     public static List<TestCase> forFeature(Feature feature, Set<Feature> features) {
         return select(Stream.of(STORED, REPAIRED, HANDWRITTEN).flatMap(List::stream), feature, features);
     }
@@ -76,7 +76,7 @@ public final class DirectedCases {
         return select(STORED.stream(), feature, features);
     }
 
-    /** The version of a case for ports without {@link Feature#SLIPS}: the original, a repaired copy, or none. */
+    /** The case for a port without {@link Feature#SLIPS}: unchanged, without its forged packets, or none. */
     public static Stream<TestCase> withoutMisuse(TestCase testCase) {
         return new Directed(testCase).withoutMisuse().map(Directed::testCase);
     }
@@ -87,7 +87,7 @@ public final class DirectedCases {
                 .toList();
     }
 
-    /** Splits the text of the resource into the inputs of each test case. */
+    /** Splits text in the format of {@link #RESOURCE} into the inputs of each test case. */
     public static List<List<String>> parse(String text) {
         List<List<String>> cases = new ArrayList<>();
         for (String block : text.split("\r?\n\r?\n", -1)) {

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Generates election test cases by simulating one server's peers. Their terms and logs are just behind, equal to or
- * ahead of the server's, in all combinations. A cluster without replication rarely or never reaches these states.
+ * ahead of the server's, in all combinations. A simulated cluster that only holds elections rarely or never gets there.
  */
 final class ElectionScript {
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
@@ -31,7 +31,7 @@ final class ElectionScript {
         clusterId = BytesRewrite.clusterId(Tokens.EMPTY, voters);
     }
 
-    /** Generates the inputs for one incarnation of server {@code a}. */
+    /** Generates the inputs of one test case for server {@code a}, which ends early if the server becomes leader. */
     static List<String> play(SeededRandom random) {
         ElectionScript script = new ElectionScript(random);
         script.open();
@@ -59,7 +59,7 @@ final class ElectionScript {
         byte[] created =
                 Tokens.bytes(Line.of(recorder.server.answer("create " + owner)).field("bytes"));
         Field currentTerm = Formats.read(created).part("currentTerm");
-        // The record's tail: term, vote, no lease promise, last index, entry count and entries.
+        // Replace the record's last fields: term, vote, lease promise (none), last index, entry count and entries.
         String tail = varintHex(term) + vote + "00" + varintHex(lastIndex) + varintHex(lastIndex) + entries;
         byte[] state = Formats.splice(created, currentTerm.from(), created.length - Integer.BYTES, Tokens.bytes(tail));
         recorder.submit("open " + owner + " " + Tokens.hex(state) + " 0 electionTimeout=" + random.oneOf("2:3", "3:5")
@@ -89,7 +89,7 @@ final class ElectionScript {
         }
     }
 
-    /** Ticks until about when a pending Save times out, which takes three maximum election timeouts: 9 or 15 ticks. */
+    /** Ticks until about when a pending Save counts as stalled: 3 maximum election timeouts, or 9 or 15 ticks. */
     private void waitForDisk() {
         recorder.submit("takeOutput");
         tick(recorder.isSaving() ? random.oneOf(9, 15) + random.below(3) - 1 : 1);
@@ -109,7 +109,7 @@ final class ElectionScript {
         }
     }
 
-    /** Delivers a Vote or PreVote whose last entry is close to the server's own, and valid for this term. */
+    /** Delivers a Vote or PreVote request whose last entry is close to the server's own, and from an earlier term. */
     private void requestVote(long term, String kind) {
         long index = lastIndex + random.below(3) - 1;
         long entryTerm = Math.min(term - 1, lastTerm + random.oneOf(-1, 0, 0, 1));

@@ -27,7 +27,7 @@ final class ForgedPackets {
         return Tokens.hex(Formats.splice(bytes, field.from(), field.to(), value));
     }
 
-    /** A plausible response to a request; null if the packet is not a request. */
+    /** A response that accepts or rejects a request, as a correct peer might; null if the packet is not a request. */
     static @Nullable String responseTo(Field request, boolean accepts) {
         long flag = accepts ? 1 : 0;
         return switch (request.name()) {

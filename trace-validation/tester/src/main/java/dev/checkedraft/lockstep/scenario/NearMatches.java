@@ -19,7 +19,7 @@ final class NearMatches {
     private static final List<Position> PROBES =
             List.of(LAST, new Position(2, 2), new Position(4, 2), new Position(3, 1), new Position(3, 3));
 
-    /** A term in which a peer can have any of the probes in its log. */
+    /** A term high enough that its candidate or leader can have any of the {@link #PROBES} in its log. */
     private static final long LATER_TERM = 4;
 
     private static final List<String> VOTERS = List.of(ScriptedPeers.ID, "b", "c");
@@ -41,7 +41,7 @@ final class NearMatches {
         return cases;
     }
 
-    /** A follower whose log ends at {@link #LAST} times out, and then receives a request that names the probe. */
+    /** A follower whose log ends at {@link #LAST} times out, and then receives a request for position {@code probe}. */
     private TestCase request(String kind, Position probe) {
         peers.open(TIMING);
         peers.append("b", LAST.term, /* prevLogIndex= */ 0, /* prevLogTerm= */ 0, (int) LAST.index);

@@ -20,7 +20,7 @@ final class PacketHistory {
 
     private record Position(long term, long index) {}
 
-    /** The highest term in which an earlier incarnation may have sent requests; Long.MAX_VALUE if unknown. */
+    /** The highest term in which the server may have sent requests before this start; Long.MAX_VALUE if unknown. */
     private final long maxEarlierTerm;
 
     private final String id;
@@ -30,10 +30,10 @@ final class PacketHistory {
 
     private final Map<Long, String> termLeaders = new HashMap<>();
 
-    /** The term of the entry at an index in the log of a term's leader. */
+    /** For a leader's term and an index, the term of the entry that this leader has at that index. */
     private final Map<Position, Long> leaderLogs = new HashMap<>();
 
-    /** For each term and index, the previous entry's term and the entry itself, which Log Matching makes unique. */
+    /** For an entry's term and index, the previous entry's term and the entry itself, unique by Log Matching. */
     private final Map<Position, String> entries = new HashMap<>();
 
     /** @param start the input that has started the server */
@@ -46,7 +46,7 @@ final class PacketHistory {
                 : Long.MAX_VALUE;
     }
 
-    /** Records what an input reveals about leaders. Returns whether it is plausible: correct peers could cause it. */
+    /** Records what an input reveals about leaders and their logs. Returns whether correct peers could cause it. */
     boolean addInput(Line input) {
         return switch (input.head()) {
             case "receive", "receiveSnapshot" -> addReceived(Formats.readHex(input.argument(0)));
@@ -58,7 +58,7 @@ final class PacketHistory {
         };
     }
 
-    /** Adds the packets of an answer. Returns false if they show that an earlier packet was forged. */
+    /** Records the packets that the server sends in an answer. Returns false if they prove an earlier packet forged. */
     boolean addSent(Line answer) {
         boolean isConsistent = true;
         for (String token : answer.items("packets")) {
@@ -116,7 +116,7 @@ final class PacketHistory {
         return isConsistent;
     }
 
-    /** Records a fact unless the key already has one. Returns whether the value matches the recorded fact. */
+    /** Stores a value unless its key already has one. Returns false if the key has a different value. */
     private static <K extends @NonNull Object, V extends @NonNull Object> boolean recordFact(
             Map<K, V> facts, K key, V value) {
         return value.equals(facts.computeIfAbsent(key, unused -> value));
@@ -130,7 +130,7 @@ final class PacketHistory {
         if (mayAnswerOlderTerm(response)) {
             return maxEarlierTerm > 0;
         }
-        // Only one incarnation of a server can lead a given term.
+        // If this incarnation leads the term, no earlier one did, so only a vote response can be meant for one.
         return term <= maxEarlierTerm
                 && (response.name().endsWith("VoteResponse") || !id.equals(termLeaders.get(term)));
     }

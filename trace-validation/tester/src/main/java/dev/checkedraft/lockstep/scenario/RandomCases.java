@@ -62,7 +62,7 @@ public final class RandomCases {
         return random.oneOf(Feature.LEASES, Feature.SNAPSHOTS, Feature.TRANSFER, Feature.VOTERS, Feature.REJOIN);
     }
 
-    /** Uses all packet and record kinds, since a port's codec must handle them regardless of its features. */
+    /** Simulates a cluster with all packet kinds, since a port's codec must handle them whatever its features. */
     private List<TestCase> simulateAllKinds() {
         return simulate(EnumSet.range(Feature.CODEC, Feature.REJOIN), random.oneOf(Feature.SNAPSHOTS, randomFocus()));
     }
@@ -114,7 +114,7 @@ public final class RandomCases {
                 .toList();
     }
 
-    /** Simulates a cluster and returns one case per server incarnation. */
+    /** Simulates a cluster, and returns one test case for each start of a server. */
     private List<TestCase> simulate(Set<Feature> allowed, Feature faultFocus) {
         Set<Feature> used = EnumSet.copyOf(allowed);
         if (faultFocus != Feature.LEASES && random.oneIn(2)) {

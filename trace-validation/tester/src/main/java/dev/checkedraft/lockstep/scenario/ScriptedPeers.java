@@ -20,7 +20,7 @@ final class ScriptedPeers {
 
     enum Response {
         ACCEPT,
-        /** Accepts all but the Appends that would commit the joint configuration. */
+        /** Accepts every request, except Appends that would commit the joint configuration. */
         STAY_JOINT,
         REJECT
     }
@@ -29,7 +29,7 @@ final class ScriptedPeers {
     static final long COMMAND_KIND = 1;
     private static final long VOTERS_KIND = 2;
 
-    /** Whether the pending Save stays pending. */
+    /** Whether {@link #flush} leaves the pending Save incomplete, as a stalled disk would. */
     boolean isDiskStalled = false;
 
     private final SeededRandom random;
@@ -58,7 +58,7 @@ final class ScriptedPeers {
         submit(("open " + identity + " " + state + " 0 " + settings).strip());
     }
 
-    /** Submits an input, unless the server has stopped because the script contradicted a committed entry. */
+    /** Submits an input, unless the server has stopped, as it does if the script contradicts a committed entry. */
     Line submit(String input) {
         return recorder.submit(input);
     }
@@ -86,7 +86,7 @@ final class ScriptedPeers {
         return jointEntryIndex < Long.MAX_VALUE;
     }
 
-    /** Takes outputs, and completes their Saves unless the disk is stalled. */
+    /** Takes the server's outputs and completes their Saves, until no Save is pending or the disk is stalled. */
     void flush() {
         takeOutput();
         while (recorder.isSaving() && !isDiskStalled) {
@@ -140,7 +140,10 @@ final class ScriptedPeers {
         return ForgedPackets.responseTo(request, kind != Response.REJECT);
     }
 
-    /** Delivers commands from a leader of the next term. The entry at {@code after} must already be in a Save. */
+    /**
+     * Delivers an Append from a leader of the next term, with {@code count} commands after the index {@code after}. The
+     * entry at that index must already have been in a Save, from which its term is known.
+     */
     void appendInNextTerm(String leader, long after, int count) {
         append(leader, status(Status::term) + 1, after, entryTerms.getOrDefault(after, 0L), count);
     }

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A self-contained input sequence with the Java server's answers as the expected output. It usually covers one server
- * incarnation, from start to crash.
+ * A self-contained input sequence, with the Java server's answers as the expected output. It usually covers one server
+ * from a start to the next crash.
  */
 public record TestCase(List<String> inputs, List<String> answers) {
     /** Every port must read inputs of this length. Many line readers stop at 64 KiB. */
@@ -88,7 +88,7 @@ public record TestCase(List<String> inputs, List<String> answers) {
         return inputs.stream().allMatch(input -> input.length() <= MAX_INPUT_LENGTH);
     }
 
-    /** The prefix in which no input or answer is longer than this. */
+    /** The longest prefix in which no input or answer exceeds this length. */
     public TestCase withLinesUpTo(int length) {
         int count = 0;
         while (count < size()

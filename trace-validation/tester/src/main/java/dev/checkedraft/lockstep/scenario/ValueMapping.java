@@ -44,7 +44,7 @@ final class ValueMapping {
     Shift indexes = Shift.NONE;
     Shift terms = Shift.NONE;
 
-    /** Shifts Save sequence numbers, and other leaders' attempt and read-round numbers. */
+    /** Shifts Save sequence numbers, and the {@code attempt} and {@code round} fields in other leaders' requests. */
     Shift counters = Shift.NONE;
 
     /** Multiplies lease durations and the time since the start. */
@@ -56,7 +56,7 @@ final class ValueMapping {
     /** Moves all clock readings, including the first. */
     long clockOffset = 0;
 
-    /** Where the search for an election seed begins. */
+    /** The first seed that {@link CaseRewrite} tries when it looks for one that preserves the election timeouts. */
     long firstSeed = 0;
 
     /** Values for the settings that the case omits. */
@@ -76,7 +76,7 @@ final class ValueMapping {
         namePool = random.shuffled(LONG_NAMES);
     }
 
-    /** Assigns the pool's names in order of first use, with a numeric suffix once the pool is used up. */
+    /** Renames a name. Each new name gets the pool's next one, with a numeric suffix once the pool is used up. */
     String name(String token) {
         if (namePool.isEmpty() || token.equals(Tokens.EMPTY)) {
             return token;
@@ -92,7 +92,7 @@ final class ValueMapping {
         return token.equals(Tokens.EMPTY) ? token : "00e9ff".repeat(padding / 3) + "80".repeat(padding % 3) + token;
     }
 
-    /** Maps the term of a log position. The empty log's term stays 0, unless shifted indexes make it a snapshot. */
+    /** Maps the term of a log position. The empty log's term stays 0, unless the index shift adds a snapshot. */
     long logTerm(long term) {
         return indexes.apply(0) > 0 ? terms.apply(term) : terms.applyIfNonzero(term);
     }

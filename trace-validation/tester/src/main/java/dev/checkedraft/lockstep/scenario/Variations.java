@@ -90,7 +90,7 @@ public final class Variations {
                 "offerSnapshot " + snapshot));
     }
 
-    /** Campaigns, and responds for a random number of rounds: the PreVote, the vote and the first commit. */
+    /** Campaigns, and answers the server's requests for up to four rounds, such as PreVote, vote and first commit. */
     private void campaign() {
         submit("campaign");
         for (int rounds = random.below(5); rounds > 0; rounds--) {
@@ -120,7 +120,7 @@ public final class Variations {
         };
     }
 
-    /** Responds to most of the last {@code count} packets that the server has sent. */
+    /** Responds to most of the last {@code count} packets that the server has sent, usually by accepting them. */
     private void respond(int count) {
         for (String request : List.copyOf(sent.subList(Math.max(0, sent.size() - count), sent.size()))) {
             Field fields = Formats.readHex(request);

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Generates large setting values that overflow a narrow integer type. They replace only defaults. A short test case
- * reaches neither the default nor the large limit, so a correct server behaves the same.
+ * Generates large setting values that overflow a narrow integer type. They are used only for settings that a test case
+ * leaves at the default. A short case reaches neither limit, so a correct server behaves the same.
  */
 final class WideSettings {
     /** The byte limits whose maximum is 2^30. The maximum of the others is 2^59. */
@@ -31,7 +31,7 @@ final class WideSettings {
         return settings;
     }
 
-    /** Large timeouts. Unlike the other settings, these do change a case that waits for a timeout. */
+    /** Large election and heartbeat timeouts. Unlike the other settings, they change a case that waits for one. */
     static Map<String, String> timing(SeededRandom random) {
         int timeout = 1 << random.oneOf(16, 17, 20);
         return Map.of("electionTimeout", timeout + ":" + 2 * timeout, "heartbeatInterval", "" + timeout / 2);
