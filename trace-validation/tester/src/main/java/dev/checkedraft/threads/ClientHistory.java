@@ -102,7 +102,7 @@ final class ClientHistory {
         return proposed.size();
     }
 
-    /** Whether one of the values was proposed after the first {@code proposals} ones. */
+    /** Whether {@code values} contains a value that was proposed after the first {@code proposals} proposals. */
     synchronized boolean hasNewerThan(Set<String> values, int proposals) {
         return values.stream()
                 .anyMatch(value -> proposed.containsKey(value) && Integer.parseInt(value.substring(1)) > proposals);

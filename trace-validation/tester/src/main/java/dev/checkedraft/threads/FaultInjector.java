@@ -15,7 +15,7 @@ final class FaultInjector {
     /** With {@link Faults#FIRST_ENTRY}, the round in which the first leader is reconnected. */
     private static final int FIRST_LEADER_ROUNDS = 20;
 
-    /** The number of extra rounds that a call of {@link #leaveUncommittedTail} adds to the round count. */
+    /** How many extra rounds a call of {@link #leaveUncommittedTail} counts as, since it takes longer than a round. */
     private static final int TAIL_ROUNDS = 10;
 
     // The modes of a network fault.

@@ -6,15 +6,15 @@ public enum Faults {
     CALM,
     /** Servers are partitioned in one or both directions, and links stall. */
     PARTITIONS,
-    /** Servers crash, at any time or at a write. */
+    /** Servers crash and restart. A crash comes at a random time, or at one of the server's next disk writes. */
     CRASHES,
-    /** Partitions and crashes. Servers should take snapshots often. */
+    /** Partitions and crashes, so that servers fall behind. The adapter should make its server take snapshots often. */
     SNAPSHOTS,
-    /** Leadership is transferred. */
+    /** The leader is asked to transfer leadership to a random server. */
     TRANSFERS,
-    /** A leader with an unreplicated log tail is isolated and later reconnected. */
+    /** A leader is isolated with unreplicated entries at the end of its log, and later reconnected. */
     TAILS,
-    /** Like {@link #TAILS}, but the next leader can reach only the old one, and is then isolated too. */
+    /** Like {@link #TAILS}, but the next leader can then reach only the old leader, and is finally isolated too. */
     LOST_WRITES,
     /** The first leader is isolated before replicating its first entry, and reconnected in a fixed round. */
     FIRST_ENTRY

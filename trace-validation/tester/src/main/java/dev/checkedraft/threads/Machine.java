@@ -3,7 +3,7 @@ package dev.checkedraft.threads;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The state machine of one server incarnation: a map from log index to applied value. */
+/** A server's state machine from one start to the next: a map from log index to applied value. */
 public final class Machine {
     private final String server;
     private final ClientHistory history;
@@ -15,13 +15,13 @@ public final class Machine {
         history.reset(server);
     }
 
-    /** Applies a client's value. The log's first entry has the index 1. */
+    /** Applies the client's value at this log index, and checks it against the other servers. Indexes start at 1. */
     public synchronized void apply(long index, String value) {
         values.put(index, value);
         history.applied(server, index, value);
     }
 
-    /** The index of the last value; 0 if there is none. */
+    /** The log index of the last applied value; 0 if there is none. */
     public synchronized long last() {
         return values.isEmpty() ? 0 : values.lastKey();
     }

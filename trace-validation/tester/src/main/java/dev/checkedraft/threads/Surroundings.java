@@ -28,7 +28,7 @@ public final class Surroundings {
     /** The maximum time to wait for the server to finish handling the previous message. */
     private static final int MAX_WAIT_MILLIS = 300;
 
-    /** A write to the disk. */
+    /** A disk write, for {@link #write}. */
     public interface Write {
         void run() throws IOException;
     }
@@ -327,7 +327,7 @@ public final class Surroundings {
 
     /**
      * Crashes the server, or completes a crash that began at a write: disconnects it, ends its trace, and stops its
-     * threads. Does nothing if it has stopped.
+     * threads. Does nothing if the server has already stopped.
      */
     void crash() throws IOException {
         if (isStopped) {

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * The result of a {@link ThreadedRun}.
  *
- * @param decisions the faults and transfers, described one per line
+ * @param decisions the injected faults and leadership transfers, one per line
  * @param acknowledged the number of acknowledged writes
  * @param reads the number of answered reads
  * @param behind the servers that did not catch up in time at the end, which is not a failure
@@ -49,9 +49,9 @@ public record ThreadedReport(
     }
 
     /**
-     * Lists all failures, except known divergences and their possible consequences. As in {@code raft validate
-     * --known}, a diverging trace also fails unless it demonstrably satisfies the safety rules. Client-visible
-     * violations always count.
+     * Lists all failures, except known divergences and their possible consequences. As in
+     * {@code raft validate --known}, a trace with a known divergence still fails unless it can be shown to satisfy the
+     * safety rules. Violations that clients observed always count.
      *
      * @param isKnown whether a divergence or a rule with this name is known, such as
      *     {@code HandleAppendEntriesResponse: matchIndex}

@@ -44,7 +44,7 @@ public final class ThreadedRun {
     /** Whether to isolate the first leader before it can send any message. */
     private final AtomicBoolean isolatesFirstLeader;
 
-    /** The trace. All emitters use it as their lock. */
+    /** Appends events to the trace. All emitters also use it as their lock. */
     private final TraceSink sink = events::add;
 
     /**

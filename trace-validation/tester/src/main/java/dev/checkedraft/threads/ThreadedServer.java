@@ -18,6 +18,7 @@ public interface ThreadedServer {
     /**
      * The response to a request.
      *
+     * @param message the response in the implementation's own form
      * @param told the message as it appears in the trace; null if it is not traced
      */
     record Reply(Object message, @Nullable MessageFields told) {}
@@ -32,12 +33,12 @@ public interface ThreadedServer {
     void stop() throws IOException;
 
     /**
-     * The server's state, read under the lock that protects its term and role. Changes of the log since the last call
-     * must be reported to {@link Surroundings#emitter} first.
+     * The server's state, read under the lock that protects its term and role. Before returning, tell
+     * {@link Surroundings#emitter} about any log changes since the last call.
      */
     StateFields state();
 
-    /** The fields that {@link #state} always has. */
+    /** The names of the state fields that the server always reports. They go into the trace header. */
     default Set<String> observes() {
         return Set.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "log");
     }
@@ -51,14 +52,14 @@ public interface ThreadedServer {
     Reply receive(Object message) throws IOException;
 
     /**
-     * Writes a value for a client. The result completes when the write is acknowledged; otherwise it fails or never
+     * Proposes a client's value. The future completes once the write is acknowledged; otherwise it fails or never
      * completes.
      */
     CompletableFuture<?> write(String value) throws IOException;
 
     /**
-     * Reads for a client. The result is {@link Machine#last} of the state that was read. It fails if reads are not
-     * supported.
+     * Starts a linearizable read. The future yields {@link Machine#last} of the state that was read. By default it
+     * fails, which means that reads are not supported.
      */
     default CompletableFuture<Long> read() throws IOException {
         return CompletableFuture.failedFuture(new UnsupportedOperationException());

@@ -9,7 +9,7 @@ final class WallClock {
     /** Sleeps; returns false if interrupted. */
     static boolean sleep(long millis) {
         try {
-            TimeUnit.MILLISECONDS.sleep(millis); // the servers use real time
+            TimeUnit.MILLISECONDS.sleep(millis);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
