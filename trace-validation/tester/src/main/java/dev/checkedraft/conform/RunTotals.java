@@ -68,10 +68,17 @@ final class RunTotals {
     }
 
     /** A consistent snapshot for a report. See {@link RunSummary} for the parameters. */
-    synchronized RunSummary summary(boolean hasFindings, boolean advises) {
+    synchronized RunSummary summary(boolean hasFindings, boolean showsAdvice) {
         RunCounts copy = new RunCounts();
         copy.add(counts);
         return new RunSummary(
-                options, totals(), copy, evidence, new TreeMap<>(optionRuns), electionTimeouts, hasFindings, advises);
+                options,
+                totals(),
+                copy,
+                evidence,
+                new TreeMap<>(optionRuns),
+                electionTimeouts,
+                hasFindings,
+                showsAdvice);
     }
 }

@@ -22,14 +22,15 @@ record GlobalHistory(SortedMap<Long, String> leaders, List<Committed> committed)
     /** The history after a server reached a state; null if its term now has two leaders (Election Safety). */
     @Nullable
     GlobalHistory after(NodeState state) {
-        SortedMap<Long, String> ledBy = new TreeMap<>(leaders);
-        if (state.isLeader() && !state.id().equals(ledBy.computeIfAbsent(state.currentTerm(), term -> state.id()))) {
+        SortedMap<Long, String> newLeaders = new TreeMap<>(leaders);
+        if (state.isLeader()
+                && !state.id().equals(newLeaders.computeIfAbsent(state.currentTerm(), term -> state.id()))) {
             return null;
         }
         List<Committed> newCommitted = new ArrayList<>(committed);
         while (newCommitted.size() < state.commitIndex()) {
             newCommitted.add(new Committed(state.log().get(newCommitted.size()), state.currentTerm()));
         }
-        return new GlobalHistory(ledBy, newCommitted);
+        return new GlobalHistory(newLeaders, newCommitted);
     }
 }

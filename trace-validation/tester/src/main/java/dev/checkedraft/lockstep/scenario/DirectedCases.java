@@ -46,7 +46,7 @@ public final class DirectedCases {
             read(RESOURCE).map(Directed::fromInputs).toList();
 
     /** The cases that mutation testing does not select: those in written-cases.txt, and the {@link InvalidCalls}. */
-    private static final List<Directed> HANDWRITTEN = Stream.concat(
+    private static final List<Directed> SUPPLEMENTARY = Stream.concat(
                     read("written-cases.txt"), InvalidCalls.all().stream())
             .map(Directed::fromInputs)
             .toList();
@@ -63,7 +63,7 @@ public final class DirectedCases {
 
     /** The cases to run under {@code feature}: those that need it, no later one, and only {@code features}. */
     public static List<TestCase> forFeature(Feature feature, Set<Feature> features) {
-        return select(Stream.of(STORED, REPAIRED, HANDWRITTEN).flatMap(List::stream), feature, features);
+        return select(Stream.of(STORED, REPAIRED, SUPPLEMENTARY).flatMap(List::stream), feature, features);
     }
 
     /** Like {@link #forFeature}, for the {@link NearMatches}, from which no random cases are derived. */
