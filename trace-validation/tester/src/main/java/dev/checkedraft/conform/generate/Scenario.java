@@ -69,7 +69,7 @@ public final class Scenario {
     /** The count of applied values when {@link #pendingValue} was last checked. */
     private long lastAppliedCount = 0;
 
-    /** @param sendsSlices whether to send synthetic AppendEntries on behalf of leaders */
+    /** Creates a scenario. If {@code sendsSlices} is set, it sends synthetic AppendEntries on behalf of leaders. */
     public Scenario(ClusterRun run, long seed, boolean sendsSlices) {
         this.run = run;
         this.rng = new Rng(seed);
