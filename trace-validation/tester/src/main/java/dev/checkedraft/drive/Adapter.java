@@ -12,7 +12,7 @@ public interface Adapter {
     List<String> options(Setup setup);
 
     /**
-     * Adds the nodes to a run, and starts them and its {@link SpecChecker}.
+     * Adds the nodes to a run, and starts them and the run's {@link SpecChecker}.
      *
      * @param fresh whether each node needs a new process
      */
@@ -24,7 +24,7 @@ public interface Adapter {
      */
     boolean isPort();
 
-    /** Whether links are FIFO, never duplicate, and are reset when the recipient restarts. They may still drop. */
+    /** Whether links are FIFO, never duplicate, and are reset when the recipient restarts. They may lose messages. */
     default boolean hasOrderedLinks() {
         return false;
     }

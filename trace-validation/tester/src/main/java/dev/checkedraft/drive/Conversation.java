@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record Conversation(String node, List<String> inputs, List<String> answers) {
     public Conversation {
-        // A process appends to its own lines until its run ends, and formats them only on demand.
+        // Lines is not copied: its process appends to it until the run ends, and a copy would format every line.
         inputs = inputs instanceof DrivenProcess.Lines ? inputs : List.copyOf(inputs);
         answers = answers instanceof DrivenProcess.Lines ? answers : List.copyOf(answers);
     }

@@ -45,7 +45,7 @@ public abstract class DrivenNode implements NodeView {
         return true;
     }
 
-    /** Sends a synthetic AppendEntries with a range ("slice") of this leader's log, as if the leader created it. */
+    /** Sends a synthetic AppendEntries with a range ("slice") of this leader's log, on the leader's behalf. */
     protected abstract void sendSlice(AppendEntries slice);
 
     /** Called when a message from this node is delivered, or its last copy is dropped. */
@@ -63,7 +63,7 @@ public abstract class DrivenNode implements NodeView {
     /** Called after the last step of a run that has not failed. */
     protected abstract void finish() throws InterruptedException;
 
-    /** Called after the node has caused a failure. Returns that failure, or its real cause: unsolicited output. */
+    /** Returns the root cause of this node's failure: unsolicited output if there is any, or else the failure. */
     protected Failure findRootCause(Failure failure) throws InterruptedException {
         return failure;
     }
@@ -88,10 +88,10 @@ public abstract class DrivenNode implements NodeView {
     /** The {@code count} entries after an index. */
     protected abstract List<Entry> entries(int after, int count);
 
-    /** The state according to the node's answers, as opposed to the spec. */
+    /** The state that the node itself has reported, as opposed to its state in the spec. */
     protected abstract RunHistory.State reportedState();
 
-    /** Whether a crash would lose none of its writes. */
+    /** Whether all of the node's writes are durable, so that a crash would lose none. */
     protected boolean isSynced() {
         return true;
     }

@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Manages one node's process: launches it on demand, reuses it if possible, and records its input and output. */
 public final class DrivenProcess implements AutoCloseable {
-    /** A new process may take longer for its first answer, since interpreters and JVMs have to start. */
+    /** The minimum timeout for a new process's first answer, since interpreters and JVMs are slow to start. */
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
     private final String node;
@@ -32,7 +32,7 @@ public final class DrivenProcess implements AutoCloseable {
     private long launches = 0;
     private final List<Conversation> conversations = new ArrayList<>();
 
-    /** The two sides of the latest conversation. */
+    /** The input and answer lines of the latest {@link Conversation}. */
     private Lines inputs = new Lines();
 
     private Lines answers = new Lines();
@@ -58,7 +58,7 @@ public final class DrivenProcess implements AutoCloseable {
         this.patience = patience;
     }
 
-    /** Creates an unstarted instance for each node of the largest cluster. */
+    /** Creates an instance for each node of the largest supported cluster, without launching any process. */
     public static List<DrivenProcess> pool(Pipe.Launcher launcher, Duration patience) {
         return NodeIds.names(NodeIds.MOST).stream()
                 .map(node -> new DrivenProcess(node, launcher, patience))
@@ -123,7 +123,7 @@ public final class DrivenProcess implements AutoCloseable {
         }
     }
 
-    /** Like {@link #ask}, with the values of {@link PortJson}. */
+    /** Like {@link #ask}, but with parsed {@link PortJson} values. A port in this JVM gets them without any text. */
     public @Nullable Object exchange(@Nullable Object input) throws ProtocolException {
         if (!(pipe instanceof PortLines.InProcess port)) {
             return PortJson.read(ask(PortJson.write(input)));
@@ -166,7 +166,7 @@ public final class DrivenProcess implements AutoCloseable {
         return current == null ? null : current.end(patience);
     }
 
-    /** Kills the process, and returns the last lines that it wrote to stderr. */
+    /** Kills the process, and returns an excerpt of its stderr. */
     List<String> lastWords() throws InterruptedException {
         Pipe current = pipe;
         pipe = null;

@@ -20,7 +20,7 @@ public enum Level {
     /** Adds crashes and restarts from what was persisted. */
     ALL;
 
-    /** Whether runs at this level include a decision. Always true for a CrashWithin: its generators check the level. */
+    /** Whether runs at this level include a decision. True for any CrashWithin, whose generators check the level. */
     boolean includes(Decision decision) {
         if (decision instanceof Crash || decision instanceof Restart || decision instanceof CrashDuring) {
             return this == ALL;

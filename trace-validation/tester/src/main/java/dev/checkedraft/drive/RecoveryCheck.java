@@ -48,7 +48,7 @@ final class RecoveryCheck {
 
     private final ClusterRun run;
     private final boolean isPort;
-    /** The number of regular ticks that the cluster gets for each goal. */
+    /** The number of regular ticks allowed for each phase, such as committing the proposal. */
     private final int ticks;
 
     private final StallDiagnosis diagnosis;
@@ -114,7 +114,7 @@ final class RecoveryCheck {
         return lines;
     }
 
-    /** The last message of each type that keeps being resent late in the check, lagging nodes first. */
+    /** Describes the last message of each type that is resent repeatedly late in the check, lagging nodes first. */
     private List<String> repeatedMessages() {
         List<NetworkMessage> all = run.messages();
         Map<List<Object>, List<NetworkMessage>> byLinkAndKind = new LinkedHashMap<>();
@@ -210,7 +210,7 @@ final class RecoveryCheck {
         }
     }
 
-    /** For nodes that report no state: periodically proposes to all of them, until all apply a new value. */
+    /** The check for nodes that report no state: proposes to all nodes periodically, until all apply a new value. */
     private @Nullable String applyProposal(ProgressCheck progress) {
         StateMachineCheck machines = run.monitor.machines;
         long lastValueAtStart = machines.lastValueIndex();

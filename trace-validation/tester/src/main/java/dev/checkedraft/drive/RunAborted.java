@@ -11,12 +11,12 @@ public final class RunAborted extends RuntimeException {
 
     private final Failure.Kind kind;
 
-    /** @param text completes a sentence that begins with the node's name */
+    /** Creates the exception. {@code text} completes a sentence that begins with the node's name. */
     public RunAborted(Failure.Kind kind, @Nullable String text) {
         this(kind, text, null);
     }
 
-    /** @param thrown what an implementation in this JVM threw; null if it threw nothing */
+    /** Creates the exception. {@code thrown} is what an implementation in this JVM threw; null if nothing. */
     public RunAborted(Failure.Kind kind, @Nullable String text, @Nullable Throwable thrown) {
         super(text, thrown);
         this.kind = kind;

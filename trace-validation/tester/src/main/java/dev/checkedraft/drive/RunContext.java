@@ -34,7 +34,7 @@ public final class RunContext {
         return step;
     }
 
-    /** Sets the node that receives the next input. Later failures are attributed to it. */
+    /** Sets the node that receives the next input. Later failures are attributed to this node. */
     public void setActiveNode(String node) {
         activeNode = node;
     }

@@ -18,7 +18,7 @@ public final class RunCounts {
     public long kills = 0;
     /** How often the cluster recovered after all faults had ended. */
     public long recoveries = 0;
-    /** The ID of the last decision started, excluding recovery substeps. Not summed. */
+    /** The step ID of the last decision that was started, excluding recovery substeps. {@link #add} ignores it. */
     public int lastDecision = 0;
 
     /** The number of runs in which a finding ended trace validation early. */
@@ -35,15 +35,15 @@ public final class RunCounts {
     public int protocol = 0;
     /** Whether the adapter reports no states, which disables trace validation. */
     public boolean lacksStates = false;
-    /** The messages that the adapter has described in terms of the spec. */
+    /** The number of messages that the adapter has described in the spec's terms. */
     public long describedMessages = 0;
-    /** The log changes that the adapter has described. */
+    /** The number of log writes that the adapter has described in the spec's terms. */
     public long describedLogs = 0;
     /** How many elections, commits, applied values and reads the safety checks could and could not verify. */
     public final Checked checked = new Checked();
     /** How often each optional feature was used. */
     public final Map<Extra, Integer> optionUses = new EnumMap<>(Extra.class);
-    /** The election timeouts that elapsed through ticks alone, in order. */
+    /** The election timeouts that expired through ticks, and whose exact length is known, in order. */
     public final List<ElapsedTimeout> timeouts = new ArrayList<>();
 
     /** An election timeout that fired, with the ticks since the timer's last reset. */

@@ -20,15 +20,17 @@ public final class RunFindings {
     private Grade gradeCap = Grade.LOSES_DATA;
 
     /**
+     * Creates an empty collection.
+     *
      * @param known the names of the findings that the user accepts with {@code --known}; all others are "unknown"
-     * @param stopsRun selects the findings that end the run. Data loss always does, unless it is known
+     * @param stopsRun selects the findings that end the run. Data loss always ends it, unless that finding is known
      */
     public RunFindings(Set<String> known, Predicate<Failure> stopsRun) {
         this.known = known;
         this.stopsRun = stopsRun;
     }
 
-    /** Adds a non-fatal finding. */
+    /** Adds a finding, with its grade capped if necessary. The run goes on, unless the finding is one that stops it. */
     public void add(Failure original) {
         Failure failure = original;
         boolean exceedsCap = failure.grade() != gradeCap && failure.isAtLeast(gradeCap);
@@ -55,8 +57,8 @@ public final class RunFindings {
     }
 
     /**
-     * Replaces all findings with the unsolicited output that caused them. If the user accepts that cause, but not all
-     * of the replaced findings, the run is undecided.
+     * Replaces all findings with their cause, an unsolicited output line. If the user accepts that cause but not every
+     * replaced finding, the run is undecided.
      */
     void replaceAll(Failure cause) {
         List<String> unreliable =
@@ -75,7 +77,7 @@ public final class RunFindings {
         gradeCap = grade;
     }
 
-    /** Moves the findings of all later steps to this step, and regenerates their text. */
+    /** Moves the findings of all later steps to this step. {@code reword} updates the step numbers in their text. */
     void mergeSteps(int step, UnaryOperator<Failure> reword) {
         all.replaceAll(failure -> failure.step() > step ? reword.apply(failure.at(step)) : failure);
     }

@@ -52,7 +52,7 @@ final class RunNetwork {
         return firstByContent.getOrDefault(message.content(), message);
     }
 
-    /** The message that a step refers to, by its sending step if that is known; null if there is no such message. */
+    /** The message that a step refers to, found by its sending step if that is known; null if there is none. */
     @Nullable
     NetworkMessage find(Item step) {
         MessageRef ref = step.decision().message();

@@ -64,7 +64,7 @@ public record RunResult(
         return context.findings;
     }
 
-    /** This run truncated at one of its findings. */
+    /** Returns this result cut off after the step of a finding, which becomes its failure. */
     public RunResult upTo(Failure finding) {
         int end = Math.min(finding.step(), records.size());
         return new RunResult(

@@ -25,7 +25,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Validates a run's trace against the spec, one event at a time. An event that the spec does not allow is a finding.
- * For a port, validation ends there. For an existing implementation, it resumes from the reported state.
+ * For a port, validation then ends. For an existing implementation, validation resumes from the reported state.
  */
 public final class SpecChecker implements TraceSink {
     /** Validation ends after this many divergences that the user has not listed as known, since each is expensive. */
@@ -47,7 +47,7 @@ public final class SpecChecker implements TraceSink {
     /** False once validation has ended. */
     private boolean isValidatorActive;
 
-    /** Null until the run has a header. */
+    /** The trace validator; null before {@link #start}, and if tracing is off. */
     private @Nullable TraceValidator validator = null;
 
     private @Nullable TraceHeader header = null;
@@ -88,7 +88,7 @@ public final class SpecChecker implements TraceSink {
         return isEnabled() && context.hasStates();
     }
 
-    /** False in runs that look only for safety violations. */
+    /** Whether the run was set up with trace validation. False in runs that look only for safety violations. */
     public boolean isEnabled() {
         return spec != Spec.NONE;
     }
@@ -98,8 +98,8 @@ public final class SpecChecker implements TraceSink {
     }
 
     /**
-     * Runs a tracing action or step check if tracing is on. Returns whether it ran to completion. A failure ends
-     * validation, but not the run.
+     * If tracing is on, runs code that checks a step or reports its events. A failure in that code ends validation, but
+     * not the run. Returns whether the code ran to completion.
      */
     public boolean check(Runnable check) {
         return checkAndGet(() -> {
@@ -161,7 +161,7 @@ public final class SpecChecker implements TraceSink {
         return current;
     }
 
-    /** Attributes the events and findings of all later steps to this one. */
+    /** Attributes the events and findings of all later steps to this step, since a recovery counts as one step. */
     void mergeSteps(int step) {
         eventSteps.replaceAll(later -> Math.min(later, step));
         findings.mergeSteps(step, this::renumbered);
@@ -213,7 +213,7 @@ public final class SpecChecker implements TraceSink {
         }
     }
 
-    /** Reports a divergence, unless an earlier one may have caused it. Returns whether validation has resumed. */
+    /** Reports a divergence, unless an earlier one may have caused it, and tries to resume. Returns whether it did. */
     private boolean resume(TraceEvent event, Verdict.Diverged diverged, DivergenceLog log) {
         boolean isNew = log.add(diverged.divergence());
         List<Finding> logged = log.findings();

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 final class StallDiagnosis {
     private final ClusterRun cluster;
 
-    /** The nodes that started an election, for each round of ticks with an election. */
+    /** The nodes that started an election, by round. In one round, every node gets one tick. */
     private final Map<Integer, Set<Integer>> candidatesByRound = new HashMap<>();
 
     private int round = 0;
@@ -81,7 +81,7 @@ final class StallDiagnosis {
         return "";
     }
 
-    /** Compares the last entries that the leader has sent to a node with the node's log. */
+    /** Explains why a node lags, by comparing the leader's last AppendEntries to it with its log. */
     private String explainLastAppendEntries(int leader, int node) {
         String prefix = NodeIds.name(leader) + " sends " + NodeIds.name(node);
         for (int k = cluster.messages().size() - 1; k >= 0; k--) {

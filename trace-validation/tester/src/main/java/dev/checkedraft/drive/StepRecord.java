@@ -35,7 +35,7 @@ public final class StepRecord {
         effects.add(descriptions);
     }
 
-    /** Registers a function that lists the step's crash points. Only the first registration for the step's own node counts. */
+    /** Registers a function that lists the step's crash points. Only the first call by the step's own node counts. */
     public void offerCrashPoints(int node, Function<Decision.Input, List<CrashPoint>> points) {
         if (!hasCrashPoints && decision.node() == node) {
             hasCrashPoints = true;
@@ -60,7 +60,7 @@ public final class StepRecord {
         sends |= hasSent;
     }
 
-    /** Records that the step's node got an input. A replay must repeat it even if it had no visible effect. */
+    /** Records that the step's node got an input. A replay must repeat the step even if it had no visible effect. */
     public void markInput() {
         hasInput = true;
     }

@@ -18,9 +18,9 @@ public record AdapterNotes(Map<Occasion, String> texts) {
         ALWAYS,
         /** The adapter smoke test fails. The note replaces the advice to check the adapter. */
         BASICS,
-        /** The network duplicates a message. */
+        /** A failed run has delivered a message twice. */
         REPEAT,
-        /** A request is delayed until after its sender has retried. */
+        /** A failed run has delivered a request after its sender retried it. */
         DELAY,
         /** The cluster has an even number of servers. */
         EVEN;

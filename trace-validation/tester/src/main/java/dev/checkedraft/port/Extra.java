@@ -10,15 +10,15 @@ import java.util.stream.Stream;
 public enum Extra {
     /** Membership changes, as in {@code spec/RaftMembership.tla}. */
     MEMBERS("members"),
-    /** A node asks the others whether they would vote for it before it starts an election. */
+    /** PreVote: before it starts an election, a node asks the others whether they would vote for it. */
     PRE_VOTE("prevote"),
-    /** A leader that hears from no quorum steps down. */
+    /** CheckQuorum: a leader that hears from no quorum steps down. */
     CHECK_QUORUM("checkquorum"),
     /** A leader transfers leadership to a given node. */
     TRANSFER("transfer"),
-    /** A leader answers reads without adding them to the log. */
+    /** ReadIndex: a leader serves linearizable reads without appending them to the log. */
     READS("reads"),
-    /** A node discards entries that it has applied, and sends a snapshot in their place. */
+    /** Log compaction and snapshot transfer. */
     SNAPSHOTS("snapshots");
 
     /** The names of all features, in order. */

@@ -44,12 +44,12 @@ public interface FullPort extends Port {
         return Answer.refused("this port does not support PreVote");
     }
 
-    /** The leader asks this node to start an election, to take over leadership. */
+    /** A TimeoutNow arrived: the leader asks this node to campaign at once, to complete a leadership transfer. */
     default Answer receive(TimeoutNow message) {
         return Answer.refused("this port does not support leadership transfer");
     }
 
-    /** A client reads. {@link Answer#reading} answers the read, now or after a later input. */
+    /** A client requests a read. Complete it with {@link Answer#reading}, now or after a later input. */
     default Answer read(long id) {
         return Answer.refused("this port does not support reads");
     }

@@ -43,7 +43,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class JavaPort implements FullPort {
     private @Nullable RunningNode current;
 
-    /** One incarnation of the node, and its answer to the last input. */
+    /** The node from one start until the next, and its answer to the last input. */
     private static final class RunningNode implements NodeWithOptions.Host {
         final RaftNode node;
         final Set<Extra> enabled;
@@ -57,7 +57,8 @@ public final class JavaPort implements FullPort {
         RunningNode(RaftNode node, Set<Extra> enabled) {
             this.node = node;
             this.enabled = enabled;
-            // A leader transfers to the given node even if it has not heard from it, as WRITE-A-PORT.md specifies.
+            // Leadership is transferred even to a node that the leader has not heard from, as WRITE-A-PORT.md
+            // specifies.
             extendedNode = new NodeWithOptions(
                     node, new PreVoting(node), new CheckQuorum(node), new Transfer(node), new VoterChange(node));
         }
@@ -245,7 +246,7 @@ public final class JavaPort implements FullPort {
         });
     }
 
-    /** Handles a ReadIndex heartbeat or its response. The port protocol has one message type for both. */
+    /** Handles a ReadIndex heartbeat or its response. {@link Confirm} represents both. */
     @Override
     public Answer receive(Confirm m) {
         return update(running -> {

@@ -15,7 +15,7 @@ public final class JsonFields {
     /** The largest integer that JavaScript and others with 64-bit floating-point numbers represent exactly. */
     private static final long MAX_INTEGER = (1L << 53) - 1;
 
-    /** The fields in which null is a value. */
+    /** The fields in which null is a value. In all other fields, null means that the field is absent. */
     private static final List<String> NULLABLE_FIELDS = List.of("action", "votedFor");
 
     private final String path;

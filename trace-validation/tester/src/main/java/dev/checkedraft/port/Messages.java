@@ -26,7 +26,7 @@ public final class Messages {
 
     private Messages() {}
 
-    /** Parses a message and checks its syntax. The spec or the recipient checks its semantics. */
+    /** Parses a message and checks its syntax. Trace validation or the recipient checks its semantics. */
     public static Map<String, Object> read(JsonFields fields) throws ProtocolException {
         String type = fields.oneOf("type", TYPES);
         MessageKind kind = MessageKind.named(type);

@@ -18,14 +18,15 @@ public final class NodeNames {
     private final Map<String, String> toPort = new LinkedHashMap<>();
     private final Map<String, String> fromPort = new LinkedHashMap<>();
 
-    /** @param names the port's names for the nodes, starting with n1 */
+    /** Creates the translation for a cluster, given the port's names for n1, n2 and so on. */
     public NodeNames(List<String> names) {
         this.isIdentity = names.equals(NodeIds.names(names.size()));
         for (int node = 1; node <= names.size(); node++) {
             String name = NodeIds.name(node);
             String portName = names.get(node - 1);
             toPort.put(name, portName);
-            // If the port answers with the tester's name by mistake, this makes the name invalid and explains why.
+            // If the port mistakenly answers with the tester's name, translate that to an invalid name that explains
+            // the error.
             fromPort.putIfAbsent(name, name + " (which is called " + portName + ")");
             fromPort.put(portName, name);
         }
@@ -35,7 +36,7 @@ public final class NodeNames {
         return isIdentity ? input : translate("", input, toPort);
     }
 
-    /** Like {@link Answer#read(String, long, List)}, for a parsed line that has the port's names. */
+    /** Like {@link Answer#read(String, long, List)}, for a parsed JSON line that uses the port's node names. */
     public Answer answerFromPort(@Nullable Object line, long number, List<String> servers) throws ProtocolException {
         return Answer.read(JsonFields.of(isIdentity ? line : translate("", line, fromPort), ""), number, servers);
     }

@@ -15,7 +15,7 @@ public enum OptionMessages {
     PRE_VOTE_RESPONSE(Extra.PRE_VOTE, "PreVoteResponse", "voteGranted"),
     /** Asks the recipient to start an election at once. */
     TIMEOUT_NOW(Extra.TRANSFER, "TimeoutNow"),
-    /** Asks whether the leader's term is still the newest. */
+    /** A ReadIndex request: asks the recipient to confirm that the leader's term is still the newest. */
     CONFIRM(Extra.READS, "Confirm", "round"),
     /** Confirms the leader's term. A node in a newer term does not respond. */
     CONFIRM_RESPONSE(Extra.READS, "ConfirmResponse", "round");

@@ -39,7 +39,7 @@ public interface Pipe extends AutoCloseable {
         return answers;
     }
 
-    /** Whether this pipe plays back a transcript and has reached its end. */
+    /** Whether this pipe plays back a transcript and has reached the transcript's end. */
     default boolean isExhausted() {
         return false;
     }
@@ -48,8 +48,8 @@ public interface Pipe extends AutoCloseable {
     void checkQuiet() throws PortException;
 
     /**
-     * Closes the node's input and waits for it to end. This distinguishes a node that writes unsolicited lines from one
-     * that is merely late.
+     * Closes the node's input, and waits for one more line or the end of its output. This tells a node that writes
+     * unsolicited lines from one that is merely late.
      *
      * @param patience the maximum time to wait
      * @return the line written after the last answer; null if there is none
@@ -57,7 +57,7 @@ public interface Pipe extends AutoCloseable {
     @Nullable
     String end(Duration patience) throws InterruptedException;
 
-    /** Kills the node and returns its last output: the first three and last three lines of stderr. */
+    /** Kills the node, and returns an excerpt of its stderr: usually the first three and the last three lines. */
     List<String> lastWords() throws InterruptedException;
 
     /** Kills the node at once. */

@@ -23,12 +23,12 @@ public interface Port {
     Answer start(Config config, DurableState durable);
 
     /**
-     * Advances the clock by one tick, the unit of the timeouts in {@link Config}. All randomness must come from its
-     * seed.
+     * Advances the clock by one tick, the unit of the timeouts in {@link Config}. All randomness must come from the
+     * configuration's seed.
      */
     Answer tick();
 
-    /** The election timeout elapses now. A leader may reject. */
+    /** The election timeout elapses now. A leader may reject this input. */
     Answer electionTimeout();
 
     /**
@@ -36,9 +36,9 @@ public interface Port {
      */
     Answer heartbeat();
 
-    /** A message arrived. One from an unknown server, or for another server, must be rejected. */
+    /** A message arrived. The node must reject a message from an unknown server, or for another server. */
     Answer receive(Message message);
 
-    /** A client proposes a value. A server that is not the leader must reject. */
+    /** A client proposes a value. A server that is not the leader must reject the proposal. */
     Answer propose(String value);
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * The capabilities that the adapter of an existing implementation declares in its handshake (protocol version 3).
  *
  * @param with the supported optional features, a subset of {@link #NAMES}
- * @param reuse whether its process can be reused after a restart
+ * @param reuse whether one process accepts several {@code start} inputs
  * @param many whether one process can host several nodes
  * @param onAppend whether a membership change takes effect when appended, as opposed to when committed
  * @param orderedLinks whether it needs FIFO links without duplication
@@ -27,7 +27,7 @@ public record PortCapabilities(
         String settings,
         AdapterNotes notes,
         Map<Integer, Quorums> quorums) {
-    /** The adapter protocol's version. Its answers list each write, send and applied entry in order. */
+    /** The protocol version that adapters speak. An adapter's answer lists each write, send and apply in order. */
     public static final int PROTOCOL = 3;
 
     public static final String MEMBERS = Extra.MEMBERS.label();
@@ -62,7 +62,7 @@ public record PortCapabilities(
         with = NAMES.stream().filter(with::contains).toList();
     }
 
-    /** Capabilities without settings and notes. */
+    /** Creates capabilities without settings or notes, and with majority quorums. */
     public PortCapabilities(List<String> with, boolean reuse, boolean many, boolean onAppend, boolean orderedLinks) {
         this(with, reuse, many, onAppend, orderedLinks, "", AdapterNotes.NONE, Map.of());
     }

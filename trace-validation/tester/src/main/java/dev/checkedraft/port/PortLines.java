@@ -37,7 +37,7 @@ public final class PortLines {
     private final Supplier<? extends Port> factory;
     private @Nullable Port node;
 
-    /** @param factory supplies a new node for each {@code start} */
+    /** Creates a server that gets a new node from {@code factory} for each {@code start}. */
     public PortLines(Supplier<? extends Port> factory) {
         this.factory = factory;
     }
@@ -175,7 +175,7 @@ public final class PortLines {
             }
         }
 
-        /** Like {@link #ask}, with the values of {@link PortJson}. Their text would take a third of a test's time. */
+        /** Like {@link #ask}, but with parsed {@link PortJson} values. Text would take a third of a test's time. */
         public @Nullable Object exchange(@Nullable Object input) throws PortException {
             try {
                 return PortJson.copy(Watchdog.call(() -> portLines.answerValue(input)));

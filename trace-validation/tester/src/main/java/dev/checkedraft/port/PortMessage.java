@@ -81,7 +81,7 @@ public record PortMessage(Map<String, Object> fields) {
         return PortText.fields(fields);
     }
 
-    /** The message's type in the spec, which has none for {@link OptionMessages}. */
+    /** The message's type in the spec. Throws for {@link OptionMessages}, which the spec omits. */
     public MessageKind kind() {
         MessageKind kind = snapshot() != null ? MessageKind.APPEND_ENTRIES : MessageKind.named(type());
         if (kind == null) {

@@ -7,7 +7,7 @@ import dev.checkedraft.core.Voters;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads Raft's own values from a field of a JSON object, as the port and adapter protocols encode them. */
+/** Parses log entries, configurations and snapshots from JSON fields of the port and adapter protocols. */
 public final class RaftFields {
     private RaftFields() {}
 
@@ -25,7 +25,7 @@ public final class RaftFields {
         return entries;
     }
 
-    /** A configuration: one set of voters or two. */
+    /** Parses a configuration: one set of voters, or two during joint consensus. */
     public static Voters voters(JsonFields object, String name) throws ProtocolException {
         try {
             return new Voters(object.stringLists(name));

@@ -25,7 +25,7 @@ public final class SharedProcess implements Pipe.Launcher {
 
     private final Pipe.Launcher launcher;
 
-    /** Null while no server is open. */
+    /** The shared process; null while no server is open. */
     private @Nullable Pipe process = null;
 
     private List<Request> waiting = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class SharedProcess implements Pipe.Launcher {
         this.launcher = launcher;
     }
 
-    /** Registers a run. Until {@link #endRun}, batches wait for an input from it. */
+    /** Registers a run. Until {@link #endRun}, each batch waits briefly for an input from this run. */
     public synchronized void beginRun() {
         activeRuns++;
     }

@@ -10,7 +10,7 @@ public final class StackText {
     private static final int MAX_FRAMES = 20;
     private static final int MAX_CAUSES = 5;
 
-    /** The tester's classes that call an implementation. */
+    /** The tester's classes that call an implementation. A stack trace is cut at the first of them. */
     private static final Set<String> CALLERS =
             Set.of(PortLines.class.getName(), Watchdog.class.getName(), "dev.checkedraft.existing.ExistingNode");
 

@@ -33,14 +33,14 @@ public record StateReport(Map<String, Object> fields) {
         return new StateReport(merged);
     }
 
-    /** Adds a log unless one was reported. */
+    /** Returns a copy with this log, unless the node has reported a log. */
     public StateReport withDefaultLog(LogChange log) {
         Map<String, Object> all = new LinkedHashMap<>(fields);
         all.putIfAbsent("log", log);
         return new StateReport(all);
     }
 
-    /** The new value of a field. A matchIndex may be reported for some servers only. */
+    /** Merges a field's newer value into the older one. A matchIndex may list only some servers. */
     private static Object overlay(@Nullable Object older, Object newer) {
         if (!(older instanceof Map<?, ?> before && newer instanceof Map<?, ?> after)) {
             return newer;

@@ -17,7 +17,7 @@ final class Stderr {
     private static final int LINES_SHOWN = 3;
     private static final int PANIC_LINES = 10;
 
-    /** The output so far, cut down to a head and a tail of MAX_BYTES each. */
+    /** The output so far, cut down to its first and last {@link #MAX_BYTES} bytes. */
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
 
     private final CountDownLatch ended = new CountDownLatch(1);

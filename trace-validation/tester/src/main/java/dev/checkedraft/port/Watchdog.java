@@ -15,9 +15,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * Fails a test when a call to an implementation in this JVM does not return. Each instance watches one thread.
  *
- * <p>Calls stay on their thread, because they may need its thread-local state or its locks. So a stuck thread is first
- * interrupted, and then stopped, which JDK 20 and later cannot do. If the test's own thread remains stuck, the only way
- * to fail it is to print the failure and exit.
+ * <p>A call runs on the caller's thread, because it may need that thread's locks or thread-local state. So the watchdog
+ * interrupts a stuck thread, and then tries {@code Thread.stop}, which fails on JDK 20 and later. If the test's own
+ * thread remains stuck, the only way to fail it is to print the failure and exit.
  */
 public final class Watchdog {
     /**
@@ -31,7 +31,7 @@ public final class Watchdog {
     private static final Set<Watchdog> OPEN = ConcurrentHashMap.newKeySet();
     private static final ThreadLocal<@Nullable Watchdog> CURRENT = new ThreadLocal<>();
 
-    /** The result that the test's own thread is waiting for, if the test runs on other threads; otherwise null. */
+    /** On a thread of {@link #runOnNewThread}, the future that the test's own thread waits for; otherwise null. */
     private static final ThreadLocal<@Nullable CompletableFuture<?>> AWAITED = new InheritableThreadLocal<>();
 
     static {
@@ -86,7 +86,7 @@ public final class Watchdog {
         }
     }
 
-    /** Calls the implementation. Throws if the call was stuck, however it ended. */
+    /** Calls the implementation. If the call hung, throws the hang's failure, even if the call returned later. */
     public static <T> T call(Supplier<T> implementation) {
         Watchdog watchdog = CURRENT.get();
         if (watchdog == null) {

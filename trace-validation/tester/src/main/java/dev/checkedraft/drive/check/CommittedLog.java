@@ -46,10 +46,10 @@ public final class CommittedLog {
 
     private List<NodeView> nodes = List.of();
 
-    /** The values that clients proposed, which must be applied. Any other entry is internal, such as one that adds a learner. */
+    /** The values that clients proposed. Any other entry is internal, such as one that adds a learner. */
     private final Set<String> proposed = new HashSet<>();
 
-    /** The values that have matched, by applied index. Their entries may since have been replaced by snapshots. */
+    /** The applied values that have matched the log, by index. Snapshots may since have replaced their entries. */
     private final Map<Long, String> matched = new HashMap<>();
 
     /**

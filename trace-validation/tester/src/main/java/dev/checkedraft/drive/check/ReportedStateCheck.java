@@ -39,7 +39,7 @@ public final class ReportedStateCheck {
 
         boolean isLogReliable = true;
 
-        /** The term of the server's last campaign, until it hears from a leader of that term. */
+        /** The term of the server's last campaign; reset to unknown once it hears from a leader of that term. */
         long campaignTerm = ReportedMessage.UNKNOWN;
 
         /** Received AppendEntries whose entries may be in memory but not yet in a reported write. */

@@ -27,8 +27,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * Checks the five safety rules of RaftMessages.tla (docs/RULES.md) during a run. A {@link RuleTranslator} turns each
  * sent message into {@link Promises}, such as votes and acknowledgements. This class receives them, adds what the
- * nodes' logs show, and passes them to a {@link RuleMonitor}. A term's <i>base</i> is the end of the log with which its
- * leader was elected.
+ * nodes' logs show, and passes them to a {@link RuleMonitor}. A term's <i>base</i> is the position of the last entry
+ * that its leader had when it was elected.
  */
 public final class RunRules implements Promises {
     private final List<Server> servers;
@@ -42,11 +42,11 @@ public final class RunRules implements Promises {
     private final Consumer<String> contradictions;
 
     private final Map<Position, String> sentValues = new HashMap<>();
-    /** The terms that have entries but whose leader has sent no described message. */
+    /** The terms that have log entries, but whose leader has sent no message that the adapter described. */
     private final Set<Long> termsWithUnseenLeader = new HashSet<>();
 
     private boolean hasDescribedWrites = false;
-    /** The end of the initial log prefix that all voters share. */
+    /** The last position of the initial logs that is known to be committed. */
     private Position commonPrefixEnd = Position.EMPTY;
 
     /** A node and a summary of the messages it has received. */
@@ -126,7 +126,7 @@ public final class RunRules implements Promises {
         }
     }
 
-    /** @param quorums null if membership can change */
+    /** Creates the check for a cluster. {@code quorums} is null if membership can change. */
     public RunRules(
             List<? extends NodeView> nodes,
             @Nullable Quorums quorums,
@@ -145,7 +145,7 @@ public final class RunRules implements Promises {
         servers = all;
     }
 
-    /** Registers the initial logs. An entry is committed if all voters have it or a server reports so. */
+    /** Registers the initial logs. An entry is committed if all voters have it, or a commit index covers it. */
     public void start() {
         List<Server> voters = servers.stream()
                 .filter(server -> server.node.voters().include(server.name()))
@@ -167,8 +167,9 @@ public final class RunRules implements Promises {
     }
 
     /**
-     * The coverage so far, given the terms in which a node has reported being leader.
+     * How many elections and commits have been checked so far, and how many could not be.
      *
+     * @param claimedTerms the terms in which a node has reported being leader
      * @param whyUnseen the reason to give for each election whose winner sent no message as leader
      */
     public Checked checked(Set<Long> claimedTerms, String whyUnseen) {
@@ -213,7 +214,7 @@ public final class RunRules implements Promises {
         }
         translator.sendsOther(server, to, node.mayHaveVotedFor(to));
         if (!hasStates) {
-            // Without states, this could be the response to any earlier request.
+            // Without states, an undescribed message could be a vote or an acknowledgement for any earlier request.
             server(to).undescribedSenders.add(node.name());
             for (long heard : server.termsHeard.getOrDefault(to, Set.of())) {
                 mayVote(node.name(), heard, to);
@@ -230,8 +231,8 @@ public final class RunRules implements Promises {
     public void onApply(NodeView node, long index, long term, String value) {
         Server server = server(node.name());
         List<Entry> log = server.log();
-        // A node may apply an entry before persisting it, so its log gives the term only if the value matches. No-ops
-        // all have the same value.
+        // A node may apply an entry before persisting it, so take the term from its log only if the value there
+        // matches. All no-ops have the same value, so a no-op needs other evidence of its term.
         Entry own = index <= log.size() ? log.get((int) index - 1) : null;
         if (own != null
                 && own.value().equals(value)
@@ -249,7 +250,7 @@ public final class RunRules implements Promises {
         server(node.name()).hasLog = false;
     }
 
-    /** Checks what a crash has lost; {@code before} is the node's log before it. */
+    /** Checks that a crash has lost no entry that the node must keep; {@code before} is its log before the crash. */
     public void onCrash(NodeView node, List<Entry> before) {
         if (server(node.name()).hasLog) {
             monitor.crash(
@@ -300,7 +301,7 @@ public final class RunRules implements Promises {
 
     @Override
     public void unclear(String server, long term) {
-        // All fields of a described message are known.
+        // Nothing to do: a described message has all its fields.
     }
 
     @Override
@@ -351,7 +352,7 @@ public final class RunRules implements Promises {
         }
     }
 
-    /** A term's base, after which its own entries begin, according to its leader's request or log; may be unknown. */
+    /** Infers a term's base from its leader's AppendEntries or log. The result may be an unknown position. */
     private Position inferBase(Server server, long term, @Nullable ReportedMessage request) {
         List<Entry> log = server.log();
         int first = (int) server.lastIndexOf(term);
@@ -401,7 +402,7 @@ public final class RunRules implements Promises {
         }
     }
 
-    /** Caps the acknowledgement at what the server has received or has in its log. */
+    /** Records a possible acknowledgement, capped at what the server has received or has in its log. */
     @Override
     public void mayAcknowledge(String name, long term, long index) {
         Server server = server(name);
@@ -442,7 +443,7 @@ public final class RunRules implements Promises {
         monitor.commit(name, position, !isOldAndFullyReplicated(position, currentTerm));
     }
 
-    /** An entry of an earlier term is committed without a quorum in its own term if all servers have it (5.4.2). */
+    /** Whether an entry is of an earlier term and on all servers, which makes it committed (Raft paper, 5.4.2). */
     private boolean isOldAndFullyReplicated(Position position, long currentTerm) {
         return position.term() < currentTerm
                 && servers.stream().allMatch(server -> !server.hasLog || holds(server.log(), position));

@@ -82,7 +82,7 @@ public final class SnapshotBounds {
         of(node).offered.remove(Long.valueOf(index));
     }
 
-    /** Records a possible snapshot, up to its sender's {@link StateMachineCheck#maxSnapshotIndex}. */
+    /** Records an undescribed message, which may be a snapshot up to {@link StateMachineCheck#maxSnapshotIndex}. */
     public void onUndescribedMessage(int node, long maxIndex) {
         of(node).undescribed = Math.max(of(node).undescribed, maxIndex);
         of(node).received = Math.max(of(node).received, maxIndex);
@@ -102,8 +102,9 @@ public final class SnapshotBounds {
     }
 
     /**
-     * Consumes the snapshots that a state machine must have loaded before applying {@code nextIndex}, and returns its
-     * applied index after them. If it was ahead of a snapshot, it may either keep its state or roll back and reapply.
+     * Removes the pending snapshots that a state machine must have loaded before applying {@code nextIndex}, and
+     * returns its applied index after loading them. A state machine that is ahead of a snapshot may either keep its
+     * state, or roll back and apply the entries again.
      */
     long consumeLoaded(int node, long lastApplied, long nextIndex) {
         long applied = lastApplied;

@@ -18,15 +18,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Checks that all state machines apply the committed log's values in order, and that reads are not stale. */
 public final class StateMachineCheck {
-    /** The finding for an applied value that differs from another node's, or from the log's. */
+    /** The name of the finding for an applied value that differs from another node's, or from the log's. */
     public static final String DIFFERENT_VALUES = "DifferentValues";
 
-    /** The finding for a node that skips a committed value. */
+    /** The name of the finding for a node that skips a committed value. */
     public static final String SKIPPED_VALUE = "SkippedValue";
 
     private static final Read NO_READ = new Read(0, 0);
 
-    /** A longer gap is not checked, since the node evidently numbers its entries differently. */
+    /** The longest gap in applied indexes that is checked. A longer one suggests another numbering of entries. */
     private static final int MAX_SKIPPED = 10_000;
 
     /**
@@ -41,7 +41,7 @@ public final class StateMachineCheck {
         }
     }
 
-    /** @param value null if the node skipped the index */
+    /** The value that was first applied at an index, and by which node. The value is null for a skipped index. */
     private record FirstApplied(@Nullable String value, int node) {
         boolean isNoOp() {
             return value == null || value.isEmpty();
@@ -60,7 +60,7 @@ public final class StateMachineCheck {
 
     private long lastValueIndex = 0;
 
-    /** A read: the node that received it, and the index that it must reflect, {@link #lastValueIndex} at its start. */
+    /** A read: the node that received it, and the index that it must reflect ({@link #lastValueIndex} on arrival). */
     private record Read(int node, long requiredIndex) {}
 
     private final Map<String, Read> reads = new HashMap<>();
@@ -81,7 +81,7 @@ public final class StateMachineCheck {
         return checked;
     }
 
-    /** Records a value that a durable state machine may have applied just before a crash. */
+    /** Records an index that a durable state machine may have applied just before a crash. */
     public void mayHaveApplied(int node, long index) {
         highestEverApplied[node] = Math.max(highestEverApplied[node], index);
     }
@@ -119,7 +119,7 @@ public final class StateMachineCheck {
         highestEverApplied[node] = index;
     }
 
-    /** Records an installed snapshot. The state machine may first apply the entries up to {@code committedBefore}. */
+    /** Records an installed snapshot. Before loading it, the node may still apply up to {@code committedBefore}. */
     public void onSnapshotInstall(int node, long index, long committedBefore) {
         highestEverApplied[node] = Math.max(highestEverApplied[node], index);
         snapshots.onInstall(node, index, committedBefore);
@@ -145,7 +145,7 @@ public final class StateMachineCheck {
                 : problem;
     }
 
-    /** Returns what was previously recorded at this index; null if nothing was. */
+    /** Records an applied value, and returns what was recorded at this index before; null if nothing was. */
     private @Nullable FirstApplied recordApplied(int node, long index, @Nullable String value) {
         lastApplied[node] = index;
         highestEverApplied[node] = Math.max(highestEverApplied[node], index);
@@ -168,9 +168,9 @@ public final class StateMachineCheck {
         private final @Nullable String value;
         /** The node's previous applied index since it started; 0 if there is none. */
         private final long previous;
-        /** The expected index. After a restart, a durable state machine continues where it stopped. */
+        /** The index that the node should apply next. After a restart, a durable state machine resumes. */
         private final long expected;
-        /** The node may have restored the values up to here from its own snapshot. */
+        /** The last index that the node may have restored from its own snapshot. */
         private final long restorableUpTo;
 
         /** A conflict with what nodes have applied, as opposed to a conflict with the committed log. */
@@ -209,7 +209,7 @@ public final class StateMachineCheck {
         /** A skipped index must hold no client value, unless a snapshot may cover it. */
         void checkGap() {
             SnapshotBounds.Node bounds = snapshots.of(node);
-            // A snapshot that covers this index was evidently not loaded.
+            // Ignore snapshots that cover this index: a node that had loaded one would not apply the index.
             long offered = bounds.offeredBefore(index);
             if (index - MAX_SKIPPED > Math.max(expected, Math.max(bounds.persisted, offered) + 1)) {
                 uncheckedReason = UncheckedReasons.FAR_ADVANCE;
@@ -225,7 +225,8 @@ public final class StateMachineCheck {
                                 ? UncheckedReasons.OFFERED_SNAPSHOT
                                 : UncheckedReasons.HIDDEN_SNAPSHOT;
                     }
-                    // A covered value is not lost. Its skip is a milder problem, except directly after a restart.
+                    // A value that a snapshot covers is not lost. Skipping it is a milder problem, and none after a
+                    // restart.
                     if (!isCovered || (replicaProblem == null && previous > 0)) {
                         String why = "but skipped " + text(missed.value) + " at index " + skipped;
                         replicaProblem = problem(index, value, why, isCovered ? null : SKIPPED_VALUE);
@@ -265,7 +266,7 @@ public final class StateMachineCheck {
         }
     }
 
-    /** Checks whether this value or an earlier one has turned out to be wrong, not merely encoded. */
+    /** Reports this or an earlier mismatch with the log, once no {@link ValueEncoding} can explain it. */
     private @Nullable Problem checkReplacement(long index, String value) {
         Mismatch mismatch = committedLog.takeReplacement();
         if (mismatch == null) {
@@ -323,7 +324,7 @@ public final class StateMachineCheck {
                         + " had applied before the read arrived";
     }
 
-    /** How a node may have a value that it has not reported, as one of the {@link UncheckedReasons}; otherwise null. */
+    /** The {@link UncheckedReasons} entry for how a node may hold a value that it never reported; else null. */
     private @Nullable String unreportedSource(int node, long index) {
         SnapshotBounds.Node bounds = snapshots.of(node);
         if (highestEverApplied[node] >= index && highestValueIndex[node] == 0) {
@@ -334,7 +335,7 @@ public final class StateMachineCheck {
         return (snapshots.areUnreported() && index <= bounds.undescribed) ? UncheckedReasons.HIDDEN_SNAPSHOT : null;
     }
 
-    /** Whether a log has the last applied value, or a snapshot placeholder at its index. */
+    /** Whether a log has the last value that any node applied, or a snapshot's placeholder entry at that index. */
     public boolean hasLastValue(List<Entry> log) {
         FirstApplied first = applied.get(lastValueIndex);
         if (first == null || log.size() < lastValueIndex) {

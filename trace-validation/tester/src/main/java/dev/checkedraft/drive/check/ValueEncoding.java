@@ -39,7 +39,7 @@ final class ValueEncoding {
     /** The texts applied at indexes without a known client value. */
     private final Set<String> unmatched = new HashSet<>();
 
-    /** The values that were applied verbatim, with their digits masked. */
+    /** The values that were applied verbatim, with every digit replaced by 0. */
     private final Set<String> verbatimPatterns = new HashSet<>();
     /** The first wrapper that was seen around two different values; null if there is none yet. */
     private @Nullable Wrapper confirmedWrapper = null;

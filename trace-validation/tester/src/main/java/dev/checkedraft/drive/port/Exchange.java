@@ -15,8 +15,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * One input to a port's node, and its answer.
  *
- * @param input the scheduled input. A message of an optional feature, such as a PreVote, is not in the schedule. It is
- *     represented as an election timeout, since it too can start an election
+ * @param input the scheduled input. Schedules omit optional-feature messages such as PreVote, so the delivery of one is
+ *     represented as an election timeout: both can start an election
  * @param received the delivered message; empty if there is none
  * @param voters the configuration that a membership change requests; null for other inputs
  * @param step the step ID, which is also the ID of a read

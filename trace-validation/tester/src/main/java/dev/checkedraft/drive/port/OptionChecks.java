@@ -45,7 +45,7 @@ final class OptionChecks {
     private final Setup setup;
     private final String name;
 
-    /** Whether the node's state has become ambiguous, so that nothing more can be checked. */
+    /** Whether checking has stopped, because the node's spec state is unknown. */
     private boolean isStopped = false;
 
     private long clock = 0;
@@ -255,7 +255,7 @@ final class OptionChecks {
             throw violation(prefix + (isUpToDate ? "it is the leader" : "its own log is more up-to-date"));
         } else if (leaderTerm == before.currentTerm()
                 && silentTicks < setup.minElectionTimeout() - 1
-                // A leader that asks for a PreVote has restarted and no longer leads.
+                // The known leader's own PreVote may be granted: a node that sends one no longer leads.
                 && !leader.equals(exchange.from())) {
             throw violation(prefix + "it heard from " + leader + ", its leader, " + silentTicks + " ticks ago");
         }

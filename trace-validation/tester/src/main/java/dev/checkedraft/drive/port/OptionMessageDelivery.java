@@ -17,12 +17,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class OptionMessageDelivery {
     private static final int MAX_DELAY_STEPS = 60;
 
-    // A message's fate is a random number from 0 to 15. Any number from DELIVER up means immediate delivery.
+    // Each message draws a number from 0 to 15 that selects its outcome. DELIVER or more means immediate delivery.
     private static final int DROP = 0;
     private static final int DELAY = 1;
     private static final int DELIVER = 2;
 
-    /** A message that arrives in step {@code due}. If its link is partitioned then, it {@code waits} or is dropped. */
+    /** A message due in step {@code due}. On a partitioned link, it stays pending if {@code waits}, or is dropped. */
     private record PendingMessage(PortMessage message, int due, boolean waits) {}
 
     private final long seed;

@@ -34,8 +34,11 @@ public final class PortAdapter implements Adapter {
             Set<PortMessage> sent) {}
 
     /**
+     * Creates an adapter for the nodes that {@code launcher} starts.
+     *
      * @param patience the timeout for each answer
-     * @param extras the optional features to enable besides those of a run's setup, which alone controls membership changes
+     * @param extras the optional features to enable in addition to those of a run's {@link Setup}. Only the setup can
+     *     enable membership changes
      */
     public PortAdapter(Pipe.Launcher launcher, Duration patience, Set<Extra> extras) {
         this.connections = DrivenProcess.pool(launcher, patience).stream()

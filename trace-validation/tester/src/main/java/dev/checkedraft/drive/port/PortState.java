@@ -40,7 +40,7 @@ final class PortState {
     private StateReport report = new StateReport(Map.of());
 
     private ReportedState reported = ReportedState.of(report.fields());
-    /** Whether the node has reported a commit index since its answer to {@code start}. The index in that answer may be stale. */
+    /** Whether the node has reported a commit index after its answer to {@code start}, whose index may be stale. */
     private boolean hasReportedCommitIndex = false;
     /** The term of the last AppendEntries that the node has sent since it started; 0 if none. */
     private long lastLeaderTerm = 0;
@@ -100,7 +100,7 @@ final class PortState {
         return StateReport.persisted(currentTerm, votedFor, wholeLog(), null).updatedBy(answer);
     }
 
-    /** Whether persisting this would change anything. Unchanged state may be persisted again. */
+    /** Whether {@code persist} changes the durable state. A port may persist unchanged state again. */
     boolean isChangedBy(Answer.Persist persist) {
         LogChange change = persist.log();
         Long term = persist.currentTerm();

@@ -62,7 +62,7 @@ final class PortTrace {
     private Advice advise(Divergence divergence, Explanation explanation) {
         TraceEvent event = reportedEvent == null ? divergence.event() : reportedEvent;
         ServerView view = checker.validator().server(event.node());
-        // The event in which the node probably truncated its log by mistake, without reporting it; -1 if none.
+        // The index of the event in which the node probably truncated its log by mistake, unreported; -1 if none.
         int truncation = view == null ? -1 : OmittedLogChange.cut(checker.events(), view.lastIndex());
         List<String> likelyCause = truncation < 0
                 ? List.of()

@@ -22,7 +22,7 @@ public final class TestValues {
         SUFFIXES.put("long", "xxxxxxxx\u65e5".repeat(9_000));
     }
 
-    /** Values that replace the whole token, since any other character would hide the bug. */
+    /** Values that replace the whole token instead of being appended, since a prefix would hide the bug. */
     private static final Map<String, String> STANDALONE = new LinkedHashMap<>();
 
     static {

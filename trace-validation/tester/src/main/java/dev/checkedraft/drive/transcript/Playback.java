@@ -19,10 +19,10 @@ public final class Playback implements Pipe.Launcher {
 
     private final RunTranscript transcript;
 
-    /** The positions of each {@code start} input in the transcript. It recurs if a restart finds the same disk. */
+    /** The transcript positions of each {@code start} input. An input recurs if a restart finds the same disk. */
     private final Map<String, int[]> startPositions;
 
-    /** How often each {@code start} input has been played. A schedule is replayed several times. */
+    /** How often each {@code start} input has been played, over all replays of the schedule. */
     private final Map<String, Integer> timesPlayed = new HashMap<>();
 
     private @Nullable String mismatch = null;
@@ -76,7 +76,7 @@ public final class Playback implements Pipe.Launcher {
         return recorded.answer();
     }
 
-    /** The position of this start in the transcript; if it has none, that of the most similar one. */
+    /** The transcript position of this {@code start} input or, if it was not recorded, of the most similar input. */
     private int findStart(String input) {
         int[] positions = startPositions.get(input);
         if (positions != null) {

@@ -37,11 +37,11 @@ public final class TranscriptText {
     private static final String AGAIN = "#again";
     private static final Pattern FAILURE = Pattern.compile("(DIED|LATE|SLOW|MALFORMED|UNASKED) (.*)", Pattern.DOTALL);
 
-    /** The heading as written, or with a version and handshake if pasting has changed its whitespace or case. */
+    /** Matches the {@code #transcript} heading. If pasting changed its spacing or case, the version must follow. */
     private static final Pattern HEADING_LINE =
             Pattern.compile("(#transcript |\\s*(?i:#\\s*transcript) \\d+ \\{).*", Pattern.DOTALL);
 
-    /** The "#" and any spaces that start a transcript line. "# 3:" with a space is an ordinary comment, not stderr. */
+    /** Matches the "#" and spaces that start a transcript line. "# 3:" with a space is a comment, not stderr. */
     private static final Pattern LINE_MARKER =
             Pattern.compile("#\\s*(?=\\d+[<>!]|(?<=#)\\d+:|again( \\d|$)|(?i:transcript) \\d+ \\{)");
 
@@ -125,7 +125,7 @@ public final class TranscriptText {
         return depth > 0;
     }
 
-    /** JSON may have a carriage return wherever it may have a space. */
+    /** Replaces line breaks with spaces, which are equivalent between JSON tokens. */
     private static String oneLine(String line) {
         return line.replace('\r', ' ').replace('\n', ' ').stripTrailing();
     }
