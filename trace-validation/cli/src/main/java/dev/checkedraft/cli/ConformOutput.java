@@ -52,7 +52,7 @@ record ConformOutput(
         @Nullable Path html,
         @Nullable Path transcript) {
 
-    /** The number of lines on a terminal. */
+    /** The assumed terminal height, in lines. */
     private static final int TERMINAL_LINES = 24;
 
     /** Creates missing directories, and checks that all files can be written, before the test begins. */
@@ -127,9 +127,8 @@ record ConformOutput(
     /** Returns whether the schedule was saved. If not, only warns, so that the verdict is not lost. */
     private static boolean save(Schedule schedule, Path file, String headline, List<StepRecord.Line> steps) {
         try {
-            // For a message that the adapter does not describe, the schedule only guesses the kind, so save its raw
-            // form
-            // too.
+            // For a message that the adapter does not describe, the schedule only guesses the type, so save the raw
+            // form too.
             schedule.save(
                     file,
                     headline,
@@ -229,7 +228,7 @@ record ConformOutput(
         }
         List<String> findings = new ArrayList<>(List.of(report.text()));
         if (report.verdict() == ConformReport.Verdict.CONFORMS) {
-            // The page of a run that diverges shows only the first line.
+            // If the run diverges, the page shows only the first line of the findings, so put them all there.
             report.otherFindings().forEach(other -> findings.set(0, findings.get(0) + "; also found: " + other.text()));
         }
         findings.addAll(report.details());

@@ -73,7 +73,7 @@ sealed interface ConformServers {
     /** Called before a report is printed. Throws if the report is meaningless, because a transcript did not match the run. */
     default void check() {}
 
-    /** Called after a report was printed. */
+    /** Called after a report was printed, to write the transcript of {@code --record}. */
     default void save(ConformReport report, ConformOptions options) throws IOException, InterruptedException {}
 
     record Live(Pipe.Launcher launcher) implements ConformServers {}

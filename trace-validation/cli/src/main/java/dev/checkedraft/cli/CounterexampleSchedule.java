@@ -10,7 +10,7 @@ import java.nio.file.Path;
 final class CounterexampleSchedule {
     private CounterexampleSchedule() {}
 
-    /** Writes the schedule and says how it differs from the run, or says why the run has no schedule. */
+    /** Writes the schedule and prints how it differs from the counterexample, or prints why there is no schedule. */
     static void save(Counterexample run, String model, Path file) throws IOException {
         String obstacle = ModelSchedule.obstacle(run);
         if (obstacle != null) {

@@ -45,7 +45,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
     private static final String REPLAY = "replay";
 
     /**
-     * Makes random runs, and prints the shrunk schedule of one that fails.
+     * Runs random schedules, and prints the shrunk schedule of a failing run. Returns whether a run failed.
      *
      * @param command the command that runs a schedule with the same sources and spec, without the file's name
      */

@@ -31,7 +31,6 @@ import picocli.CommandLine.Parameters;
                     + " events. If a trace is not a behavior of Raft.tla, itf writes nothing, and the exit code is 1."
         })
 final class ExportCommand implements Callable<Integer> {
-    /** The output formats. */
     enum ExportFormat {
         MERMAID,
         PLANTUML,

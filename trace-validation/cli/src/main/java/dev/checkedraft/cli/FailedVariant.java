@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What an incomplete proof of Raft.tla means for the safety of the edited spec.
+ * Explains what a failed proof of an edited Raft.tla means for its safety.
  *
- * @param isRefuted whether a run violates a safety property, or one that the user added
+ * @param isRefuted whether a random walk violates a safety property, or a property that the user added
  */
 record FailedVariant(boolean isRefuted, List<String> lines) {
     static final String WITHOUT_REFINEMENT =
@@ -25,10 +25,12 @@ record FailedVariant(boolean isRefuted, List<String> lines) {
 
     private static final String REFINEMENT = "RefinesAnyRaft";
 
-    /** The number of random steps for a quick search: if only part of the proof was run, or safety is proved. */
+    /** The steps of a quick counterexample search, used if only part of the proof was run or safety is proved. */
     private static final int FEW_STEPS = 100_000;
 
     /**
+     * Explains the unproved claims, after a counterexample search if one is needed.
+     *
      * @param failed the claims that are not proved
      * @param isWhole whether all claims were tried, for all actions
      * @param servers the number of servers that the proof is for; 0 for any

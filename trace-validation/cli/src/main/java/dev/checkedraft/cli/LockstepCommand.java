@@ -113,7 +113,7 @@ final class LockstepCommand implements Callable<Integer> {
         }
     }
 
-    /** Handles a stop signal: reports "undecided" and kills the port, which would not notice the end of its input if it hangs. */
+    /** Handles a stop signal: reports "undecided" and kills the port, since a hung port would not notice EOF. */
     private static int stop() {
         System.out.println("undecided: stopped before the end");
         System.out.close();
@@ -242,7 +242,7 @@ final class LockstepCommand implements Callable<Integer> {
         return exitCode(failure);
     }
 
-    /** The end of a command that runs the same port in the same way. */
+    /** The last arguments of a {@code raft lockstep} command for the same port and deadline. */
     private String portArguments() {
         return (deadline == DEFAULT_DEADLINE ? "" : " --deadline " + deadline) + " -- " + ShellCommand.quoted(command);
     }

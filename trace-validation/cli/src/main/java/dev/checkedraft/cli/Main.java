@@ -49,7 +49,7 @@ public final class Main {
         System.exit(run(args));
     }
 
-    /** Runs a command and returns its exit code. A command that does not complete never has the code of a verdict. */
+    /** Runs a command and returns its exit code. An aborted command never returns the code for passed or failed. */
     static int run(String... args) {
         int exit;
         try {

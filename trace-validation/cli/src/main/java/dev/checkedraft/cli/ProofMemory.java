@@ -6,10 +6,10 @@ import java.lang.management.ManagementFactory;
 
 /** The memory that proofs need. All obligations of a module are in memory while it is proved. */
 final class ProofMemory {
-    /** The heap that proving the largest module needs. A JVM's default heap on a machine with 2 GB is larger. */
+    /** The heap needed to prove the largest module. The JVM's default heap on a 2 GB machine is enough. */
     private static final long MODULE_MB = 400;
 
-    /** The machine's memory for each solver. Z3 takes up to half of it, outside the heap. */
+    /** The physical memory to reserve for each solver. Z3 takes up to half of it, outside the heap. */
     private static final long SOLVER_MB = 900;
 
     private ProofMemory() {}

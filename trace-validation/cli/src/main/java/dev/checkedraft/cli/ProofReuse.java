@@ -13,7 +13,10 @@ import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command's use of the proof cache. Only the launcher of a checkout enables it, by two system properties. */
+/**
+ * The {@code --fresh} option, and a command's access to the proof cache. The cache is enabled by two system properties,
+ * which only the launcher of a source checkout sets.
+ */
 final class ProofReuse {
     @Option(names = "--fresh", description = "prove every obligation, even if an earlier run has proved it")
     private boolean fresh;
@@ -41,7 +44,7 @@ final class ProofReuse {
         return cache;
     }
 
-    /** Counts the final verdicts of a module. */
+    /** Counts a module's obligations, and how many of them came from the cache, for {@link #notice}. */
     void count(List<ProofVerdict> verdicts) {
         total += verdicts.size();
         reused += verdicts.stream().filter(ProofVerdict::isReused).count();

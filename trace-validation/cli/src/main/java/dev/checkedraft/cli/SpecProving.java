@@ -21,10 +21,10 @@ record SpecProving(
     static final String RAFT = "Raft";
 
     /**
-     * Translates a module. The refinement cannot be stated for a variant of Raft.tla with a new action or variable, but
-     * safety can be proved without it.
+     * Translates a module to proof obligations. If a variant of Raft.tla has a new action or variable, its refinement
+     * of AnyRaft.tla cannot be stated, and is left out: safety can be proved without it.
      *
-     * @param chosen generates the obligations
+     * @param chosen generates the selected obligations of the proof
      */
     static SpecProving of(Path spec, String module, int servers, Function<Proof, List<Obligation>> chosen)
             throws IOException {

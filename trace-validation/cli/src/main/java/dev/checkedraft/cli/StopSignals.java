@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
- * Lets a command reach its verdict after Ctrl-C, SIGTERM or SIGHUP. Until it is closed, these signals run an action instead of
- * shutting the JVM down. A shutdown hook would not do: other hooks delete the temporary files that a validation needs, and no
- * further hook can be added.
+ * Lets a command reach its verdict after Ctrl-C, SIGTERM or SIGHUP. Until {@link #close}, these signals run an action
+ * instead of shutting the JVM down. A shutdown hook would not do: other hooks delete the temporary files that a
+ * validation needs, and no further hook can be added.
  *
- * <p>The JDK's only API for this is {@code sun.misc.Signal}, which JEP 260 keeps available. It is called by reflection, because
- * javac's warning about it cannot be suppressed.
+ * <p>The JDK's only API for this is {@code sun.misc.Signal}, which JEP 260 keeps available. It is called by reflection,
+ * because javac's warning about it cannot be suppressed.
  */
 final class StopSignals {
     private static final List<String> SIGNALS = List.of("INT", "TERM", "HUP");
@@ -41,7 +41,7 @@ final class StopSignals {
                 Object signal = type("Signal").getConstructor(String.class).newInstance(name);
                 signals.replaced.put(signal, handle(signal, signals.handler()));
             } catch (ReflectiveOperationException e) {
-                // This JVM does not offer the signal, as with -Xrs. It then ends the process without a verdict.
+                // This JVM cannot handle the signal, as with -Xrs. The signal then ends the process without a verdict.
             }
         }
         return signals;
@@ -91,8 +91,8 @@ final class StopSignals {
     }
 
     /**
-     * Waits for the action if it is running, and lets signals end the JVM again. After a signal, they stay ignored, so that a
-     * second one cannot cut the report short.
+     * Waits for the action if it is running. If no signal has arrived, restores the previous handlers. Otherwise
+     * signals stay ignored, so that a second one cannot cut the report short.
      */
     synchronized void close() {
         if (!isDone) {

@@ -2,5 +2,5 @@ package dev.checkedraft.cli;
 
 import java.util.concurrent.Callable;
 
-/** A command that another jar on the class path adds to {@code raft} as a service. Its name is in its annotation. */
+/** A {@code raft} command that another jar provides through {@code ServiceLoader}. Its {@code @Command} names it. */
 public interface Subcommand extends Callable<Integer> {}

@@ -23,7 +23,7 @@ final class TraceArguments {
 
     private TraceArguments() {}
 
-    /** The first file of each trace. Its reader finds the later parts, and reports a missing one. */
+    /** The first file of each trace. Later parts are omitted: the trace's reader finds them, and reports any gap. */
     static List<String> traces(List<String> arguments, PartFinder parts) throws IOException {
         List<String> files = new ArrayList<>();
         for (String argument : arguments) {
@@ -57,7 +57,7 @@ final class TraceArguments {
         return Path.of(file).toAbsolutePath().normalize();
     }
 
-    /** The traces that a command-line argument refers to. */
+    /** Expands a directory to its trace files. Any other argument stands for itself. */
     private static List<String> expand(String file) throws IOException {
         if (file.equals("-") || !Files.isDirectory(Path.of(file))) {
             return List.of(file);

@@ -60,7 +60,6 @@ import picocli.CommandLine.Parameters;
                     + " traces, 2 takes precedence over 1, and 1 over 3."
         })
 final class ValidateCommand implements Callable<Integer> {
-    /** The output formats. */
     enum Format {
         TEXT,
         JSON
@@ -185,7 +184,7 @@ final class ValidateCommand implements Callable<Integer> {
 
     private final PartFinder parts = new PartFinder();
 
-    /** The verdict on a single run; null if it cannot be read. */
+    /** The verdict if there is only one run; null for a message log or an unreadable trace. */
     private @Nullable Verdict singleVerdict;
 
     @Override
@@ -348,7 +347,7 @@ final class ValidateCommand implements Callable<Integer> {
 
     // ------------------------------------------------------------------------------------------------------- results
 
-    /** Prints the remaining results and writes the requested files; returns the exit code. */
+    /** Writes the files and the summary, and each verdict unless {@code isPrinted}. Returns the exit code. */
     private int finish(List<TraceReport> reports, boolean isPrinted) throws IOException {
         if (summary) {
             System.out.println(PrintableText.lines(summary(reports)

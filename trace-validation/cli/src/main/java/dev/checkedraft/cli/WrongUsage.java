@@ -1,6 +1,6 @@
 package dev.checkedraft.cli;
 
-/** Thrown by a command whose arguments do not fit together. The user is also pointed to its {@code --help}. */
+/** Thrown by a command for invalid arguments. The error message then refers to the command's {@code --help}. */
 final class WrongUsage extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

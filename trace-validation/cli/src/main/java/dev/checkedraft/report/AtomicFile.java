@@ -65,7 +65,7 @@ public final class AtomicFile {
         }
     }
 
-    /** Replaces a file by a text, in UTF-8. */
+    /** Replaces a file's contents with this text, in UTF-8. */
     public static void writeString(Path file, String text) throws IOException {
         write(file, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
     }

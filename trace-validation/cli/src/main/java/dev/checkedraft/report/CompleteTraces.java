@@ -29,10 +29,11 @@ public final class CompleteTraces {
     private final ProgressLine progress = new ProgressLine();
     private final long start = System.nanoTime();
 
-    /** The verdict on the last run that could be read; null if there is none. */
     private @Nullable Verdict decided;
 
     /**
+     * Creates a validator for complete files.
+     *
      * @param ignored the servers to ignore in each trace
      * @param parts finds the later parts of all traces
      */
@@ -56,7 +57,7 @@ public final class CompleteTraces {
         }
     }
 
-    /** The verdict on the last run; null if it could not be read or ran out of memory. */
+    /** The verdict of the last completed {@link #run}; null for a message log or an unreadable trace. */
     public @Nullable Verdict decided() {
         return decided;
     }

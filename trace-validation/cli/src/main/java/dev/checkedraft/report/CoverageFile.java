@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A file that accumulates the evidence of several runs, as {@link Evidence#json()} on one line. */
+/** The file of {@code validate --coverage}: the sum of several runs' {@link Evidence}, as one line of JSON. */
 public final class CoverageFile {
     /** The maximum size, far above that of any coverage file. */
     private static final int MAX_BYTES = 1 << 20;
@@ -108,7 +108,7 @@ public final class CoverageFile {
             current = relocated(before, branches);
         }
         if (current == null) {
-            // A trace with membership changes counts only some of the branches, and a trace without counts all.
+            // Only traces without membership changes count all branches, so match against the branches of such a trace.
             TraceHeader fixed = new TraceHeader(List.of("n1"), Set.of(), Map.of());
             current = relocated(before, SpecEvaluator.of(fixed, spec).branches());
         }

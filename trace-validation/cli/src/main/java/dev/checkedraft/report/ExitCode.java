@@ -18,7 +18,7 @@ public final class ExitCode {
     /** A limit was reached before there was a verdict. */
     public static final int UNDECIDED = 3;
 
-    /** An error of this program or its environment, not of the input or of what was checked. */
+    /** An internal or environment error, such as unwritable output. It says nothing about what was checked. */
     public static final int FAULT = 70;
 
     /** Invalid input takes precedence over a failure, and a failure over a missing verdict. */
@@ -34,7 +34,7 @@ public final class ExitCode {
         };
     }
 
-    /** The exit code for two results together. */
+    /** Combines two exit codes other than {@link #FAULT}: USAGE beats FAILED, which beats UNDECIDED, then OK. */
     public static int worse(int a, int b) {
         return BY_WEIGHT.compare(a, b) < 0 ? b : a;
     }

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The source for {@code validate --follow}: a {@link GrowingFile}, and its later parts as they appear. A read at the end of
- * what is written waits for more. A {@link #stop} fixes the end of the trace at what is written at that moment.
+ * The trace source for {@code validate --follow}: a {@link GrowingFile}, and the trace's later parts as they appear. A
+ * read at the end of the data waits for more. {@link #stop} ends the trace after the data written so far.
  */
 final class FollowedTrace extends TraceSource implements Closeable {
     /** The number of waits between two searches for a missing part, each of which lists the directory. */
@@ -26,13 +26,13 @@ final class FollowedTrace extends TraceSource implements Closeable {
     /** An open file of the trace. */
     private record Open(Path path, GrowingFile file) {}
 
-    /** The last part that existed at the stop, and its size then. */
+    /** The end of the trace: the last part that existed at {@link #stop}, and its size then. */
     private record End(Path part, long size) {}
 
     private final Path path;
     private final Runnable wait;
 
-    // The fields below are guarded by this.
+    // The fields below are guarded by this object's lock.
 
     /** The first file, which stays open so that the trace can be read again; null until it is opened. */
     private @Nullable Open first;
@@ -42,20 +42,20 @@ final class FollowedTrace extends TraceSource implements Closeable {
 
     private boolean wasOpened;
 
-    /** The size at which each part that has a successor was left. */
+    /** The size of each part when the reader moved on to the next, to detect a part that grows afterwards. */
     private final Map<Path, Long> finishedParts = new HashMap<>();
 
     private @Nullable Path lastFinishedPart;
 
     private volatile @Nullable Path unreadNeighbor;
 
-    /** Null until the stop. */
+    /** Where the trace ends; null until {@link #stop}. */
     private volatile @Nullable End end;
 
-    /** What went wrong in a poll or at the stop. The next read throws it, so that it concerns only this trace. */
+    /** An error in {@link #poll} or {@link #stop}. The next read throws it, so that only this trace fails. */
     private @Nullable IOException failure;
 
-    /** @param wait waits briefly for more to be written */
+    /** Creates a source for the trace that starts in {@code path}. {@code wait} pauses briefly for more data. */
     FollowedTrace(Path path, Runnable wait) {
         super(path.toString());
         this.path = path;
@@ -142,7 +142,7 @@ final class FollowedTrace extends TraceSource implements Closeable {
         return new Part(next.toString(), startReading(opened));
     }
 
-    /** The file that is named like the next part after the end of the trace, but does not start like one; null if there is none. */
+    /** A file that is named like the trace's next part, but does not start like one; null if there is none. */
     @Nullable
     Path unreadNeighbor() {
         return unreadNeighbor;
@@ -155,7 +155,7 @@ final class FollowedTrace extends TraceSource implements Closeable {
                 : null;
     }
 
-    /** Lists the parts before it measures any, so that every part with a successor is complete when it is measured. */
+    /** Ends the trace at its current size. Lists the parts first, so that all but the last have their final size. */
     @Override
     public synchronized void stop() {
         if (end != null) {
@@ -215,7 +215,7 @@ final class FollowedTrace extends TraceSource implements Closeable {
         }
     }
 
-    /** Returns 0 if more may be written. */
+    /** Reads the bytes written so far. Returns 0 if more may be written, and -1 at the end of the part. */
     private synchronized int readWritten(Open file, ByteBuffer into) throws IOException {
         throwFailure();
         Path previous = lastFinishedPart;
@@ -230,7 +230,7 @@ final class FollowedTrace extends TraceSource implements Closeable {
         if (next == null || sizeOf(next) == 0) {
             return 0;
         }
-        // As after a rename, a part is complete once its successor has data.
+        // A part is complete once the next part has data.
         finishedParts.put(file.path, file.file.end(Long.MAX_VALUE));
         lastFinishedPart = file.path;
         return file.file.read(into);

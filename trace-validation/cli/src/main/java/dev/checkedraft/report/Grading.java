@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param unless the caveat to print with a violation that is certain only if no lines are missing from the recording
  */
 public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsAll, String unless) {
-    /** The label of a trace that diverges, and is too incomplete for the rules to say more. */
+    /** The grade of a diverged trace that has too little information to check every safety rule. */
     public static final String INCOMPLETE = "incomplete";
 
     /** The maximum number of lines shown as evidence, and of reasons why something was not checked. */

@@ -13,17 +13,17 @@ import java.util.concurrent.TimeoutException;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The source for standard input or a named pipe that can be stopped. A read from a pipe cannot be interrupted, so a second thread
- * does the reading. After a stop, the trace ends once the pipe is empty.
+ * A stoppable trace source for standard input or a named pipe. A read from a pipe cannot be interrupted, so a second
+ * thread does the reading. After {@link #stop}, the trace ends once the pipe is empty.
  */
 final class LivePipe extends PipeSource {
-    /** The most bytes that a pipe holds. Anything beyond this was written after the stop. */
+    /** The maximum capacity of a pipe, in bytes. Any more that are read after the stop were written after it. */
     private static final int CAPACITY = 1 << 20;
 
     /** After the stop, the pipe counts as empty once a read has waited for this many polls. */
     private static final int SILENT_POLLS = 10;
 
-    /** After the stop, a writer that keeps the pipe from falling silent is given up on after this many polls in total. */
+    /** The total number of polls after the stop before reading ends even though data keeps arriving. */
     private static final int MAX_POLLS_SINCE_STOP = 40;
 
     private final Opener opener;
@@ -34,7 +34,7 @@ final class LivePipe extends PipeSource {
         return thread;
     });
 
-    /** Opened by the second thread, since opening a named pipe waits for a writer. */
+    /** The pipe's stream. The second thread opens it, since opening a named pipe blocks until there is a writer. */
     private volatile @Nullable InputStream pipe;
 
     private volatile boolean isStopped;
@@ -42,8 +42,10 @@ final class LivePipe extends PipeSource {
     private int pollsSinceStop;
 
     /**
+     * Creates the source without opening the pipe.
+     *
      * @param awaitsWriters whether to wait for another writer when one closes the pipe
-     * @param kept the most bytes to keep for a second replay
+     * @param kept the maximum number of bytes to buffer, so that the trace can be replayed against a spec variant
      */
     LivePipe(String name, Opener opener, boolean awaitsWriters, int kept) {
         super(name, kept);

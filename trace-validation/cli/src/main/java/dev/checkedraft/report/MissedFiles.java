@@ -18,21 +18,21 @@ import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Notices a file that a {@link RotatedFile} has never opened, because the log was rotated twice between two polls. The only sign
- * is a new sibling with a rotated name, such as {@code t.ndjson.1} or {@code t-2026-01-31.ndjson}. Such a sibling may still be
- * empty, and get its lines later.
+ * Detects a file that a {@link RotatedFile} never opened, because the log was rotated twice between two polls. The only
+ * evidence is a new <i>sibling</i>: a file in the same directory with a rotated name, such as {@code t.ndjson.1} or
+ * {@code t-2026-01-31.ndjson}. A sibling may still be empty and get its lines later, so it is watched.
  */
 final class MissedFiles implements Closeable {
     /** The number or date that log rotation adds to a name. */
     private static final String SUFFIX = "[._-]\\d[\\dT_.:-]*";
 
-    /** The most siblings to watch. Older ones are forgotten. */
+    /** The maximum number of siblings to watch. Older ones are dropped. */
     private static final int MAX_WATCHED = 32;
 
-    /** A sibling as it was seen. The size tells it from a later file that reuses its inode. */
+    /** A sibling's inode and size. The size tells it from a later file that reuses the inode. */
     private record Version(Object identity, long size) {}
 
-    /** A sibling that may have had the followed name, under the name that it had when it was found. */
+    /** A watched sibling, which may be a missed file, with the name under which it was found. */
     private record Suspect(String name, OpenLog file) {}
 
     private final Path path;
@@ -118,11 +118,11 @@ final class MissedFiles implements Closeable {
                         found.put(new Version(GrowingFile.identity(file), Files.size(file)), file);
                     }
                 } catch (FileSystemException e) {
-                    // The file is being rotated again, which leads to another look.
+                    // The file is being rotated again, and that rotation triggers another scan.
                 }
             }
         } catch (IOException | DirectoryIteratorException e) {
-            // A file can be followed in a directory that cannot be listed.
+            // Do without this check: a file can be followed even in a directory that cannot be listed.
         }
         return found;
     }

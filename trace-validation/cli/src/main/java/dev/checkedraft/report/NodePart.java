@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * One part of the trace that a {@code RaftHost} writes. Nothing rotates it, but a node that restarts cuts off its last lines, and
- * writes the complete ones again. So only complete lines are read, and a file that has become shorter is waited for.
+ * Follows one part of the trace that a {@code RaftHost} writes. The file is never rotated, but a restarting node
+ * truncates its last lines and rewrites the complete ones. So this class reads only complete lines, and waits for a
+ * file that has shrunk to grow again.
  */
 final class NodePart implements GrowingFile {
     private final Path path;

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * One of the files that have had the name of a {@link RotatedFile}. It stays readable after it is renamed or deleted. It notices
- * a truncation even if the file has grown again since, by comparing its first bytes and those last read with what they were.
+ * One open file of a {@link RotatedFile}, which stays readable after it is renamed or deleted. To detect a truncation
+ * even if the file has grown again, each poll rereads the file's first bytes and the bytes last read.
  */
 final class OpenLog implements Closeable {
-    /** The number of bytes to compare at each of the two places. */
+    /** The number of bytes to reread at the start of the file, and before the read position. */
     private static final int SAMPLE = 1024;
 
     final Object identity;
@@ -111,7 +111,7 @@ final class OpenLog implements Closeable {
         return size;
     }
 
-    /** What the file started with at the last {@link #poll}. */
+    /** The kind of the file's first line, as of the last {@link #poll}. */
     FirstLine firstLine() {
         return first.length == 0 ? FirstLine.UNKNOWN : FirstLine.of(TraceSource.of("", first));
     }

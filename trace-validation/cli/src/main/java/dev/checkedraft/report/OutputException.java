@@ -2,7 +2,7 @@ package dev.checkedraft.report;
 
 import java.io.IOException;
 
-/** Thrown if output cannot be written, which is not the fault of the command line or the input. */
+/** Thrown if output cannot be written for a reason other than a usage error, such as a full disk. */
 public final class OutputException extends IOException {
     private static final long serialVersionUID = 1L;
 

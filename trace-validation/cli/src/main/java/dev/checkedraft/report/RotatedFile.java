@@ -26,8 +26,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 final class RotatedFile implements GrowingFile {
     /**
-     * Files that were read to their end stay open, because grading a divergence reads the trace again. An open file takes disk
-     * space even after it is deleted, so their number and total size are limited.
+     * The maximum number of fully read files to keep open. They stay open because grading a divergence reads the trace
+     * again. An open file takes disk space even after it is deleted, so their total size is limited too.
      */
     private static final int MAX_FINISHED = 32;
 
@@ -37,7 +37,7 @@ final class RotatedFile implements GrowingFile {
     private final Consumer<String> gaps;
     private final MissedFiles missed;
 
-    /** The open files that have had the name, oldest first. */
+    /** The open files that have had the followed name, oldest first. */
     private final List<OpenLog> files = new ArrayList<>();
 
     /** The index of the file that is being read. */

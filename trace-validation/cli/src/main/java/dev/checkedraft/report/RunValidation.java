@@ -23,9 +23,8 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The one path from bytes to a report: validates a single run from its {@link TraceSource}s, in the calling thread. It does not
- * matter here whether a source is a file, a pipe or a growing file, or whether a stop has ended it. The only difference is that
- * a source may have missed lines, and then the report says so.
+ * Validates one run from its {@link TraceSource}s in the calling thread, and reports the verdict. Files, pipes, growing
+ * files and stopped sources are all validated the same way. If a source has missed lines, the report says so.
  */
 final class RunValidation {
     private final List<TraceSource> sources;
@@ -34,11 +33,13 @@ final class RunValidation {
     private final String name;
     private final long began = System.nanoTime();
 
-    /** The verdict on the trace; null for a log of messages, and if the trace could not be read. */
+    /** The verdict on the trace; null for a message log, and if the trace could not be read. */
     private @Nullable Verdict verdict;
 
     /**
-     * @param sources a single trace or log, or one for each server
+     * Creates the validation of one run.
+     *
+     * @param sources a single trace or message log, or one for each server
      * @param ignored the servers to leave out
      */
     RunValidation(List<TraceSource> sources, Judge judge, Set<String> ignored) {
@@ -49,9 +50,9 @@ final class RunValidation {
     }
 
     /**
-     * Reads the sources one after the other, or as the merge needs their events.
+     * Validates the run, reading the sources one after the other, or as the merge needs their events.
      *
-     * @param progress receives the number of events so far; null to read in the calling thread alone
+     * @param progress receives the number of events so far; null also disables reading ahead in a second thread
      */
     TraceReport report(@Nullable LongConsumer progress) {
         return reportOf(() -> {
@@ -71,7 +72,7 @@ final class RunValidation {
         });
     }
 
-    /** Reads the sources at the same time, so that a source which waits for its next line does not hold up the others. */
+    /** Validates the run, reading all sources concurrently, so that an idle source does not block the others. */
     TraceReport reportLive() {
         return sources.size() == 1
                 ? report(null)
@@ -117,7 +118,10 @@ final class RunValidation {
                                 "--merge, --go-on or --without", () -> judge.ofTraces(inputs, ignored, progress)));
     }
 
-    /** Runs a validation with options that the replay against a variant's Next lacks, and says so if a trace needs that replay. */
+    /**
+     * Runs a validation with {@code options} that the validator for spec variants does not support. If the trace needs
+     * that validator, the error names these options.
+     */
     private Judgement withoutVariants(String options, Step<Judgement> validation) throws IOException {
         try {
             return validation.run();
@@ -149,7 +153,7 @@ final class RunValidation {
         }
         Judgement judgement = judge.ofMessages(rules.verdict(true));
         if (judgement.outcome() == Outcome.FAILED && sources.stream().anyMatch(TraceSource::isStopped)) {
-            // The header may promise that the log is complete, but the stop has broken that promise.
+            // The header may say that the log is complete, but the stop has cut it short.
             judgement = judge.ofMessages(rules.verdict(false));
             if (judgement.outcome() != Outcome.FAILED) {
                 return TraceReport.undecided(
@@ -161,7 +165,7 @@ final class RunValidation {
         return TraceReport.ofMessages(name, rules.messages(), judgement, judge.goesOn(), seconds());
     }
 
-    /** The report, or an undecided one if lines that were never checked could change it. */
+    /** Returns the report, or an undecided one if missed or unread lines could change its verdict. */
     private TraceReport withLosses(TraceReport report) {
         for (TraceSource source : sources) {
             Loss gap = source.gap();

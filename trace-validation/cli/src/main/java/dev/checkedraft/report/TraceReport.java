@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The report on one run with one or several traces. It contains only words and numbers, and no references to the validation, since
- * there may be thousands of reports.
+ * The report on one run with one or several traces. It holds only text and counts, and no validator state, since there
+ * may be thousands of reports.
  *
  * @param name the name of the trace or traces
  * @param kind the kind of verdict
@@ -46,7 +46,7 @@ public record TraceReport(
         List<Finding> found,
         @Nullable Grading grading,
         int exit) {
-    /** The kinds of verdict, and one for traces without a verdict. */
+    /** The verdict on a run, or {@code UNREADABLE} if there is none. */
     public enum Kind {
         ACCEPTED,
         DIVERGED,
@@ -55,7 +55,7 @@ public record TraceReport(
         UNREADABLE
     }
 
-    /** Failures first, the worst of them at the top, then the longest runs. */
+    /** Orders reports by exit code, worst first, and then by validation time, longest first. */
     public static final Comparator<TraceReport> WORST_FIRST = Comparator.comparing(
                     (TraceReport report) -> report.exit(), ExitCode.BY_WEIGHT.reversed())
             .thenComparing(Comparator.comparingDouble(TraceReport::seconds).reversed());
@@ -167,7 +167,7 @@ public record TraceReport(
                                 ? ""
                                 : "; this needs no earlier divergence, an unambiguous spec state and, for reads, a single trace that"
                                         + " reports the server's commitIndex");
-        // An edit may give the two theorems different properties.
+        // After an edit, the two modules may assert different properties.
         String module = isOfNext || spec.substitutes().isValid("raft-properties")
                 ? "RaftProperties.tla"
                 : "RaftProperties.tla (of RaftMembershipProperties.tla if voters can change)";

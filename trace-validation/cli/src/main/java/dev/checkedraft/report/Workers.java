@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
-/** Runs work on several threads. If a thread fails, its exception is the cause of an {@link IllegalStateException}, unless it is a {@link NotEvaluated}. */
+/**
+ * Runs work on several threads. A worker's exception is rethrown as the cause of an {@link IllegalStateException},
+ * except that a {@link NotEvaluated} is rethrown as it is.
+ */
 public final class Workers {
     private Workers() {}
 

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Decides formulas about Cluster.tla by the cheapest means first: a few random walks, the prover, and then more walks. */
+/** Proves or refutes formulas about Cluster.tla, cheapest method first: a few random walks, the prover, more walks. */
 public final class ClusterSearch {
     private static final int FIRST_WALKS = 120;
     private static final int ALL_WALKS = 4000;
@@ -38,6 +38,8 @@ public final class ClusterSearch {
     private final Map<String, FailingPart> untested = new HashMap<>();
 
     /**
+     * Creates the search.
+     *
      * @param walks the number of walks for each formula; null for the default
      * @param listener gets each answer as soon as it is known
      */
@@ -53,7 +55,7 @@ public final class ClusterSearch {
 
     /** The answers, in the order of the formulas. */
     public List<FormulaAnswer> answers() throws IOException, InterruptedException {
-        // Rechecking the proof of an edited spec takes longer than all walks.
+        // Rechecking the proof of an edited spec takes longer than all walks, so in that case do all walks first.
         walk(isEdited ? walkCount : Math.min(FIRST_WALKS, walkCount));
         answers.proveEachAlone(this::premisesNeverMet);
         walk(walkCount);

@@ -101,8 +101,8 @@ final class FormulaAnswers {
     }
 
     /**
-     * Tries to prove the formulas together, so that each may use the others. The prover's search may rely on a formula that
-     * stays unproved, even if it need not. So the attempt is repeated without the formulas whose own proof failed.
+     * Tries to prove the formulas together, so that each proof may use the other formulas. The prover may needlessly
+     * rely on a formula that stays unproved, so the attempt is repeated without the formulas whose own proof failed.
      */
     void proveTogether(Function<String, List<String>> notes) throws IOException, InterruptedException {
         List<String> names =

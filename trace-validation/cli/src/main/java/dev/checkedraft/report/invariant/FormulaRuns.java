@@ -21,7 +21,7 @@ final class FormulaRuns {
     /** The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. */
     private static final int FIRST_RUNS = 200;
 
-    /** After the first runs, one run in this many has all kinds of faults. The others are election runs, which refute more. */
+    /** After the first runs, one in this many has all fault types. The rest are election runs, which refute more. */
     private static final int ONE_IN = 8;
 
     /** The CPU time for the first and the remaining runs, unless their number is given. */
@@ -35,7 +35,7 @@ final class FormulaRuns {
     private final Predicate<FailingRun> isRunOfSpec;
     private final ProgressLine line;
 
-    /** The premises that the first runs have met. */
+    /** The formula's premises that were true in some state of the first runs. An unmet one may make it vacuous. */
     private final Set<Place> met = new HashSet<>();
 
     private int made = 0;
@@ -49,7 +49,7 @@ final class FormulaRuns {
     /** Whether the formula has failed in a run that an edited spec may not allow. No more runs are made then. */
     private boolean failsOnlyInCore;
 
-    /** @param given the number of runs; null for as many as the CPU time budget allows */
+    /** Prepares the runs. {@code given} is their number; null for as many as the CPU time budget allows. */
     FormulaRuns(
             RunSearch core,
             String name,
@@ -71,7 +71,7 @@ final class FormulaRuns {
         run(Integer.MAX_VALUE, REMAINING_TIME);
     }
 
-    /** The run after which the formula is false or has no value; null if there is none. */
+    /** The run after which the formula is false or undefined; null if there is none. */
     @Nullable
     FailingRun failing() {
         return failing;
@@ -94,7 +94,7 @@ final class FormulaRuns {
         }
     }
 
-    /** This thread's CPU time. Unlike wall time, it gives a busy machine as many runs as an idle one. */
+    /** This thread's CPU time. Unlike a wall-time budget, a CPU budget allows as many runs on a busy machine. */
     private static long cpuTime() {
         long time = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
         return time < 0 ? System.nanoTime() : time;

@@ -18,11 +18,11 @@ import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Reads the events of one run: those of a single file, or those of several in the order that merging finds. */
+/** Reads the events of one run from a single file, or from several files in the order that merging them finds. */
 final class OrderedEvents implements Closeable {
     private final List<TraceReader> readers = new ArrayList<>();
 
-    /** For each event, the number of its file. */
+    /** For each event, the index of the reader that has it. */
     private final PrimitiveIterator.OfInt order;
 
     private int current = 0;

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks a user's formulas on what a trace reports, and adds the result to the report on that trace. */
+/** Checks a user's formulas on the states that a trace reports, and adds the results to the trace's report. */
 public final class TraceFormulas {
     /** Parses the formulas against RaftMembership.tla if {@code isOfMembers}, and otherwise against Raft.tla. */
     public interface Parser {
@@ -214,7 +214,7 @@ public final class TraceFormulas {
                 whyCutShort = "no valid order was found for the remaining events";
             }
         } catch (IOException e) {
-            // The validation has ended before this line.
+            // Trace validation stopped before this unreadable line, so the report does not mention it yet.
             results.add(notChecked("the rest cannot be read: " + ErrorText.message(e)));
             whyCutShort = "the rest cannot be read";
         }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Explains why the proof of a spec has failed, for each claim and action, in the words of the spec. */
+/** Explains a failed proof of a spec, for each claim and action, in the spec's terms. */
 public final class UnprovedClaims {
     /**
      * The maximum number of failures to diagnose. One mistake often breaks many claims, and the plan lists the simplest

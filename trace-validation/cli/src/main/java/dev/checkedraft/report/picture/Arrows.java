@@ -15,11 +15,11 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Matches each handled message with the event that sent it. If several match, as with equal heartbeats, chooses the
- * most recent message that has not been handled yet. If all have been handled, the most recent one was delivered again.
+ * Matches each handled message with the event that sent it. If several sent messages match, as with equal heartbeats,
+ * chooses the most recent unhandled one. If all were handled, the event counts as a duplicate of the most recent one.
  */
 final class Arrows {
-    /** The number of messages of each type whose fields are kept for each pair of servers. */
+    /** The number of recent messages to keep for matching, for each message type, sender and recipient. */
     private static final int MAX_RECENT = 2_000;
 
     static final List<String> ENVELOPE = List.of("type", "from", "to");

@@ -72,7 +72,7 @@ final class FindingPanel {
         add("<h2 class=\"%s\">%s</h2>\n", kind, text);
     }
 
-    /** Appends the command's findings. If the run diverges, only the first, since the explanation covers the others. */
+    /** Appends the command's findings. For a diverged run, only the first: the explanation covers the others. */
     private void addKnown() {
         boolean diverges = picture.verdict instanceof Verdict.Diverged;
         for (int k = 0; k < picture.findings.size() && !(diverges && k > 0); k++) {
@@ -146,7 +146,7 @@ final class FindingPanel {
         html.append("</tr></thead><tbody>\n");
     }
 
-    /** Replaces line numbers in a text by event numbers, which the page shows. */
+    /** Replaces trace line numbers in a text with the event or step numbers that the page shows. */
     private String events(String text) {
         return LINE.matcher(text).replaceAll(found -> {
             long line = Long.parseLong(found.group().replaceAll("\\D", ""));
@@ -157,8 +157,8 @@ final class FindingPanel {
     }
 
     /**
-     * Appends the text of the action, annotated with the false condition, the values that differ in the trace, and the
-     * values of its definitions.
+     * Appends the action's TLA+ definition, annotated with its false guard, the values that differ in the trace, and
+     * the values of its LET definitions.
      */
     private void spec(String action, Reason reason) {
         SpecText spec = SpecText.of(action, false, false);
@@ -197,7 +197,7 @@ final class FindingPanel {
         html.append("</pre>\n");
     }
 
-    /** Whether a line of the spec defines this field of the server's state or of the message sent. */
+    /** Whether a line of the spec assigns the differing field: a state variable, or a field of the sent message. */
     private static boolean assigns(String line, Difference difference) {
         String field = difference.field().replaceFirst("^(sent|msg)\\.", "");
         boolean isSent = !field.equals(difference.field());

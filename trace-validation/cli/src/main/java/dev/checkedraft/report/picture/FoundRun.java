@@ -22,13 +22,13 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A run found by a command, which can be drawn like a trace file.
+ * A run that a command has found, such as a counterexample, ready to be drawn like a trace file.
  *
  * @param title the title of the page
  * @param findings the command's findings, one per line: first the failure, then its reasons
  * @param trace the trace of the run
- * @param focus where the page opens, if every event is a step of Raft
- * @param steps how the findings number the run
+ * @param focus where the page opens, unless the trace diverges from the spec
+ * @param steps the schedule steps that the findings refer to
  */
 public record FoundRun(String title, List<String> findings, AtomicFile.Content trace, Focus focus, Steps steps) {
 

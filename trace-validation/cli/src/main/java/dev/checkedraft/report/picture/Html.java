@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Helps to create HTML pages. */
+/** Resource loading and escaping for HTML pages. */
 public final class Html {
     private Html() {}
 

@@ -3,10 +3,10 @@ package dev.checkedraft.report.picture;
 import java.util.Locale;
 
 /**
- * Highlights an event.
+ * A highlight on an event.
  *
  * @param kind the kind of highlight, which determines its colour
- * @param words the reason, for people to read
+ * @param words the label shown next to the event
  */
 record Mark(Kind kind, String words) {
     /** The kinds, named as in the style sheet. */

@@ -21,16 +21,16 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * placeholders.
  */
 final class Page {
-    /** The number of events listed without scripts, or before the script has started. */
+    /** The number of events in the static list, which is shown without JavaScript or until the script starts. */
     static final int MAX_LISTED = 60;
 
-    /** If the verdict was decided within this number of events, the list starts at the first event. */
+    /** If the decisive event is among this many first events, the list starts at the first event. */
     private static final int EARLY = 20;
 
-    /** Otherwise, the number of events listed before the one that decided the verdict. */
+    /** The number of events listed before a decisive event that comes later in the trace. */
     private static final int BEFORE = 14;
 
-    /** The width of the event numbers, in front of the lanes. */
+    /** The width in pixels of the column of event numbers, to the left of the lanes. */
     private static final int GUTTER = 28;
 
     private final Picture picture;
@@ -74,7 +74,7 @@ final class Page {
         };
     }
 
-    /** Lists events, up to {@code end}, exclusive. The script replaces the list by an equal one, with lanes and arrows. */
+    /** The static list of events from {@code first} to before {@code end}. The script adds lanes and arrows. */
     private String events(int first, int end) {
         StringBuilder html = new StringBuilder("<ol>");
         for (int number = first; number < end; number++) {
@@ -95,7 +95,7 @@ final class Page {
         return html.append("</ol>\n").toString();
     }
 
-    /** Writes the data for the script as compressed text: a line of JSON, then the part of the trace to draw. */
+    /** Writes the script's data, gzipped and in Base64: a line of JSON, then the part of the trace to draw. */
     private void packed(OutputStream out) throws IOException {
         OutputStream open = new FilterOutputStream(out) {
             @Override

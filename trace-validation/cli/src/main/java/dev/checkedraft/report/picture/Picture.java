@@ -39,10 +39,10 @@ public final class Picture {
     final List<Row> rows;
     final List<Arrow> arrows;
 
-    /** The number of the event that decided the verdict, starting at 0; {@link Arrow#NONE} if there is none. */
+    /** The index of the decisive event, which decided the verdict; {@link Arrow#NONE} if there is none. */
     final int decisive;
 
-    /** Whether {@link #decisive} is the event from which on the cluster makes no progress. */
+    /** Whether the cluster makes no progress from the {@link #decisive} event on. */
     final boolean isStalled;
 
     /** Describes the part of the trace that is not drawn; empty if there is none. */
@@ -67,7 +67,7 @@ public final class Picture {
                 null);
     }
 
-    /** @param found the run that the trace was written from; null for a trace file */
+    /** Reads a validated trace. {@code found} is the run that it was written from; null for a user's trace file. */
     Picture(Path trace, Verdict verdict, String name, @Nullable FoundRun found) throws IOException {
         findings = found == null ? List.of() : found.findings();
         FoundRun.Focus focus = found == null ? FoundRun.Focus.START : found.focus();
@@ -197,7 +197,7 @@ public final class Picture {
         return marks;
     }
 
-    /** Shows these lines if the verdict is "accepted". Returns this picture. */
+    /** Adds the accepted findings, to be shown if the verdict is "accepted". Returns this picture. */
     public Picture withAcceptedFindings(List<String> lines) {
         acceptedFindings = lines;
         return this;

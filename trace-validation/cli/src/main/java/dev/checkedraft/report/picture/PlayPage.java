@@ -16,7 +16,7 @@ public final class PlayPage {
     private static final List<String> SCRIPTS =
             List.of("browser.js", "raft.mjs", "extras.mjs", "schedule.js", "cluster.js", "view.js");
 
-    /** The lines that only Node.js understands. */
+    /** Matches the shebang and import lines, which only Node.js needs. */
     private static final Pattern NODE_JS_ONLY = Pattern.compile("(?m)^(?:#!|import ).*\\n");
 
     /**

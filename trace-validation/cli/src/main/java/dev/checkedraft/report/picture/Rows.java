@@ -12,7 +12,7 @@ import java.util.Map;
 
 /** Converts events to rows, and tracks the known part of each server's state. */
 final class Rows {
-    /** The maximum length of a value in a row. */
+    /** The maximum number of characters of a proposed value to show in a row. */
     private static final int MAX_VALUE = 24;
 
     private final List<String> lanes;

@@ -68,7 +68,7 @@ public final class SequenceDiagram {
         header = reader.header();
         rows = new Rows(header);
         arrows = new Arrows(header);
-        // Messages sent in the section may be handled after it.
+        // Read the whole trace, because messages sent in the section may be handled after it.
         int number = 0;
         for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
             arrows.add(number++, event);

@@ -119,7 +119,7 @@ public final class Behavior {
         return new TlcVerdict.Explained(trace.events().size());
     }
 
-    /** The messages that an event may have handled. */
+    /** The sent messages that agree with the reported fields of a handled message. */
     private static SetEnumValue candidates(ExplainingState before, @Nullable PackedMessage handled, TlcValues cluster) {
         List<Value> messages = new ArrayList<>();
         for (SentMessages each = before.sent; handled != null && each != null; each = each.before) {

@@ -47,7 +47,7 @@ public final class Itf {
         List<String> variables = new ArrayList<>(StateField.NAMES);
         variables.add("messages");
         Itf itf = new Itf(behavior);
-        // All states at once would take too much memory.
+        // Build each state only when it is written, since all states at once would take too much memory.
         List<JsonWriter.Convertible> states = IntStream.range(first, behavior.size())
                 .<JsonWriter.Convertible>mapToObj(number -> () -> itf.state(number, number - first))
                 .toList();
@@ -59,7 +59,7 @@ public final class Itf {
         out.write('\n');
     }
 
-    /** The state after this number of events. */
+    /** The ITF state after {@code number} events, which has position {@code index} in the output. */
     private Object state(int number, int index) {
         Map<String, Object> meta = new LinkedHashMap<>();
         meta.put("index", index);

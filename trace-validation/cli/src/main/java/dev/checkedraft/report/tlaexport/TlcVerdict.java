@@ -8,7 +8,7 @@ public sealed interface TlcVerdict {
     record Explained(int events) implements TlcVerdict {}
 
     /**
-     * No behavior that explains the previous events has a step for this one.
+     * The trace diverges at this event: no behavior that matches the earlier events has a step for it.
      *
      * @param number the event's number, starting at 1
      * @param line the event's line in its file

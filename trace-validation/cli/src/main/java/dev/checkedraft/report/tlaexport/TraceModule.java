@@ -26,7 +26,7 @@ import tlc2.value.impl.Value;
  * @param lines the line of each event in its file
  */
 public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long> lines) {
-    /** The maximum number of events, which TLC parses as a single expression. */
+    /** The maximum number of events. TLC parses the whole trace as a single expression. */
     public static final int MAX_EVENTS = 2_000;
 
     /** The name of the module and of its configuration. */
@@ -98,7 +98,7 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
         }
     }
 
-    /** The verdict that an event is not a step of the spec. Its number starts at 1. */
+    /** The verdict that the event with this number, starting at 1, is not a step of the spec. */
     TlcVerdict noStep(int number) {
         return new TlcVerdict.NoStep(number, lines.get(number - 1), events.get(number - 1));
     }
@@ -110,7 +110,7 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
 
     private void writeTo(Path folder, TraceSpec spec) throws IOException {
         spec.requireTraceState();
-        // EventStep restates Next, which takes far longer to evaluate.
+        // EventStep is a much faster equivalent of Next. If an edit has invalidated it, check Next as well.
         String text = text(spec.substitutes().isValid("event-actions") ? "EventStep" : "EventStep /\\ IsStepOfNext");
         Files.createDirectories(folder);
         Files.writeString(folder.resolve(NAME + ".tla"), text);

@@ -37,7 +37,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public record CheckedRun(
         RunOutcome outcome, Verdict verdict, @Nullable Failure failure) {
-    /** The largest append that is still validated with an edited commit rule. Only runs that test 16-bit overflow exceed it. */
+    /** The largest batch of entries validated with an edited commit rule. Only 16-bit overflow runs exceed it. */
     private static final int MAX_UNCOMMITTED = 2_000;
 
     /**
@@ -60,8 +60,8 @@ public record CheckedRun(
     }
 
     /**
-     * Whether an edit makes the trace of these decisions too slow to validate. The validator then evaluates the spec's
-     * own commit rule, which examines all uncommitted entries in every step of a leader.
+     * Whether an edited commit rule makes the trace of these decisions too slow to validate. The validator must then
+     * evaluate the spec's own rule, which examines all uncommitted entries in every step of a leader.
      */
     static boolean isTooLongToValidate(List<Decision> decisions, TraceSpec spec) {
         return decisions.stream()
@@ -99,7 +99,7 @@ public record CheckedRun(
         RunOutcome outcome = simulation.apply(trace::add);
         Verdict verdict = new VariantValidator(ValidatorOptions.DEFAULT).validate("trace", header, trace);
         if (verdict instanceof Verdict.Rejected rejected) {
-            // The first wrong event says more than a violation that follows from it.
+            // Report the first rejected event, which says more than a safety violation that follows from it.
             String kind =
                     rejected.isUnsafe() ? rejected.reason().property() : "not allowed by the spec: " + rejected.event();
             return new CheckedRun(outcome, verdict, new Failure(kind, rejected.headline()));
@@ -137,7 +137,7 @@ public record CheckedRun(
                 : of(schedule);
     }
 
-    /** Whether a schedule fails in the same way as this run, for minimization. */
+    /** Whether a schedule fails in the same way as this run. Shrinking keeps only such schedules. */
     public boolean recursIn(Schedule schedule) {
         Failure other = reproduce(schedule, TraceSpec.BUILT_IN).failure();
         return failure != null && other != null && other.kind().equals(failure.kind());

@@ -20,8 +20,8 @@ import java.util.function.IntConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The random runs of one part of {@code raft verify}. Each trace is replayed against the spec during the run. Run k has
- * the seed {@code seed + k}, which determines its cluster and faults.
+ * The random runs of one workload of {@code raft verify}. Each trace is replayed against the spec during the run. Run k
+ * has the seed {@code seed + k}, which determines its cluster and faults.
  *
  * @param seed the seed of the first run
  * @param runs the number of runs
@@ -29,7 +29,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param failed the failed runs by seed
  * @param evidence the evidence from all traces
  * @param reached the milestones reached; null if there were no runs
- * @param missing the milestones not reached often enough. Not checked after a failure, because failed runs end early, or for a variant
+ * @param missing the milestones not reached often enough. Not checked after a failure, because failed runs end early,
+ *     or for a variant
  * @param slowest the traced run that took the longest; null if there were none
  * @param seconds the total duration
  */
@@ -48,7 +49,7 @@ public record CheckedRuns(
     public record Slow(long seed, Plan plan, long events, double seconds) {}
 
     /**
-     * Carries out the runs, using all processors.
+     * Executes the runs, using all CPUs.
      *
      * @param steps the number of decisions in each run of {@link RunPart#FAULTS}; 0 for the default. If it is set, the
      *     runs need not reach the milestones

@@ -21,24 +21,24 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A failed run with a minimized schedule, which has been saved.
+ * A failed run whose schedule has been shrunk and saved.
  *
  * @param decisions the length of the original schedule
- * @param minimal the minimized schedule
- * @param isCutShort whether minimization reached its limit before it was finished
- * @param run the run under that schedule
+ * @param minimal the shrunk schedule
+ * @param isCutShort whether shrinking reached its limit before it was finished
+ * @param run the run under the shrunk schedule
  * @param what a one-line description of the failure
  * @param file the file to which the schedule was saved
  */
 public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, CheckedRun run, String what, Path file) {
-    /** The maximum number of schedules to try during minimization. */
+    /** The maximum number of schedules to try while shrinking. */
     private static final int MAX_TRIES = 20_000;
 
-    /** The maximum time for minimization. */
+    /** The maximum time for shrinking. */
     private static final Duration MAX_TIME = Duration.ofMinutes(1);
 
     /**
-     * Minimizes and saves the schedule of a failed run.
+     * Shrinks and saves the schedule of a failed run.
      *
      * @param failure the failure
      * @param folder the directory in which to save the schedule
@@ -81,7 +81,7 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
                 : "";
     }
 
-    /** Describes the run for people to read. */
+    /** Describes the failure, the shrunk schedule and the command that reproduces it. */
     public String text() {
         return text(command(file));
     }
@@ -101,7 +101,7 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
                 explanation(run));
     }
 
-    /** The run as a picture. */
+    /** The shrunk run, ready to be rendered as an HTML page. */
     public FoundRun picture() {
         List<String> findings = List.of("FAILED: " + what, "To run it again: " + command(file));
         return new FoundRun(String.valueOf(file.getFileName()), findings, out -> {

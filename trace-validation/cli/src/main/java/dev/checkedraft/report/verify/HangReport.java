@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Reports a call of the core that hangs, saves the run up to it, and exits. */
+/** Reports a call of the core that hangs, saves the schedule up to that call, and exits. */
 public final class HangReport {
     /** The maximum CPU time of a call. A correct core needs milliseconds. */
     private static final int MAX_SECONDS = 10;

@@ -52,7 +52,7 @@ final class SpecCoverage {
                 + listing("Raft") + commitRule();
     }
 
-    /** The HTML listing of the definition that is evaluated instead of the commit rule; empty if an edit has invalidated it. */
+    /** The HTML listing of the faster equivalent of the commit rule; empty if an edit has invalidated it. */
     private String commitRule() {
         return TraceSpec.BUILT_IN.substitutes().isValid("commit-rule")
                 ? "<p>Instead of <code>LeaderCommit</code>, the checker evaluated this equivalent definition, whose cost"

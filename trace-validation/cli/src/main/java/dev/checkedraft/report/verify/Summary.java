@@ -78,7 +78,7 @@ public final class Summary {
         }
     }
 
-    /** Adds the reason why there was no proof. */
+    /** Records why a proof or another check gave no verdict. The overall result is then incomplete. */
     public void notProved(String why) {
         isPartMissing = true;
         proofs.append("<p>Not proved: ").append(Html.escape(why)).append("</p>\n");
@@ -137,7 +137,7 @@ public final class Summary {
         }
     }
 
-    /** Adds the runs of one part. */
+    /** Adds the runs of one workload. */
     public void ran(CheckedRuns runs) throws IOException {
         CheckedRuns.Slow slow = runs.slowest();
         String part = runs.part().label();
@@ -202,7 +202,7 @@ public final class Summary {
         return !holds ? "FAILED" : isPartMissing ? "all holds, but some checks were skipped" : "all holds";
     }
 
-    /** Whether a check could not run on this machine. */
+    /** Whether a check was skipped or gave no verdict. */
     public boolean isPartMissing() {
         return isPartMissing;
     }
