@@ -39,7 +39,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
     private static final int RUNS = 200;
 
     /** Added to the other JVM's exit code, to tell a verdict from a JVM that was killed or did not start. */
-    private static final int VERDICT = 10;
+    private static final int EXIT_OFFSET = 10;
 
     private static final String SEARCH = "search";
     private static final String REPLAY = "replay";
@@ -91,7 +91,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         Cleanup.watch(runs);
         runs.getInputStream().transferTo(System.out);
         System.out.flush();
-        int exit = runs.waitFor() - VERDICT;
+        int exit = runs.waitFor() - EXIT_OFFSET;
         return exit >= ExitCode.OK && exit <= ExitCode.UNDECIDED ? exit : ExitCode.UNDECIDED;
     }
 
@@ -124,7 +124,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
             System.out.println("These sources could not be run in the simulator: " + e);
             exit = ExitCode.UNDECIDED;
         }
-        System.exit(VERDICT + exit);
+        System.exit(EXIT_OFFSET + exit);
     }
 
     private static int search(String command) throws IOException, InterruptedException {

@@ -16,7 +16,7 @@ import java.nio.file.Path;
  */
 record FormulaArgument(String text, String source) {
     /** The size limit for reading a file. It is above the limit of {@link Formulas}, which rejects long texts. */
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     /** Reads the argument as a file if that exists, or if it ends in .tla or .txt. Otherwise the argument is the formula. */
     static FormulaArgument of(String argument) throws IOException {
@@ -28,7 +28,7 @@ record FormulaArgument(String text, String source) {
         }
         boolean exists = Files.exists(file) && !Files.isDirectory(file);
         FormulaArgument formulas = exists || argument.matches("[^\\n\\\\]+\\.(tla|txt)")
-                ? new FormulaArgument(TextInput.read(file, MOST_BYTES), argument)
+                ? new FormulaArgument(TextInput.read(file, MAX_BYTES), argument)
                 : new FormulaArgument(argument, "formula");
         Formulas.warnings(formulas.text, formulas.source)
                 .forEach(warning -> System.err.println("raft: " + PrintableText.of(warning)));

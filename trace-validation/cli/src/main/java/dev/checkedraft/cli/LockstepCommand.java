@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
         },
         mixinStandardHelpOptions = true)
 final class LockstepCommand implements Callable<Integer> {
-    private static final Duration SHORTENING = Duration.ofSeconds(15);
+    private static final Duration SHRINK_TIME = Duration.ofSeconds(15);
     private static final double DEFAULT_DEADLINE = 5;
     private static final int DEFAULT_RUNS = 50;
 
@@ -98,9 +98,9 @@ final class LockstepCommand implements Callable<Integer> {
         if (replayed == null) {
             AtomicFile.check(save);
         }
-        Duration patience = Duration.ofMillis((long) (deadline * 1_000));
+        Duration timeout = Duration.ofMillis((long) (deadline * 1_000));
         StopSignals signals = StopSignals.exitWith(LockstepCommand::stop);
-        try (ServerPort port = new ServerPort(() -> PortProcess.start(command), patience)) {
+        try (ServerPort port = new ServerPort(() -> PortProcess.start(command), timeout)) {
             Set<Feature> features = port.features();
             return replayed != null
                     ? replay(port, replayed, features)
@@ -173,7 +173,7 @@ final class LockstepCommand implements Callable<Integer> {
     }
 
     private int report(ServerPort port, PortDifference first, Set<Feature> features) throws IOException {
-        long end = System.nanoTime() + SHORTENING.toNanos();
+        long end = System.nanoTime() + SHRINK_TIME.toNanos();
         PortDifference shortest = first.shrink(port, features, () -> System.nanoTime() - end > 0);
         print(DifferenceText.of(shortest));
         print(DifferenceText.consequences(shortest, port, features));

@@ -247,9 +247,9 @@ final class ValidateCommand implements Callable<Integer> {
         if (summary || format == Format.JSON) {
             given.noteIgnored(summary ? "with --summary" : "with --format json", "--verbose");
         }
-        long most = Math.max(1, options().bytes() / MAX_REPORT_BYTES);
-        if (traces.size() > most) {
-            throw new LimitReached("the heap can hold " + most + " traces in one call, not " + traces.size()
+        long maxTraces = Math.max(1, options().bytes() / MAX_REPORT_BYTES);
+        if (traces.size() > maxTraces) {
+            throw new LimitReached("the heap can hold " + maxTraces + " traces in one call, not " + traces.size()
                     + ": make several calls, or increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g");
         }
         if (isLive) {

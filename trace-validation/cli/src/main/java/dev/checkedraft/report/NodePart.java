@@ -44,7 +44,7 @@ final class NodePart implements GrowingFile {
     public int read(ByteBuffer into) throws IOException {
         poll();
         if (isReplaced) {
-            return lose("the file was replaced while it was read: validate it again");
+            return endWithGap("the file was replaced while it was read: validate it again");
         }
         long left = (finalSize < 0 ? endOfLastLine() : finalSize) - position;
         if (left <= 0 && finalSize < 0) {
@@ -54,13 +54,13 @@ final class NodePart implements GrowingFile {
         }
         int count = left < 0 ? -1 : file.read(into.slice().limit((int) Math.min(into.remaining(), left)), position);
         if (count < 0) {
-            return finalSize < 0 ? 0 : lose("the file is shorter than what was read from it: validate it again");
+            return finalSize < 0 ? 0 : endWithGap("the file is shorter than what was read from it: validate it again");
         }
         position += count;
         return count;
     }
 
-    private int lose(String reason) {
+    private int endWithGap(String reason) {
         gaps.accept(reason);
         return -1;
     }

@@ -174,11 +174,11 @@ final class RunValidation {
                 return undecided(gap, hasFinding ? "; that may be the cause of " + report.line() : "", report);
             }
         }
-        boolean isOpen = report.exit() == ExitCode.OK
+        boolean mayChange = report.exit() == ExitCode.OK
                 || (report.exit() == ExitCode.UNDECIDED && report.line().endsWith(Judge.NO_EVENTS));
         for (TraceSource source : sources) {
             Loss end = source.unreadEnd();
-            if (end != null && isOpen) {
+            if (end != null && mayChange) {
                 return undecided(end, "", report);
             } else if (end != null && end.where().equals(new TraceLocation(name, 1))) {
                 return TraceReport.unreadable(name, name + ": no complete header so far", seconds());

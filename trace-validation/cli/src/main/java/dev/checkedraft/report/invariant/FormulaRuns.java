@@ -22,7 +22,7 @@ final class FormulaRuns {
     private static final int FIRST_RUNS = 200;
 
     /** After the first runs, one in this many has all fault types. The rest are election runs, which refute more. */
-    private static final int ONE_IN = 8;
+    private static final int FAULT_RUN_INTERVAL = 8;
 
     /** The CPU time for the first and the remaining runs, unless their number is given. */
     private static final Duration FIRST_TIME = Duration.ofSeconds(3);
@@ -77,13 +77,16 @@ final class FormulaRuns {
         return failing;
     }
 
-    private void run(int most, Duration time) {
+    private void run(int maxRuns, Duration time) {
         long end = cpuTime() + time.toNanos();
-        while (failing == null && !failsOnlyInCore && made < most && (given == null ? cpuTime() < end : made < given)) {
+        while (failing == null
+                && !failsOnlyInCore
+                && made < maxRuns
+                && (given == null ? cpuTime() < end : made < given)) {
             line.show("%s: %,d random runs", name, made);
             boolean isFirst = ++made <= FIRST_RUNS;
             Set<Place> premises = isFirst ? met : null;
-            RunSearch.Outcome outcome = made % (isFirst ? 2 : ONE_IN) == 1
+            RunSearch.Outcome outcome = made % (isFirst ? 2 : FAULT_RUN_INTERVAL) == 1
                     ? core.randomRun(made, List.of(name), premises)
                     : core.electionRun(made, List.of(name), premises);
             extent = extent.max(outcome.extent());

@@ -22,10 +22,10 @@ public final class UnprovedClaims {
      * The maximum number of failures to diagnose. One mistake often breaks many claims, and the plan lists the simplest
      * first.
      */
-    private static final int MOST_DIAGNOSED = 3;
+    private static final int MAX_DIAGNOSED = 3;
 
     /** The advice for each kind of obligation that is about the spec itself, not about a claim. */
-    private static final Map<String, String> OF_SPEC = Map.of(
+    private static final Map<String, String> SPEC_ADVICE = Map.of(
             "DEFINED", "An expression may be undefined, such as an entry beyond the end of a log: add a guard for it.",
             "TYPES",
                     "The variable's new value may have the wrong type, such as a function whose domain"
@@ -72,14 +72,14 @@ public final class UnprovedClaims {
             }
             Obligation first = group.get(0).obligation();
             List<String> lines = new ArrayList<>(diagnosis.text(first.claim()));
-            if (first.isOfConsistency() || OF_SPEC.containsKey(first.claim())) {
-                lines.add(OF_SPEC.getOrDefault(first.claim(), group.get(0).reason()));
+            if (first.isOfConsistency() || SPEC_ADVICE.containsKey(first.claim())) {
+                lines.add(SPEC_ADVICE.getOrDefault(first.claim(), group.get(0).reason()));
             } else if (first.action().equals("Init")) {
                 lines.add("Could not prove that it holds in the initial state.");
-            } else if (diagnosed++ < MOST_DIAGNOSED) {
+            } else if (diagnosed++ < MAX_DIAGNOSED) {
                 Diagnosis.Finding finding = diagnosis.of(
                         group.stream().map(ProofVerdict::obligation).toList(), verdicts, failedElsewhere);
-                lines.addAll(finding == null ? List.of() : words(finding, first));
+                lines.addAll(finding == null ? List.of() : describe(finding, first));
             } else {
                 lines.add("For details, add --conjunct " + first.claim()
                         + (first.action().isEmpty() ? "" : " --action " + first.action()) + ".");
@@ -115,7 +115,7 @@ public final class UnprovedClaims {
         }
     }
 
-    private static List<String> words(Diagnosis.Finding finding, Obligation obligation) {
+    private static List<String> describe(Diagnosis.Finding finding, Obligation obligation) {
         List<String> lines = new ArrayList<>(List.of(""));
         Diagnosis.Repair repair = finding.entry();
         InductionFailure state = finding.counterexample();

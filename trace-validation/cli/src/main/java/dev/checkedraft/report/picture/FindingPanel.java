@@ -27,7 +27,7 @@ final class FindingPanel {
     /** The verdict as HTML. */
     static String of(Picture picture) {
         FindingPanel panel = new FindingPanel(picture);
-        panel.addKnown();
+        panel.addFindings();
         panel.verdict();
         panel.choices();
         if (!picture.leftOut.isEmpty()) {
@@ -73,7 +73,7 @@ final class FindingPanel {
     }
 
     /** Appends the command's findings. For a diverged run, only the first: the explanation covers the others. */
-    private void addKnown() {
+    private void addFindings() {
         boolean diverges = picture.verdict instanceof Verdict.Diverged;
         for (int k = 0; k < picture.findings.size() && !(diverges && k > 0); k++) {
             if (k == 0) {

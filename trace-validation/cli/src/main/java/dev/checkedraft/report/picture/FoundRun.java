@@ -90,8 +90,9 @@ public record FoundRun(String title, List<String> findings, AtomicFile.Content t
             Verdict verdict;
             try (TraceReader reader = TraceReader.open(Files.newInputStream(file), NAME, TraceLimits.DEFAULT)) {
                 ValidatorOptions options = ValidatorOptions.DEFAULT;
-                boolean isOurs = reader.header().version() == TraceHeader.VERSION;
-                verdict = SingleRun.validate(reader, null, isOurs ? options : options.anyRaft(), (event, where) -> {});
+                boolean targetsRaftTla = reader.header().version() == TraceHeader.VERSION;
+                verdict = SingleRun.validate(
+                        reader, null, targetsRaftTla ? options : options.anyRaft(), (event, where) -> {});
             }
             new Page(new Picture(file, verdict, title, this)).writeTo(out);
         } catch (Unreplayable | TraceFormatException e) {

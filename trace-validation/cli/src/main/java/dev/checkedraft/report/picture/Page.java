@@ -25,10 +25,10 @@ final class Page {
     static final int MAX_LISTED = 60;
 
     /** If the decisive event is among this many first events, the list starts at the first event. */
-    private static final int EARLY = 20;
+    private static final int EARLY_EVENTS = 20;
 
     /** The number of events listed before a decisive event that comes later in the trace. */
-    private static final int BEFORE = 14;
+    private static final int CONTEXT_EVENTS = 14;
 
     /** The width in pixels of the column of event numbers, to the left of the lanes. */
     private static final int GUTTER = 28;
@@ -43,7 +43,7 @@ final class Page {
         this.picture = picture;
         servers = picture.header.servers();
         lane = Math.max(84, Math.min(104, 560 / Math.max(1, servers.size())));
-        from = picture.decisive < EARLY ? 0 : picture.decisive - BEFORE;
+        from = picture.decisive < EARLY_EVENTS ? 0 : picture.decisive - CONTEXT_EVENTS;
         to = Math.min(picture.rows.size(), from + MAX_LISTED);
     }
 

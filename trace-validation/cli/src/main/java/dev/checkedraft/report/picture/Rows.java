@@ -31,7 +31,7 @@ final class Rows {
         lanes = header.servers();
         for (String name : header.servers()) {
             ServerState server = new ServerState();
-            take(server, header.initial().getOrDefault(name, Map.of()), new ArrayList<>());
+            update(server, header.initial().getOrDefault(name, Map.of()), new ArrayList<>());
             servers.add(server);
         }
     }
@@ -64,7 +64,7 @@ final class Rows {
             server.role = "Candidate";
         }
         server.hasStarted = true;
-        take(server, event.state(), marks);
+        update(server, event.state(), marks);
         if (action.raft() == null
                 && !action.isRead()
                 && !action.isOfRejoin()
@@ -75,7 +75,7 @@ final class Rows {
         rows.add(new Row(line, lane, action.label(), words(event), server.role, server.term, List.copyOf(marks)));
     }
 
-    private static void take(ServerState server, Map<String, Object> state, List<Mark> marks) {
+    private static void update(ServerState server, Map<String, Object> state, List<Mark> marks) {
         if (state.get("currentTerm") instanceof Long term) {
             server.term = term;
         }
