@@ -30,7 +30,7 @@ final class EmittedState {
     /** The fields by name; {@code matchIndex} without zeros. */
     private final Map<String, Object> fields = StateFields.initial().map();
 
-    /** The observed fields that every reported state should contain. */
+    /** The header's {@code observes} fields, which every reported state should contain, except the log and stored. */
     private final Set<String> observed;
 
     /** The header's {@code late} fields, which an event contains even if they have not changed. */

@@ -52,7 +52,7 @@ public final class Emitter {
     /** The last AppendEntries handled, for {@link #observed}; null if there was none. */
     private @Nullable MessageFields lastAppend = null;
 
-    /** The term of the last election whose requests for votes were traced; -1 if there was none. */
+    /** The term of the last election whose RequestVotes were traced; -1 if there was none. */
     private long askedTerm = -1;
 
     // The current step.
@@ -108,7 +108,7 @@ public final class Emitter {
         log.truncate(from);
     }
 
-    /** Reports that the log has these entries from an index on, and no later ones. It may have had some before. */
+    /** Reports that the log now has exactly these entries from an index on. It may already have had some of them. */
     public void changed(LogChange change) {
         log.replace(change.from(), change.entries());
     }
@@ -487,7 +487,7 @@ public final class Emitter {
             return;
         }
         boolean isTraced = traced != null && message.map().equals(traced.map());
-        // A response of an older term repeats one that was sent before.
+        // Skip a response of an older term: it is a duplicate of one that was sent before.
         if (message.isResponse() && !isTraced && message.term() == last.term()) {
             Map<String, Object> sent = message.common();
             sent.put("to", message.to());

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The fields of a message in a trace. They are not validated, so that the messages of a faulty Raft can be traced. */
+/** The fields of a message in a trace. They are not validated, so that even invalid messages can be traced. */
 public final class MessageFields {
     private final TraceMessage kind;
     private final Map<String, Object> fields;
@@ -20,7 +20,9 @@ public final class MessageFields {
         this.fields = fields;
     }
 
-    /** @param own the values of {@link TraceMessage#ownFields}, in their order */
+    /**
+     * @param own the values of the kind's {@link TraceMessage#ownFields}, in that order
+     */
     private MessageFields(TraceMessage kind, long term, String from, String to, Object... own) {
         this(kind, NamedFields.of(kind.fields(), kind.label(), term, from, to, List.of(own)));
     }
@@ -35,7 +37,7 @@ public final class MessageFields {
         return new MessageFields(TraceMessage.REQUEST_VOTE_RESPONSE, term, from, to, voteGranted);
     }
 
-    /** A slice of the leader's log. */
+    /** An AppendEntries request, with the leader's entries that follow {@code prevLogIndex}. */
     public static MessageFields appendEntries(
             long term,
             String from,
@@ -106,14 +108,14 @@ public final class MessageFields {
         return kind == TraceMessage.APPEND_ENTRIES || kind == TraceMessage.HEARTBEAT;
     }
 
-    /** Whether a server in this state may send this message; always false for a response. */
+    /** Whether a server in this state has the term and role to send this request. Always false for a response. */
     boolean maySendIn(Map<String, Object> state) {
         String role = EmittedState.role(state);
         boolean isSender = isFromLeader() ? role.equals("Leader") : !isResponse() && !role.equals("Follower");
         return isSender && EmittedState.term(state) == term();
     }
 
-    /** Whether a server could send this message before a step, but not after it. */
+    /** Whether this message fits its sender's state before a step but not after it, and so was sent before the step. */
     boolean belongsBefore(Map<String, Object> before, Map<String, Object> after) {
         return isResponse()
                 ? EmittedState.term(before) == term() && EmittedState.term(after) != term()
@@ -143,7 +145,7 @@ public final class MessageFields {
         return new LinkedHashMap<>(fields);
     }
 
-    /** The fields that all messages sent by the same action share. */
+    /** The fields that all messages of one action share, such as the RequestVotes that one election sends. */
     Map<String, Object> common() {
         return NamedFields.keepCommon(map());
     }

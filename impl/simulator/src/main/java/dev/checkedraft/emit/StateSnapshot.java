@@ -37,7 +37,7 @@ final class StateSnapshot {
     private final boolean startedElection;
 
     private Step step(TraceAction action, @Nullable MessageFields message, Map<String, Object> after, int logEnd) {
-        // Once these fields have their observed values, the event can report all others as well.
+        // If this step reaches the observed values of its fields, report the whole observed state with it.
         return new Step(action, message, observed.entrySet().containsAll(after.entrySet()) ? observed : after, logEnd);
     }
 
@@ -87,7 +87,7 @@ final class StateSnapshot {
         }
         Map<String, Object> rest = new LinkedHashMap<>(observed);
         if (role.equals(CANDIDATE) && traced.role().equals(FOLLOWER)) {
-            rest.put(EmittedState.ROLE, FOLLOWER); // a pre-candidate
+            rest.put(EmittedState.ROLE, FOLLOWER); // a PreVote candidate, which is a follower in the spec
         }
         if (traced.isTraced(rest) && log.isTraced()) {
             return null;
@@ -196,7 +196,7 @@ final class StateSnapshot {
         return after;
     }
 
-    /** Gives a peer its observed {@code matchIndex} in this state. */
+    /** Sets a peer's {@code matchIndex} in the state {@code after} to its observed value. */
     private void updateMatchIndex(Map<String, Object> after, String peer) {
         Map<String, Long> indexes = EmittedState.matches(after);
         indexes.remove(peer);

@@ -31,7 +31,7 @@ public final class HangDetector {
         /** Describes the node and its input. */
         String what();
 
-        /** The schedule of the run up to this input; null if there is none. */
+        /** The schedule of the run up to this call; null if there is none. */
         default @Nullable Schedule run() {
             return null;
         }
@@ -62,7 +62,7 @@ public final class HangDetector {
         long cpuTimeAtStart = 0;
         int waits = 0;
 
-        /** The caller for the current thread. */
+        /** Returns the current thread's record, and creates it on first use. */
         static Caller get() {
             return CALLERS.computeIfAbsent(Thread.currentThread(), thread -> new Caller());
         }
@@ -81,7 +81,7 @@ public final class HangDetector {
             return TimeUnit.NANOSECONDS.toSeconds(used - cpuTimeAtStart) + waits;
         }
 
-        /** The current position in the core; null if the thread is not in the core. */
+        /** The innermost method and line of the core on this thread's stack; null if the thread is not in the core. */
         @Nullable
         String position() {
             for (StackTraceElement frame : thread.getStackTrace()) {

@@ -20,7 +20,7 @@ public final class IncrementalSafety {
     private final SafetyChecker checker;
     private final boolean checksAckedValues;
 
-    /** @param names the names of the properties to check */
+    /** Creates a checker for the properties of RaftProperties.tla with these names. */
     public IncrementalSafety(int nodes, Set<String> names) {
         Set<Property> checked = EnumSet.allOf(Property.class);
         checked.removeIf(property -> !names.contains(property.label()));

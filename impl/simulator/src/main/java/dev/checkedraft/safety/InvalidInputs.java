@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Inputs that a node must reject in its current state, without a change of state. */
+/** Tests that a core node rejects invalid inputs, such as a proposal to a follower or an unknown sender. */
 public final class InvalidInputs {
     private static final String UNKNOWN_SERVER = "stranger";
     private static final String VALUE = "refused";
@@ -31,7 +31,7 @@ public final class InvalidInputs {
                 Ready unused = input.call.get();
                 return input.message == null ? input.what : input.what + ", " + input.message;
             } catch (InvalidInputException e) {
-                // as required
+                // The node rejected the input, as it must.
             }
         }
         return null;
@@ -40,7 +40,7 @@ public final class InvalidInputs {
     private static List<Invalid> inputs(RaftNode node) {
         List<Invalid> inputs = new ArrayList<>();
         long last = node.lastIndex();
-        // A newer term, which the node must not adopt either.
+        // Use a newer term, so that a node that adopts it before rejecting the message is caught.
         long term = node.currentTerm() + 1;
         RequestVote unknown = new RequestVote(term, UNKNOWN_SERVER, node.id(), 0, 0);
         addMessage(node, inputs, "a request from an unknown server", unknown);

@@ -6,14 +6,14 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The durable logs of all nodes, with shared prefixes: an entry with the same predecessors is one object, however many
- * logs contain it. Hence two logs are equal up to an index if and only if they have the same object there. Log Matching
- * holds as long as {@link #replace} reports no conflict.
+ * Stores the durable logs of all nodes with shared prefixes, so that Log Matching is cheap to check. Equal entries with
+ * the same predecessors are one object, so two logs are equal up to an index exactly if they have the same object
+ * there. Log Matching holds as long as {@link #replace} reports no conflict.
  *
- * <p>Every log may begin with the same entries, of which only the number is known.
+ * <p>All logs may begin with a common base of entries, of which only the number is known.
  */
 final class LogForest {
-    /** An entry at a certain index, after certain predecessors. */
+    /** A log entry together with its index. All logs that are equal up to that index share this object. */
     static final class SharedEntry {
         final long index;
         final Entry entry;
@@ -27,7 +27,7 @@ final class LogForest {
     /** The number of entries with which every log begins, and which are not stored. */
     private final long base;
 
-    /** Indexed by node. */
+    /** Each node's entries after the base, indexed by node number. */
     private final List<List<SharedEntry>> logs = new ArrayList<>();
 
     LogForest(int nodes, long base) {
@@ -41,7 +41,7 @@ final class LogForest {
         return base + logs.get(node).size();
     }
 
-    /** The entry at an index of a node's log, which must be stored. */
+    /** The entry at an index of a node's log. The index must be after the base. */
     SharedEntry get(int node, long index) {
         return logs.get(node).get((int) (index - base) - 1);
     }
@@ -52,10 +52,10 @@ final class LogForest {
     }
 
     /**
-     * Replaces a log's entries from index {@code from} on, which must be after the base.
+     * Replaces a node's log entries from index {@code from} on, which must be after the base.
      *
-     * @return null; or, if this violates Log Matching, an entry of another log with the index and term of a new one but
-     *     a different value or different predecessors. The forest must not be used after that
+     * @return null if Log Matching still holds. Otherwise, an entry of another log that has the index and term of a new
+     *     entry, but a different value or different predecessors; the forest must not be used after that
      */
     @Nullable
     SharedEntry replace(int node, long from, List<Entry> entries) {

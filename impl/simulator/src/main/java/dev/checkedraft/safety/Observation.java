@@ -21,7 +21,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param commitIndex its commit index
  * @param matchIndex the leader's matchIndex by node, 0 for itself; empty if it is not the leader
  * @param log the change to its durable log; null if none
- * @param core what only the Java core exposes; null for a state of the spec
+ * @param core the details that only the Java core exposes; null if they were not observed
  */
 public record Observation(
         int node,
@@ -44,7 +44,7 @@ public record Observation(
      * @param logView its log in memory right after the step
      * @param leader the node it regards as leader of its term; null if unknown
      * @param appliedFrom the index of the first entry in {@code applied}
-     * @param applied the entries it hands out to be applied
+     * @param applied the entries that it returned in this step for the state machine to apply
      */
     record Core(
             @Nullable HardState hardState,
@@ -53,18 +53,18 @@ public record Observation(
             long appliedFrom,
             List<Entry> applied) {}
 
-    /** A node of any Raft after it handled an input. A leader's matchIndex is not observed. */
+    /** Observes a node of any Raft implementation after it handled an input. A leader's matchIndex is not observed. */
     public static Observation of(
             int node, long term, @Nullable String votedFor, boolean leads, long commitIndex, @Nullable LogChange log) {
         return new Observation(node, false, term, votedFor, leads, commitIndex, List.of(), log, null);
     }
 
-    /** A node that has sent messages in the middle of a step, which it may not complete. */
+    /** Observes a node that has just sent a message in the middle of a step, and may crash before the step ends. */
     public static Observation heard(int node, int nodes, RaftState now) {
         return of(node, nodes, false, now, null, null);
     }
 
-    /** A node of any Raft after it restarted from its durable state. */
+    /** Observes a node of any Raft implementation after it restarted from its durable state. */
     public static Observation restarted(int node, long term, @Nullable String votedFor) {
         return new Observation(node, true, term, votedFor, false, 0, List.of(), null, null);
     }
@@ -73,7 +73,7 @@ public record Observation(
         return handled(node, nodes, (RaftState) after, ready);
     }
 
-    /** A node that completed a step and reported its {@link Ready}. */
+    /** Observes a node of the Java core that completed a step and returned this {@link Ready}. */
     public static Observation handled(int node, int nodes, RaftState after, Ready ready) {
         Core core = new Core(ready.hardState(), after.log(), after.leader(), ready.committedFrom(), ready.committed());
         return of(node, nodes, false, after, ready.log(), core);
@@ -83,7 +83,7 @@ public record Observation(
         return restarted(node, nodes, (RaftState) after);
     }
 
-    /** A node after a restart. */
+    /** Observes a node of the Java core after a restart. */
     public static Observation restarted(int node, int nodes, RaftState after) {
         return of(node, nodes, true, after, null, new Core(null, after.log(), after.leader(), 1, List.of()));
     }

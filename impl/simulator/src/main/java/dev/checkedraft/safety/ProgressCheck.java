@@ -35,7 +35,7 @@ public final class ProgressCheck {
     private final int nodes;
     private final Consumer<Decision> steps;
 
-    /** @param steps executes a decision */
+    /** Creates a check that drives the cluster by passing each of its decisions to {@code steps}. */
     public ProgressCheck(Cluster cluster, Consumer<Decision> steps) {
         this.cluster = cluster;
         this.nodes = cluster.setup().nodes();

@@ -25,7 +25,8 @@ public enum Property {
     /** A leader's matchIndex never decreases while it leads. */
     MATCH_INDEX_NEVER_GOES_BACK("MatchIndexNeverGoesBack"),
     /**
-     * If a node names a leader, that leader did lead the node's current term. A node also names the leader that it heard from.
+     * The node that another node regards as leader really led that node's current term. A node that hears from its
+     * term's leader must also regard it as leader.
      */
     NAMED_LEADER_LED("NamedLeaderLed"),
     /**

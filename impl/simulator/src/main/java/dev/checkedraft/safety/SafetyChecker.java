@@ -158,7 +158,7 @@ public final class SafetyChecker implements StepChecker {
         }
     }
 
-    /** Records the change to the durable log; returns whether an entry was removed or replaced. */
+    /** Records the change to the node's durable log. Returns whether it starts at or before the old last index. */
     private boolean store(Observation now, boolean stillLeads) {
         LogChange change = now.log();
         if (change == null) {

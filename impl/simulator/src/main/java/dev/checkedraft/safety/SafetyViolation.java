@@ -17,7 +17,7 @@ public final class SafetyViolation extends RuntimeException {
         this.what = what;
     }
 
-    /** A violation by a core whose state or output made the run fail with this exception. */
+    /** Creates a {@link Property#NO_EXCEPTION} violation, for an exception that the core's state or output caused. */
     public static SafetyViolation of(long step, Throwable failure) {
         String what = "the run cannot continue after this core step: " + failure;
         return new SafetyViolation(Property.NO_EXCEPTION, step, what, failure);

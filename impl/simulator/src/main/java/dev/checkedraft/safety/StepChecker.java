@@ -8,11 +8,11 @@ public interface StepChecker {
     /**
      * Checks a node's new state.
      *
-     * @param step the number of the decision
+     * @param step the number of the schedule's decision that led to this state
      * @throws SafetyViolation if a property no longer holds; the checker must not be used after that
      */
     void check(long step, Observation seen);
 
-    /** Notes that a node has restarted on a new disk, in place of an observation of that restart. */
+    /** Records that a node has restarted on a new, empty disk. Called instead of {@link #check} for that restart. */
     default void loseDisk(int node) {}
 }

@@ -62,7 +62,7 @@ public final class TimerChecker {
         }
     }
 
-    /** Creates a checker for a cluster whose nodes have never run. */
+    /** Creates a checker for a cluster whose nodes have all just started. */
     public TimerChecker(Setup setup) {
         this.setup = setup;
         this.timeouts = new ObservedTimeouts(setup.nodes());

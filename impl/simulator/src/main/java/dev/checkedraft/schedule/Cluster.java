@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A cluster of core nodes or ports that is driven by decisions. Schedule generators use the accessors to choose the next
- * decision. A node that is down, or whose state is unknown, does not lead and has an empty log.
+ * A cluster of core nodes or ports that is driven by decisions. Schedule generators use the accessors to choose the
+ * next decision. A node that is down, or whose state is unknown, counts as a non-leader with an empty log.
  */
 public interface Cluster {
     Setup setup();

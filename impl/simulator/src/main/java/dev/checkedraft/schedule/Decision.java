@@ -4,9 +4,9 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A decision of the scheduler, the network or a client. A decision that does not apply in the current state, such as a
- * tick of a node that is down, changes nothing, so any subsequence of a schedule is a valid schedule. Nodes are
- * numbered 1 to {@value NodeIds#MOST}.
+ * One step of a schedule: something that the environment does to the cluster, such as a tick, a delivery, a crash or a
+ * client's request. A decision that does not apply in the current state, such as a tick of a node that is down, changes
+ * nothing, so any subsequence of a schedule is a valid schedule. Nodes are numbered 1 to {@value NodeIds#MOST}.
  *
  * <p>A new kind of decision needs its text and its renumbering of nodes in {@code DecisionComponents}.
  */
@@ -168,8 +168,8 @@ public sealed interface Decision {
     }
 
     /**
-     * A leader sends a slice of its log that a correct leader with different flow control might send: the spec's
-     * SendAppendEntries in full generality. Applies only to a leader whose log contains the slice.
+     * A leader sends a slice (a range of entries) of its log that a correct leader with different flow control might
+     * send: the spec's SendAppendEntries in full generality. Applies only to a leader whose log contains the slice.
      *
      * @param to the receiving node
      * @param after the index immediately before the slice, 0 or more
@@ -247,7 +247,7 @@ public sealed interface Decision {
 
     /**
      * A node crashes while handling an input, after some of its writes, syncs and sends. Applies only to the servers of
-     * an existing Raft, which report each of these.
+     * an existing Raft implementation, which report each of these.
      *
      * @param input the input; if it does not apply, the node does not crash
      * @param deeds the number of writes, syncs and sends before the crash; all of them if there are fewer
@@ -290,7 +290,7 @@ public sealed interface Decision {
         }
     }
 
-    /** Another copy of a message is in flight. */
+    /** The network duplicates a message, so that one more copy is in flight. */
     record Duplicate(MessageRef message) implements Decision {
         @Override
         public Decision about(MessageRef other) {

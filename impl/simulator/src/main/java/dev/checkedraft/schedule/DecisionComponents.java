@@ -27,7 +27,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Writes a decision's components as a line of a schedule, and renumbers them for a smaller cluster. */
+/** Formats a decision as a line of a schedule, and renumbers its nodes when shrinking removes a node. */
 final class DecisionComponents {
     private DecisionComponents() {}
 
@@ -81,7 +81,7 @@ final class DecisionComponents {
         return nodes.stream().map(NodeIds::name).collect(Collectors.joining(" "));
     }
 
-    /** See {@link Decision#without}. */
+    /** The decision for a cluster without the node {@code missing}; null if the decision needs that node. */
     static @Nullable Decision without(Decision decision, int missing) {
         MessageRef message = decision.message();
         if (decision instanceof CrashDuring crash) {

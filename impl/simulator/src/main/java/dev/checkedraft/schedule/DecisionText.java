@@ -25,7 +25,7 @@ import dev.checkedraft.schedule.Decision.Transfer;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Describes decisions in words. */
+/** Describes a schedule's decisions in plain English for reports, such as "n1's election timer fires". */
 public final class DecisionText {
     private DecisionText() {}
 

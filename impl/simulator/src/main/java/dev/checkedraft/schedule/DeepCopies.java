@@ -39,8 +39,8 @@ public final class DeepCopies {
     private DeepCopies() {}
 
     /**
-     * Copies a message, as a network does. The copy is built from the record's components, so it has every field that a
-     * message is given later.
+     * Copies a message, as a network does. The copy is built by reflection from the record's components, so a field
+     * that is later added to a message type is copied too.
      */
     @SuppressWarnings("nullness:argument") // a constructor gets null only for a component that was null
     public static Message of(Message message) {

@@ -96,7 +96,7 @@ public record LinkedSchedule(Setup setup, List<Item> items) {
         return elects ? new Timeout(tick.node()) : sends ? new Heartbeat(tick.node()) : null;
     }
 
-    /** The same run without clocks. */
+    /** The schedule without ticks: each tick is replaced by the timeout or heartbeat that it caused, or removed. */
     public LinkedSchedule withoutTicks() {
         List<Item> rest = new ArrayList<>();
         for (Item item : items) {

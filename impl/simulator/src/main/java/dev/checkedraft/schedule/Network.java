@@ -14,23 +14,24 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The links between the nodes, and the messages sent on them. For each link and kind of message, it remembers the most
- * recent ones, delivered or not; older ones can no longer arrive.
+ * The simulated network: the links between the nodes, and the messages sent on them. For each link and message kind, it
+ * keeps the most recent messages, even delivered ones, so that they can arrive again. Older messages can no longer
+ * arrive.
  *
  * @param <P> the type of packet
  */
 public final class Network<P extends Envelope<?>> {
-    /** The number of remembered messages for a network that never forgets any. */
+    /** The value of {@code remembered} for a network that keeps every message. */
     public static final int ALL = 1 << 30;
 
     private static final int KINDS = MessageKind.values().length;
 
     private final int nodes;
 
-    /** Indexed by link and kind. */
+    /** The recently sent messages, indexed by link and message kind. */
     private final List<SentMessages<P>> sent = new ArrayList<>();
 
-    /** In an arbitrary but deterministic order. */
+    /** The messages with at least one copy in flight, in an arbitrary but deterministic order. */
     private final List<P> inFlight = new ArrayList<>();
 
     /** For each sender, the bit set of receivers to which its links are cut. */
@@ -59,7 +60,7 @@ public final class Network<P extends Envelope<?>> {
         addCopy(packet);
     }
 
-    /** The message referred to; null if there is none. */
+    /** The message that a reference identifies; null if there is none. */
     public @Nullable P find(MessageRef ref) {
         if (ref.from() > nodes || ref.to() > nodes) {
             return null;
@@ -86,7 +87,7 @@ public final class Network<P extends Envelope<?>> {
     }
 
     /**
-     * Applies a decision about links or a message in flight.
+     * Applies a decision that cuts or restores links, or drops or duplicates a message.
      *
      * @return the number of links or copies of messages that changed; 0 if the decision does not apply
      */
@@ -138,7 +139,7 @@ public final class Network<P extends Envelope<?>> {
         return sorted;
     }
 
-    /** Adds a copy of a message to those in flight. */
+    /** Puts one more copy of a message in flight. */
     private void addCopy(P packet) {
         if (packet.copies++ == 0) {
             packet.slot = inFlight.size();
@@ -146,7 +147,7 @@ public final class Network<P extends Envelope<?>> {
         }
     }
 
-    /** Removes a copy of a message from those in flight, if there is one. */
+    /** Takes one copy of a message out of flight, because it arrived or was dropped. Does nothing if there is none. */
     public void land(P packet) {
         if (packet.copies == 0 || --packet.copies > 0) {
             return;
@@ -158,7 +159,7 @@ public final class Network<P extends Envelope<?>> {
         }
     }
 
-    /** Removes all copies of a message from those in flight. */
+    /** Takes all copies of a message out of flight. */
     public void lose(P packet) {
         while (packet.copies > 0) {
             land(packet);
@@ -166,8 +167,8 @@ public final class Network<P extends Envelope<?>> {
     }
 
     /**
-     * Records the arrival of a message. Returns whether it overtook the message of its kind sent before it on the same
-     * link.
+     * Records the delivery of a message. Returns whether it was reordered: the previous message of the same kind on the
+     * same link is still in flight.
      */
     public boolean arrives(P packet) {
         packet.delivered = true;
@@ -229,7 +230,7 @@ public final class Network<P extends Envelope<?>> {
             this.remembered = remembered;
         }
 
-        /** Adds a message; returns the one it displaces, or null. */
+        /** Adds a message. Returns the oldest message if the full buffer evicts it; otherwise null. */
         @Nullable
         P add(P packet) {
             if (++count > remembered) {

@@ -63,7 +63,7 @@ public final class RebasedTrace {
         return Math.max(0, index - baseLog);
     }
 
-    /** Rebases entries, skipping the first {@code known}. */
+    /** Rebases the terms of entries, and drops the first {@code known} entries, which belong to the initial log. */
     private List<Entry> entries(List<?> entries, long known) {
         List<Entry> shifted = new ArrayList<>();
         int index = 0;
@@ -92,7 +92,7 @@ public final class RebasedTrace {
         return shifted;
     }
 
-    /** Rebases an index and its term; the position before the first remaining entry is 0 and 0. */
+    /** Rebases a log position (an index and its term). Any position within the initial log becomes index 0, term 0. */
     private void position(Map<String, Object> fields, String indexName, String termName) {
         if (fields.get(indexName) instanceof Long index && fields.get(termName) instanceof Long term) {
             fields.put(indexName, index(index));

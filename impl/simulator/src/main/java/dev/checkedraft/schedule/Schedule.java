@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A cluster and the decisions that drive it. For the Java core, this determines the run completely: the same schedule
- * always gives the same run.
+ * The script of a simulated run: a cluster's setup, and the decisions that drive it, such as deliveries, timeouts and
+ * crashes. With the Java core, the same schedule always gives the same run.
  *
  * @param setup the cluster
  * @param decisions the decisions, in order

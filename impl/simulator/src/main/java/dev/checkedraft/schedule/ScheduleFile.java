@@ -16,11 +16,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * A schedule as it was read from a file.
  *
- * @param checksum the checksum of the simulator's run that the file was saved for; null if it has none
+ * @param checksum the checksum of the schedule's simulated run when the file was saved, which reveals whether the run
+ *     has changed since; null if the file has none
  */
 public record ScheduleFile(
         Path path, Schedule schedule, @Nullable String checksum) {
-    /** The start of the comment with the checksum. It is a comment, so that every reader of schedules accepts it. */
+    /** The prefix of the comment that holds the checksum. Using a comment lets every schedule parser accept it. */
     public static final String CHECKSUM = "checksum of the run: ";
 
     private static final Pattern CHECKSUM_LINE = Pattern.compile("(?m)^[ \\t]*#[ \\t]*" + CHECKSUM + "(\\w{1,16})");

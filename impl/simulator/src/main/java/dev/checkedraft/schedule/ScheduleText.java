@@ -50,7 +50,9 @@ final class ScheduleText {
     /** The start of a printed schedule whose line breaks have become blanks. jqwik prints a short schedule that way. */
     private static final Pattern JOINED_LINES = Pattern.compile("nodes \\d+ election-timeout ");
 
-    /** A blank that was a line break. It precedes a setting, a decision without a node, or a verb and its node. */
+    /**
+     * Matches a space that was a line break: one before a setting, a decision without a node, or a verb and its node.
+     */
     private static final Pattern FORMER_LINE_BREAK = Pattern.compile(" (?=(election-timeout|heartbeat-interval"
             + "|max-entries|seed|base-term|base-log|names|voters|with|heal|recover|[a-z-]+ n\\d)( |$))");
 
@@ -192,7 +194,7 @@ final class ScheduleText {
         ScheduleLimits.check("the length of the initial log", baseLog, ScheduleLimits.ENTRIES);
         ScheduleLimits.check("the number of options", options.size(), MAX_WORDS);
         if (nodes > 0 && !name.equals("election-timeout") && !name.equals("heartbeat-interval")) {
-            // The two timeouts can be validated only together.
+            // Validate the settings so far. The two timing settings are valid only together, so are checked later.
             setup();
         }
     }

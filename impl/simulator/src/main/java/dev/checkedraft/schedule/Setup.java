@@ -36,7 +36,7 @@ public record Setup(
         List<String> names,
         int voters,
         List<String> options) {
-    /** The option with which a schedule requests nodes of the module {@code cluster}. */
+    /** The option with which a schedule runs the demo's nodes (module {@code cluster}) instead of the core. */
     public static final String NODE = "node";
 
     public Setup {
@@ -195,7 +195,7 @@ public record Setup(
         return traceHeader(about, Set.copyOf(TraceEvent.STATE_FIELDS));
     }
 
-    /** The same header, in which these state fields are observed. */
+    /** Like {@link #traceHeader(Map)}, but only these state fields are observed. */
     public TraceHeader traceHeader(Map<String, String> about, Set<String> observes) {
         if (voters == 0 && options.isEmpty()) {
             return new TraceHeader(NodeIds.names(nodes), observes, about);

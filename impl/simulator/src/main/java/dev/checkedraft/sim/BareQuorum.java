@@ -39,8 +39,8 @@ final class BareQuorum {
     }
 
     /**
-     * Whether to run the check, which costs a second run. With fixed voters, one seed in four is checked, including seed 0 of
-     * minimized schedules.
+     * Whether to run this check, which costs a second simulation. It applies to the core and RaftServer only. With
+     * fixed voters, it runs for one seed in four, including seed 0, which shrunk schedules have.
      */
     static boolean appliesTo(Setup setup) {
         boolean isOfCore = ServerProvider.of(setup) == null;
@@ -50,8 +50,10 @@ final class BareQuorum {
     }
 
     /**
+     * Crashes all nodes but a minimal quorum, and checks that the quorum commits a proposal.
+     *
      * @param ticks the recovery time that the full cluster was allowed
-     * @param step the number of the decision to blame
+     * @param step the number of the decision to report in a violation
      * @throws SafetyViolation if nothing is committed, or any other property is violated
      */
     void check(int ticks, long step) {

@@ -8,7 +8,7 @@ import java.util.AbstractList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The state of a node that may have compacted its log. The missing entries are taken from {@code applied}. */
+/** A view of a node's state with its complete log: entries that compaction removed are read from {@code applied}. */
 public record CompactedState(RaftNode node, List<Entry> applied) implements RaftState {
     @Override
     public long currentTerm() {

@@ -45,7 +45,7 @@ final class DeterminismChecker {
             copy = node.copy();
             copiedAt = step;
         }
-        // Not when the copy is new: a wrong timer reset is visible only after the timer has advanced.
+        // Send invalid inputs one input after copying: a wrong timer reset shows only once the timer has advanced.
         boolean givesInvalid = count % EVERY == 1;
         String accepted = givesInvalid ? InvalidInputs.accepted(node) : null;
         if (accepted != null) {

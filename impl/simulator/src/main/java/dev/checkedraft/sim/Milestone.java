@@ -1,6 +1,6 @@
 package dev.checkedraft.sim;
 
-/** Events worth counting in a run. A run that reaches few of them checks little. */
+/** The situations that the simulator counts to measure a run's coverage. A run that reaches few checks little. */
 public enum Milestone {
     /** A follower or candidate started an election. */
     ELECTION("elections started"),
@@ -8,7 +8,7 @@ public enum Milestone {
     LEADER("leaders elected"),
     /** A leader learned of a newer term and became a follower. */
     LEADER_DEPOSED("leaders deposed"),
-    /** A candidate became a follower because a majority refused it (section 5.2). */
+    /** A candidate became a follower because a majority rejected its RequestVote (section 5.2). */
     MAJORITY_REFUSED("candidates rejected by a majority"),
     /** A candidate became a follower because another node leads its term (section 5.2). */
     ELECTION_LOST("candidates that found a leader of their term"),
@@ -44,7 +44,7 @@ public enum Milestone {
     CRASH_BEFORE_SENDING("crashes between persisting and sending"),
     /** A node restarted. */
     RESTART("restarts"),
-    /** A leader sent a slice of its log chosen at random, not by the core. */
+    /** A leader sent a range of log entries that the schedule chose, rather than the core. */
     SLICE("arbitrary log ranges sent"),
     /** A message arrived after a hundred later ones of its kind had been sent on the same link. */
     LATE_MESSAGE("messages delayed past 100 later ones"),
@@ -62,7 +62,7 @@ public enum Milestone {
     VOTERS_CHANGED("membership changes"),
     /** A client's read was answered. */
     READ("reads answered"),
-    /** A leader did not hear from a quorum, and gave up its term. */
+    /** A leader stepped down because it did not hear from a quorum (CheckQuorum). */
     QUORUM_LOST("leaders that lost their quorum"),
     /** A server started an election because its leader transferred leadership to it. */
     TRANSFER("elections started by leadership transfer"),
@@ -82,17 +82,17 @@ public enum Milestone {
     TERM_WENT_BACK("term regressions after disk replacement"),
     /** A server with an empty disk found that all other servers are empty too, and bootstrapped a cluster. */
     NEW_CLUSTER("empty servers that bootstrapped a cluster"),
-    /** A write that a client gave to a follower was carried out. */
+    /** A write that a client sent to a follower was forwarded to the leader and applied. */
     WRITE_FORWARDED("writes answered through followers"),
-    /** A read that a client gave to a follower was answered. */
+    /** A read that a client sent to a follower was forwarded to the leader and answered. */
     READ_FORWARDED("reads answered through followers"),
-    /** A server forwarded a write that it had given to the leader of an earlier term. */
+    /** A server forwarded a write again, after it had forwarded it to the leader of an earlier term. */
     WRITE_FORWARDED_AGAIN("writes forwarded again in a later term"),
-    /** A write was rejected, and so must never be applied. */
+    /** A write was rejected as BUSY, and so must never be applied. */
     WRITE_REFUSED("writes rejected before applying"),
     /** A state machine rejected a command after it had changed rows. */
     WRITE_UNDONE("writes rejected and rolled back"),
-    /** A server's event-loop turn ended before it had applied all committed entries. */
+    /** An iteration of a server's event loop ended before it had applied all committed entries. */
     PARTIAL_TURN("event-loop turns with an apply backlog");
 
     private final String label;

@@ -48,7 +48,7 @@ public final class Milestones {
         }
     }
 
-    /** Counts the milestones that a node reached with an input. */
+    /** Counts the milestones that a node reached by handling one input, given its state before and after. */
     void count(int node, RaftState after, Ready ready, long oldTerm, String oldRole, long oldLast, long oldCommit) {
         boolean led = oldRole.equals("Leader");
         Action action = ready.action();

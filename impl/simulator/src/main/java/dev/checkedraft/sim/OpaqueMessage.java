@@ -5,7 +5,7 @@ import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.schedule.Envelope;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A message that is not one of the core, with the equivalent message of the spec if there is one. */
+/** A simulated packet whose content is not a core {@link Message}, with the equivalent spec message if it has one. */
 final class OpaqueMessage extends Envelope<Object> {
     private final @Nullable Message inSpec;
 

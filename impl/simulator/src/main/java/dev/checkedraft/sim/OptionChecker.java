@@ -60,14 +60,12 @@ final class OptionChecker {
 
     private long supportedTerm = 0;
 
-    /** The time at which the server became leader, and its term as leader; 0 if it does not lead. */
+    /** The tick at which the server became leader. {@code ledTerm} is the term that it leads; 0 if it does not lead. */
     private long leadsSince = 0;
 
     private long ledTerm = 0;
 
-    /**
-     * The servers to which leadership was to be transferred in {@code successorsTerm}, with the time of each request.
-     */
+    /** The targets of the leadership transfers requested in {@code successorsTerm}, with the tick of each request. */
     private final Map<String, Long> successors = new HashMap<>();
 
     private long successorsTerm = 0;
@@ -84,7 +82,7 @@ final class OptionChecker {
     /** The TimeoutNow messages that the server has sent since it started. */
     private final Set<TimeoutNow> timeoutsNow = new HashSet<>();
 
-    /** The servers that have asked for a PreVote since a leader was heard, with the time of their first request. */
+    /** The servers that requested a PreVote since a leader was last heard, with the tick of their first request. */
     private final Map<String, Long> askers = new HashMap<>();
 
     /** Why the server may start an election without PreVotes; null if it may not. */
@@ -322,7 +320,7 @@ final class OptionChecker {
                 || (!requested.isEmpty() && voters.sets().containsAll(now.sets()));
     }
 
-    /** Checks that the leader may give up its term, because no quorum has answered it. */
+    /** Checks that a leader's step-down is justified by CheckQuorum: no quorum has responded for a whole timeout. */
     void checkStepDown(RaftState after) {
         if (ledTerm == 0
                 || clock - leadsSince < setup.maxElectionTimeout()

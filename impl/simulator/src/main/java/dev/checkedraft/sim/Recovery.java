@@ -121,8 +121,8 @@ final class Recovery {
     }
 
     /**
-     * Ends all faults, and checks that each option works: a read is answered, leadership is transferred, a node that
-     * was cut off does not depose the leader when it returns, and a leader that is cut off is replaced.
+     * Ends all faults, and checks that each optional feature works: a read is answered, leadership is transferred, a
+     * partitioned node does not depose the leader when it returns, and a partitioned leader is replaced.
      */
     void runWithOptions(int maxTicks, SimulationContext context) {
         endFaults(maxTicks);
@@ -166,8 +166,9 @@ final class Recovery {
     }
 
     /**
-     * Checks that a new leader brings a node up to date that has missed entries. The slowest correct leader goes back
-     * one entry for each response, or goes back too far and sends its whole log. It never has to wait for a heartbeat.
+     * Checks that a new leader catches up a lagging follower in time. The time limit allows for the slowest correct
+     * leader, which backs up one entry per response, or backs up too far and sends its whole log. It does not allow for
+     * waiting for heartbeats.
      */
     private void checkCatchUp() {
         int first = progress.leader();

@@ -55,7 +55,9 @@ public final class RunChecksum {
         }
     }
 
-    /** Why the run may not be the one that was saved, and what to do; null if it is that run. */
+    /**
+     * Why a saved schedule may now give a different run than when it was saved, with advice; null if it is the same.
+     */
     public static @Nullable String doubt(ScheduleFile file) {
         String saved = file.checksum();
         if (saved == null && isSameInAllVersions(file.schedule())) {

@@ -6,10 +6,10 @@ import dev.checkedraft.trace.TraceSink;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The outcome of a run.
+ * The outcome of a simulated run.
  *
  * @param schedule the decisions, up to the failure if there was one
- * @param skipped the number of decisions that did not apply
+ * @param skipped the number of decisions that were skipped because they were impossible in the cluster's state
  * @param reached the milestones reached
  * @param failure the first violation of a property; null if there was none
  */

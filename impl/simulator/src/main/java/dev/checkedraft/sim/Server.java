@@ -87,7 +87,9 @@ public interface Server {
         /** The number of the decision that caused the input. */
         long step();
 
-        /** Whether the server has not crashed. Effects outside of the simulator are allowed only then. */
+        /**
+         * Whether the server is still running. After a crash, it must not cause effects outside the simulator either.
+         */
         boolean isRunning();
 
         /**
@@ -105,11 +107,11 @@ public interface Server {
          */
         void decided(Ready ready);
 
-        /** Reports one atomic write for the steps that were {@link #decided}. */
+        /** Reports the atomic write that persists all steps reported with {@link #decided} since the last write. */
         void saved(Object record);
 
         /**
-         * Reports a message that is not one of the core.
+         * Reports that the server sends a message, other than through {@link #stepped}.
          *
          * @param kind the kind by which schedules refer to the message
          * @param inSpec the equivalent message of the spec; null if there is none, as for a PreVote
@@ -127,7 +129,7 @@ public interface Server {
         /** Reports an event of a read for the trace, see {@link Tracer#read}. */
         void read(TraceAction action, String name);
 
-        /** Reports a restart from the disk without a crash, as by a leader that has lost its quorum. */
+        /** Reports a step-down within a term, as after a failed CheckQuorum. The spec models it as a restart. */
         void restarted();
 
         /** Reports that the server itself has decided to transfer leadership, without a request. */

@@ -35,7 +35,7 @@ final class SimulatedNode implements Server.Effects {
     private final Tracer tracer;
     private final SimulationContext context;
 
-    /** Null if the server has no options. */
+    /** Checks the server's use of optional features, such as PreVote; null if it has none. */
     private final @Nullable OptionChecker optionChecker;
 
     /** The server that was started last, even if it has crashed since. */
@@ -72,13 +72,13 @@ final class SimulatedNode implements Server.Effects {
         recordState(server.state());
     }
 
-    /** The server; null if it is down. */
+    /** The running server; null if the node is down. */
     @Nullable
     Server up() {
         return isUp ? server : null;
     }
 
-    /** Gives an input to the server, which is up. */
+    /** Gives an input to the running server. If {@code crashing} is not null, the server crashes while handling it. */
     void handle(Input given, @Nullable Envelope<?> arriving, @Nullable CrashDuring crashing) {
         input = given;
         message = arriving == null ? null : arriving.message();
@@ -211,7 +211,7 @@ final class SimulatedNode implements Server.Effects {
         if (ready.action() != null) {
             recordState(state);
         }
-        // Further steps for the same input handle no message.
+        // Only the first step for an input handles its message.
         specMessage = null;
     }
 

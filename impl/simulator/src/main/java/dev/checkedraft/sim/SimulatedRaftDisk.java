@@ -48,7 +48,7 @@ final class SimulatedRaftDisk implements Server.Disk {
         return records;
     }
 
-    /** @param record an {@link Output} */
+    /** Persists the record of a server's {@link Output}, which is passed as {@code record}. */
     @Override
     public void write(Object record, long step) {
         Output output = (Output) record;

@@ -41,16 +41,18 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A {@link RaftServer} in the simulator, for schedules with options. It takes an Output after each input, and handles it
- * as any caller must. Its state machine is the list of all applied entries. So the data of a snapshot is the compacted
- * part of the log, and observers still see the complete log.
+ * Runs a {@link RaftServer} in the simulator, for schedules that enable optional features. After each input, it takes
+ * the server's {@link Output} and carries it out, as a real host must.
+ *
+ * <p>The state machine is the list of all applied entries. A snapshot's data is therefore the compacted prefix of the
+ * log, and checkers still see the complete log.
  */
 final class SimulatedRaftServer implements Server {
     /**
      * A packet in the simulated network.
      *
-     * @param content what it says, for checks and transcripts
-     * @param data that of its snapshot; empty if it has none
+     * @param content the message in the packet, for checks and transcripts
+     * @param data the log entries in the packet's snapshot; empty if it has no snapshot
      */
     record Parcel(Packet packet, Object content, List<Entry> data) implements Carrier {
         @Override
@@ -63,17 +65,17 @@ final class SimulatedRaftServer implements Server {
     private final RaftServer server;
     private final Steps steps;
 
-    /** The decision in which each open read arrived, by the number of its request. */
+    /** For each unanswered read, by request number: the number of the decision in which it arrived. */
     private final Map<Long, Long> reads = new HashMap<>();
 
-    /** The index that the state machine has reached by the Outputs so far. */
+    /** The index up to which the server's Outputs have told the state machine to apply entries. */
     private int appliedIndex = 0;
 
     SimulatedRaftServer(SimulatedRaftDisk disk) {
         this.disk = disk;
         steps = new Steps(disk.servers());
         server = disk.builder().observer(steps).start(disk.records(), 0);
-        // The checks expect the log on every node, also on one without a vote.
+        // The checks expect every node to receive the log, so nodes that are not voters must be learners.
         server.setLearners(disk.servers());
         steps.committed.addAll(disk.snapshot(server.status().snapshot()));
     }
@@ -88,7 +90,7 @@ final class SimulatedRaftServer implements Server {
         if (input instanceof ChangeVoters change) {
             return disk.servers().containsAll(change.names());
         }
-        // A slice may begin in the compacted part of the log.
+        // A Send may ask for compacted entries, so it applies only while the log has not been compacted.
         return !(input instanceof Send) || steps.node().snapshot().index() == 0;
     }
 
@@ -178,7 +180,10 @@ final class SimulatedRaftServer implements Server {
         }
     }
 
-    /** A snapshot without a name is one of which the recipient has a copy. In the spec, it carries the entries, too. */
+    /**
+     * The log entries that a packet's snapshot stands for. An InstallSnapshot without a snapshot name transfers no
+     * data, because the recipient already has a copy. The equivalent spec message still carries the entries.
+     */
     private List<Entry> dataOf(Packet packet, Object message) {
         return message instanceof InstallSnapshot m && packet.snapshot() == null
                 ? List.copyOf(
@@ -213,10 +218,10 @@ final class SimulatedRaftServer implements Server {
         private @Nullable Effects reporter;
         private @Nullable Parcel arriving;
 
-        /** The entries of the snapshot, and those that the core has handed out since. */
+        /** All committed entries from index 1: the snapshot's, followed by those that the core has committed since. */
         private List<Entry> committed = new ArrayList<>();
 
-        /** Entries up to this index were reported as applied. After a restart, all are reported again. */
+        /** The index up to which entries were reported as applied. It is 0 again after a restart or a step-down. */
         private int reported = 0;
 
         Steps(List<String> servers) {
@@ -275,7 +280,7 @@ final class SimulatedRaftServer implements Server {
             committed.addAll(ready.committed());
             int from = reported;
             reported = Math.max(reported, Math.toIntExact(node().commitIndex()));
-            // The server sends AppendEntries of its own, in place of the core's.
+            // The server sends its own AppendEntries and discards the core's, so do not report the core's.
             List<Message> messages = ready.messages().stream()
                     .filter(message -> !(message instanceof AppendEntries))
                     .toList();

@@ -20,7 +20,7 @@ final class SimulationContext {
     final TraceSink sink;
     final StepChecker checker;
 
-    /** Checks the clocks of nodes without options; null to skip this check. */
+    /** Checks the election and heartbeat timers of bare core nodes; null to skip this check. */
     final @Nullable TimerChecker timers;
 
     final Milestones reached;
@@ -60,7 +60,7 @@ final class SimulationContext {
         committed = Math.max(committed, index);
     }
 
-    /** Whether the read that arrived with a decision has no answer yet. */
+    /** Whether the read that arrived in the decision with this number is still unanswered. */
     boolean isReadPending(long asked) {
         return reads.containsKey(asked);
     }

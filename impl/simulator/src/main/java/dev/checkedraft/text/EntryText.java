@@ -35,7 +35,9 @@ public final class EntryText {
         return (entry.isNoOp() ? "no-op" : isPlain ? value : quoted(value)) + "@" + entry.term();
     }
 
-    /** Quotes text, with single quotes if it contains only double quotes. */
+    /**
+     * Quotes text: in single quotes if it contains a double quote but no single quote, and otherwise in double quotes.
+     */
     private static String quoted(String text) {
         char quote = text.indexOf('"') >= 0 && text.indexOf('\'') < 0 ? '\'' : '"';
         return quote + PrintableText.of(text) + quote;

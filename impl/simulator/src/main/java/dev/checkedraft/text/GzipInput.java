@@ -26,7 +26,7 @@ final class GzipInput extends InputStream {
     private static final int COMMENT = 16;
 
     private final PushbackInputStream in;
-    /** The member that is being read; null after the last one. */
+    /** The gzip member (one compressed stream) that is being read; null after the last member. */
     private @Nullable Member member;
 
     GzipInput(InputStream packed) throws IOException {
@@ -71,7 +71,7 @@ final class GzipInput extends InputStream {
         return in.read(buffer, from, length);
     }
 
-    /** Whether another member follows. Skips zero bytes, which tapes and power failures leave at the end of a file. */
+    /** Whether another gzip member follows. Skips zero bytes, which tapes and power failures leave at a file's end. */
     private boolean isMemberNext() throws IOException {
         int first = in.read();
         while (first == 0) {

@@ -5,13 +5,13 @@ import com.fasterxml.jackson.core.json.PackageVersion;
 
 /** Checks that Jackson is recent enough. In a user's build, Maven prefers the user's Jackson version to this project's. */
 public final class JacksonVersion {
-    /** The first minor version of Jackson 2 with all limits on input that the readers set. */
+    /** The first minor version of Jackson 2 that supports all the input limits that the trace readers set. */
     private static final int MINOR = 16;
 
     private JacksonVersion() {}
 
     /**
-     * Call this before a parser with limits is set up.
+     * Checks the version of Jackson on the class path. Call this before creating a parser with input limits.
      *
      * @throws LinkageError if the version on the class path is too old
      */

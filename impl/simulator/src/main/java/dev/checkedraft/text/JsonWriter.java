@@ -84,7 +84,7 @@ public final class JsonWriter {
             write(json, voters == null ? entry.value() : voters);
             json.writeEndObject();
         } else if (value instanceof LogChange log) {
-            // Too frequent in traces for reflection.
+            // Written field by field, because log changes are too frequent in traces for reflection.
             json.writeStartObject();
             json.writeNumberField("from", log.from());
             json.writeFieldName("entries");

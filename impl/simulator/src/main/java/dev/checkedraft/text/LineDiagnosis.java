@@ -11,7 +11,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Recognizes common reasons why a line is not a JSON object, and suggests a command that repairs the file. */
 public final class LineDiagnosis {
-    /** The maximum length of a quotation, in characters. */
+    /** The maximum length of input text that a message quotes, in characters. */
     private static final int MAX_QUOTED = 40;
 
     private static final JsonFactory JSON = new JsonFactory();
@@ -156,7 +156,7 @@ public final class LineDiagnosis {
         return found;
     }
 
-    /** The offset of the key for the value at this offset. */
+    /** The offset in the current line of the JSON key whose value is at the offset {@code value}. */
     public static int findKeyOffset(LineReader lines, int value) {
         byte[] line = lines.buffer();
         int k = lines.start() + value - 1;

@@ -7,13 +7,15 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A pipe that can be read a second time, because it keeps what was read, up to a limit. */
+/** Lets a pipe be read a second time, by keeping a copy of the bytes read so far, up to a limit. */
 public final class RewindableInput extends InputStream {
     private final InputStream in;
     private final int limit;
     private @Nullable ByteArrayOutputStream kept = new ByteArrayOutputStream();
 
-    /** @param limit the most bytes to keep */
+    /**
+     * @param limit the maximum number of bytes to keep
+     */
     public RewindableInput(InputStream in, int limit) {
         this.in = in;
         this.limit = limit;
@@ -42,7 +44,7 @@ public final class RewindableInput extends InputStream {
         return in.available();
     }
 
-    /** The whole stream from its start, in place of this one; null if more than the limit has been read. */
+    /** Returns a stream from the first byte, to use instead of this one; null if more than the limit has been read. */
     public @Nullable InputStream rewind() throws IOException {
         return kept == null ? null : new SequenceInputStream(new ByteArrayInputStream(kept.toByteArray()), in);
     }

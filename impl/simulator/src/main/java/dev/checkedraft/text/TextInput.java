@@ -14,11 +14,11 @@ import java.util.Locale;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Reads text files as UTF-8. Decodes gzip, UTF-16, UTF-32 and byte order marks, which the first bytes identify; never
- * guesses a code page.
+ * Reads text files as UTF-8. Decodes gzip, UTF-16, little-endian UTF-32 and byte order marks, which the first bytes
+ * identify; never guesses a code page.
  */
 public final class TextInput {
-    /** The number of first bytes that identify the encoding. */
+    /** The number of leading bytes that are examined to identify the encoding. */
     private static final int PEEKED = 4;
 
     private static final int CHUNK = 1 << 13;
@@ -44,8 +44,8 @@ public final class TextInput {
     private TextInput() {}
 
     /**
-     * Decodes a stream to UTF-8 without a byte order mark. Reads only a few bytes at once; the others are read on
-     * demand.
+     * Decodes a stream to UTF-8 without a byte order mark. This call reads only the first few bytes; the rest are read
+     * on demand.
      *
      * @throws TextException here or in a later read, if the bytes cannot be decoded
      */
@@ -104,7 +104,7 @@ public final class TextInput {
         return in;
     }
 
-    /** The encoding, if it is UTF-16 or UTF-32; else null. */
+    /** The encoding, if the first bytes show UTF-16 or little-endian UTF-32; else null. */
     private static @Nullable Charset charset(byte[] first) {
         if (first.length < 2) {
             return null;

@@ -24,8 +24,9 @@ final class FileSource extends TraceSource {
     }
 
     /**
-     * Looks for the next part first, which the finder remembers. Otherwise a running node could append to this file after it
-     * was read and then start a new part, and the lines in between would be skipped.
+     * Opens a part, after looking for its successor. The finder caches that answer, which prevents a race: a running
+     * node could append to this part after it was read and then start the next part, and the appended lines would be
+     * skipped.
      */
     private InputStream open(Path file) throws IOException {
         parts.next(file);
@@ -42,7 +43,7 @@ final class FileSource extends TraceSource {
         try {
             return new Part(next.toString(), open(next));
         } catch (NoSuchFileException e) {
-            Path compressed = Path.of(next + ".gz"); // since the finder saw the part
+            Path compressed = Path.of(next + ".gz"); // compressed since the finder saw it
             if (!Files.exists(compressed)) {
                 throw e;
             }

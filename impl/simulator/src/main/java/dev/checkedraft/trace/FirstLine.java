@@ -2,7 +2,7 @@ package dev.checkedraft.trace;
 
 import java.io.IOException;
 
-/** What a file starts with, which tells a trace of its own from a later piece of another trace. */
+/** The kind of a file's first line, which tells whether the file starts a trace or continues a rotated one. */
 public enum FirstLine {
     /** The header of a trace or of a log of messages. */
     HEADER,

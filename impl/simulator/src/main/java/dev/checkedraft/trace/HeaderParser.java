@@ -76,7 +76,7 @@ final class HeaderParser extends StateParser {
     /** The variables of an edited spec. */
     private List<String> variables = List.of();
 
-    /** Whether the header is from memory, where the syntax of names does not matter. */
+    /** Whether the header was built in memory rather than read from a file. Server names then need no valid syntax. */
     private boolean isBuilt = false;
 
     HeaderParser(LineReader lines, String name, TraceLimits limits) {
@@ -92,7 +92,7 @@ final class HeaderParser extends StateParser {
         }
     }
 
-    /** Reads a header for {@link HeaderCheck}. */
+    /** Validates a header that was built in memory and serialized by {@link HeaderCheck}. */
     void checkBuiltHeader() throws IOException {
         isBuilt = true;
         header(HEADER);
@@ -120,7 +120,7 @@ final class HeaderParser extends StateParser {
         });
     }
 
-    /** Whether the line is an object with this format. It may have any error. */
+    /** Whether the line is a JSON object whose "format" key has this value. The rest of the line may be malformed. */
     boolean hasFormat(String format) {
         try {
             return format.equals(lookAhead(() -> string("the format's name"), "format"));
@@ -130,7 +130,7 @@ final class HeaderParser extends StateParser {
     }
 
     MessageLogHeader messageLogHeader() throws IOException {
-        version = ANY_RAFT; // as many servers
+        version = ANY_RAFT; // allows as many servers as a version 2 trace
         return line("a header", () -> {
             lookAhead(this::servers, "servers");
             KnownFields header = MESSAGES_HEADER.read(this);
@@ -200,7 +200,10 @@ final class HeaderParser extends StateParser {
         return parsed;
     }
 
-    /** Whether the witnesses are a commit quorum of the first voters. Otherwise {@code ValuesSurvive} holds. */
+    /**
+     * Whether the witnesses, which store no values, form a commit quorum of the initial voters by themselves. If they
+     * do not, some server stores each committed value ({@code ValuesSurvive} in the spec).
+     */
     private static boolean witnessesCanCommit(TraceHeader header) {
         Quorums sizes = header.quorums();
         Membership given = header.membership();
@@ -221,7 +224,9 @@ final class HeaderParser extends StateParser {
         return new Membership(header.get("voters", Voters.of(servers)), onAppend, header.get("quorums", Map.of()));
     }
 
-    /** Also recognizes a key of a later version, and a line that is no header. */
+    /**
+     * The error for an unknown key, with a better message if the key needs a later version or the line is no header.
+     */
     @Override
     TraceFormatException unknownKey(String key, ObjectFormat<?> format) throws IOException {
         if (format == HEADER && HEADER.since(key) > version) {
@@ -280,7 +285,7 @@ final class HeaderParser extends StateParser {
         if (quorums.election() == 0 || quorums.commit() == 0) {
             throw problem("expected \"election\" and \"commit\", the quorum sizes");
         }
-        // Without servers, the error is that they are missing.
+        // If the header has no "servers", that error is reported instead.
         if (size > 0 && !quorums.intersect(size)) {
             throw problem("expected \"election\" and \"commit\" quorums that always intersect among " + size
                     + " servers, found " + quorums.election() + " and " + quorums.commit());
@@ -335,7 +340,7 @@ final class HeaderParser extends StateParser {
                 throw problem("expected an initial log from index 1");
             }
         }
-        // A cluster may begin with a snapshot of the term that its first election will have, as etcd-io/raft's do.
+        // Allow a bootstrap snapshot whose term is that of the first election, as etcd-io/raft creates.
         boolean snapshot = length > 0 && commit == length && lastTerm == term + 1;
         if (lastTerm > term && !snapshot) {
             String lost = "; a server that lost its term in a crash may vote twice in that term";

@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Holds the events of a started server until their Output is saved. See {@link ServerTracer#saved}. */
+/** Buffers a server's events until the Output of their steps is persisted. See {@link ServerTracer#saved}. */
 final class HeldEvents extends ServerEvents {
     /** The maximum command size, in bytes, that is traced in full. A longer command might not fit in a line. */
     private static final int LONGEST_WHOLE_COMMAND = 80_000;
 
     private final TraceSink sink;
 
-    /** The events of the Outputs that are not saved yet, and those since the last Output. */
+    /** The events of each Output that is not persisted yet. {@code events} has those since the last Output. */
     private final Deque<List<TraceEvent>> unsaved = new ArrayDeque<>();
 
     private List<TraceEvent> events = new ArrayList<>();

@@ -9,8 +9,8 @@ import org.checkerframework.checker.nullness.qual.NonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The reported fields of an object as a compact map, because a trace may have millions of messages. Ordered as in the
- * object's {@link ObjectFormat}.
+ * The fields of a parsed JSON object, as a read-only map backed by an array, because a trace may have millions of
+ * messages. The keys are ordered as in the object's {@link ObjectFormat}.
  */
 public final class KnownFields extends AbstractMap<String, Object> {
     private final ObjectFormat<?> format;
@@ -21,7 +21,7 @@ public final class KnownFields extends AbstractMap<String, Object> {
         this.values = values;
     }
 
-    /** Whether these are fields of this kind of message. */
+    /** Whether this object was parsed as a message of this kind. */
     public boolean areOf(TraceMessage kind) {
         return format == EventParser.MESSAGES.get(kind);
     }
@@ -54,7 +54,7 @@ public final class KnownFields extends AbstractMap<String, Object> {
     }
 
     @Override
-    @SuppressWarnings("keyfor:contracts.conditional.postcondition") // the checker does not see that values are by key
+    @SuppressWarnings("keyfor:contracts.conditional.postcondition") // the checker cannot see that get() looks up a key
     public boolean containsKey(@Nullable Object name) {
         return get(name) != null;
     }

@@ -20,7 +20,7 @@ public record Membership(Voters voters, boolean onAppend, Map<Integer, Quorums> 
         quorums = Collections.unmodifiableSortedMap(new TreeMap<>(quorums));
     }
 
-    /** Majority quorums. */
+    /** Creates a membership with majority quorums for every number of voters. */
     public Membership(Voters voters, boolean onAppend) {
         this(voters, onAppend, Map.of());
     }

@@ -40,7 +40,7 @@ final class MessageParser extends StateParser {
 
     MessageParser(LineReader lines, String name, TraceLimits limits, List<String> all) {
         super(lines, name, limits);
-        version = TraceHeader.MEMBERS; // entries in any form
+        version = TraceHeader.MEMBERS; // so that entries may have any form that a trace allows
         servers = all;
     }
 
@@ -79,7 +79,7 @@ final class MessageParser extends StateParser {
             throw problem("expected a message with \"type\"");
         }
         ReportedMessage message = ReportedMessage.of(kind, fields);
-        // A response without a term that acknowledges nothing counts as a refusal.
+        // A response with term 0 and matchIndex 0 acknowledges nothing, so it counts as a rejection.
         boolean refuses = message.refuses() || (message.matchIndex() == 0 && message.term() == 0);
         for (String field : FIELDS) {
             if (fields.containsKey(field) && !kind.fields().contains(field)) {
@@ -87,7 +87,7 @@ final class MessageParser extends StateParser {
             }
         }
         for (String field : kind.fields()) {
-            // A request may go to all servers, and a refusal acknowledges nothing.
+            // A request may omit "to" if it goes to all servers, and a rejection may omit "matchIndex".
             boolean isOptional = field.equals("to") ? message.agrees() == null : field.equals("matchIndex") && refuses;
             if (!fields.containsKey(field) && !isOptional) {
                 throw problem("expected \"" + field + "\" in " + kind.label() + ", even if it is 0, false or empty");

@@ -38,7 +38,7 @@ final class ObjectFormat<P extends LineParser> {
         return copy;
     }
 
-    /** Adds a key of all versions. */
+    /** Adds a key that every version of the trace format allows. */
     ObjectFormat<P> key(String name, Value<P> value) {
         return key(name, TraceHeader.VERSION, value);
     }
@@ -91,12 +91,12 @@ final class ObjectFormat<P extends LineParser> {
         return keys[position].name;
     }
 
-    /** The first version that has a key; 0 if none has it. */
+    /** The first version of the trace format that allows a key; 0 if the key is unknown. */
     int since(String name) {
         return position(name) < 0 ? 0 : keys[position(name)].since;
     }
 
-    /** The keys of a version. */
+    /** The keys that this version of the trace format allows. */
     List<String> names(int version) {
         return Arrays.stream(keys)
                 .filter(key -> key.since <= version)

@@ -14,24 +14,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Finds the later parts of a node's trace: {@code trace-000002.ndjson} after {@code trace-000001.ndjson} and so on, each perhaps
- * compressed. Independent runs often have such names too, so a file's first line decides what the file is:
+ * Finds the later parts of a node's trace: {@code trace-000002.ndjson} after {@code trace-000001.ndjson} and so on,
+ * each perhaps compressed. Independent runs often have such names too, so a file's first line decides what the file is:
  *
  * <ul>
  *   <li>A file that starts with an event, or with a logged message, continues the trace before it.
- *   <li>A file that starts with a header is a trace of its own.
- *   <li>An empty or unreadable file is a damaged part if it is in a node's directory, or if the next file starts with an event.
- *       Otherwise it is a trace of its own, and its error costs no other trace its verdict.
+ *   <li>A file that starts with a header is a separate trace.
+ *   <li>An empty or unreadable file is a damaged part if it is in a node's directory, or if the next file starts with
+ *       an event. Otherwise it is a separate trace, whose error does not affect the verdict on any other.
  * </ul>
  *
- * <p>A finder remembers what it has seen, so that it lists each directory and examines each file only once. Create a new finder
- * to see later changes. Thread-safe.
+ * <p>A finder remembers what it has seen, so that it lists each directory and examines each file only once. Create a
+ * new finder to see later changes. Thread-safe.
  */
 public final class PartFinder {
     /** What each file that was examined starts with; empty if there is no such file. */
     private final Map<Path, Optional<FirstLine>> starts = new ConcurrentHashMap<>();
 
-    /** For files with an unknown start: whether they are damaged parts. */
+    /** For each file whose first line is {@link FirstLine#UNKNOWN}: whether it is a damaged part of a trace. */
     private final Map<Path, Boolean> damagedParts = new ConcurrentHashMap<>();
 
     /** For each directory, the numbers of the files that are named like parts. */
@@ -62,7 +62,7 @@ public final class PartFinder {
         }
     }
 
-    /** The file with the next number, if that is neither a part nor a trace with a header; otherwise null. */
+    /** The file with the next number, if it is neither a part of this trace nor starts with a header; else null. */
     public @Nullable Path unreadableNeighbor(Path file) {
         int number = TraceRotation.number(file.toString());
         Path neighbor = number == 0 ? null : existing(file, number + 1);
@@ -100,7 +100,10 @@ public final class PartFinder {
         return start(plain) != null ? plain : start(compressed) != null ? compressed : null;
     }
 
-    /** Decides about a file with an unknown start, and about all such files that directly follow it. */
+    /**
+     * Whether a file with an unrecognized first line is a damaged part. Caches the same answer for the unrecognized
+     * files that directly follow it.
+     */
     private boolean isDamagedPart(Path file) {
         List<Path> unknown = new ArrayList<>();
         Path next = file;

@@ -15,13 +15,15 @@ public abstract class PipeSource extends TraceSource {
     private final int kept;
     private @Nullable RewindableInput stream;
 
-    /** @param kept the most bytes to keep */
+    /**
+     * @param kept the maximum number of bytes to keep for reopening
+     */
     protected PipeSource(String name, int kept) {
         super(name);
         this.kept = kept;
     }
 
-    /** The source for a stream that is always read to its end, even after a stop. */
+    /** Creates a source for a stream that is always read to its end: {@link #stop} has no effect on it. */
     static PipeSource of(String name, Opener opener, int kept) {
         return new PipeSource(name, kept) {
             @Override

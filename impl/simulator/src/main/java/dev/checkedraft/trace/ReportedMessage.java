@@ -29,13 +29,13 @@ public record ReportedMessage(
         long matchIndex) {
     public static final long UNKNOWN = LogSize.UNKNOWN;
 
-    /** Reads the fields of a message, as in {@link TraceEvent#msg}; null if their {@code type} is none of the spec. */
+    /** Converts a message's fields, as in {@link TraceEvent#msg}; null if their {@code type} is not a known kind. */
     public static @Nullable ReportedMessage of(Map<String, Object> fields) {
         TraceMessage kind = TraceMessage.named(String.valueOf(fields.get("type")));
         return kind == null ? null : of(kind, fields);
     }
 
-    /** Reads the fields of a message of this kind, which are null if none is known. */
+    /** Converts the fields of a message of this kind. If {@code given} is null, all fields are unknown. */
     public static ReportedMessage of(TraceMessage kind, @Nullable Map<String, Object> given) {
         Map<String, Object> fields = given == null ? Map.of() : given;
         boolean isRequestVote = kind == TraceMessage.REQUEST_VOTE;

@@ -70,12 +70,12 @@ public record ReportedState(
         return "".equals(votedFor);
     }
 
-    /** The matchIndex of the sender of a message; 0 if it is not reported. */
+    /** This server's matchIndex for the sender of a message; 0 if it is not reported. */
     public long matchOfSender(ReportedMessage message) {
         return matchIndex.getOrDefault(message.from(), 0L);
     }
 
-    /** Whether a server in this state may send a request. */
+    /** Whether a server in this state has the term and role to send this request. */
     public boolean maySend(ReportedMessage request) {
         return request.term() == currentTerm && (request.isOfElection() ? !follows() : leads());
     }

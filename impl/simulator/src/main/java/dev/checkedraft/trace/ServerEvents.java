@@ -31,7 +31,7 @@ abstract class ServerEvents implements StepObserver {
 
     abstract void write(TraceEvent event);
 
-    /** Whether the first event of a server that does not rejoin is a Restart. */
+    /** Whether this start of the server is traced as a Restart event. Not asked if it rejoins after disk loss. */
     abstract boolean isRestart(Start start);
 
     @Override

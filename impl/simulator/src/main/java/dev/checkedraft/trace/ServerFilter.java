@@ -23,7 +23,7 @@ final class ServerFilter {
      * Prepares to leave these servers out.
      *
      * @throws IllegalArgumentException if one of them is not in the trace, if none would remain, or if the trace
-     *     reports changes of the voters
+     *     reports membership changes
      */
     ServerFilter(TraceHeader header, Set<String> servers) {
         for (String server : servers) {
@@ -44,8 +44,8 @@ final class ServerFilter {
     }
 
     /**
-     * The header without these servers. Its version is 2, because their messages may have caused steps that Raft.tla
-     * does not allow.
+     * The header without the removed servers. It has version 2, because their messages may have caused steps that only
+     * AnyRaft.tla allows.
      */
     TraceHeader header(TraceHeader header) {
         List<String> others = new ArrayList<>(header.servers());
@@ -70,10 +70,10 @@ final class ServerFilter {
                 witnesses);
     }
 
-    /** The event without these servers; null if nothing of it remains. */
+    /** The event without any mention of the removed servers; null if nothing of it remains. */
     @Nullable
     TraceEvent event(TraceEvent event) {
-        // A HandleRejoin changes no state, and may name a start of a server that is left out.
+        // A HandleRejoin changes no state, and may refer to a start of a removed server, so drop it too.
         if (servers.contains(event.node()) || event.action() == TraceAction.HANDLE_REJOIN) {
             return null;
         }

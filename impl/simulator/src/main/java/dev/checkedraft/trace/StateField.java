@@ -98,7 +98,7 @@ public enum StateField {
         return BY_NAME.get(label);
     }
 
-    /** Reads this field from a server of the Java core. */
+    /** Reads this field from a node of the Java core. */
     Object of(RaftState node, List<String> peers) {
         return reader.read(node, peers);
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The fields of a server's state in an event. A field that is absent was not observed or did not change. */
+/** Builds the fields of a server's state in a trace event. An absent field was not observed or did not change. */
 public final class StateFields {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
@@ -43,12 +43,12 @@ public final class StateFields {
         return put("currentTerm", number("currentTerm", term));
     }
 
-    /** The server's vote in its current term; null if none. */
+    /** Sets the server's vote in its current term; null if none. */
     public StateFields votedFor(@Nullable String server) {
         return put("votedFor", Optional.ofNullable(server));
     }
 
-    /** {@code Follower}, {@code Candidate} or {@code Leader}. */
+    /** Sets the role: {@code Follower}, {@code Candidate} or {@code Leader}. */
     public StateFields role(String role) {
         if (!StateField.ROLES.contains(role)) {
             throw new IllegalArgumentException(
@@ -61,36 +61,36 @@ public final class StateFields {
         return put("commitIndex", number("commitIndex", index));
     }
 
-    /** The servers that voted for this candidate; empty if it is not a candidate. */
+    /** Sets the servers that voted for this candidate; empty if it is not a candidate. */
     public StateFields votesGranted(Collection<String> servers) {
         return put("votesGranted", servers.stream().distinct().sorted().toList());
     }
 
-    /** The servers that refused this candidate their vote; empty if it is not a candidate. */
+    /** Sets the servers that refused this candidate their vote; empty if it is not a candidate. */
     public StateFields votesRefused(Collection<String> servers) {
         return put("votesRefused", servers.stream().distinct().sorted().toList());
     }
 
     /**
-     * For each server, the highest index up to which its log is known to match this leader's; 0 for all if this server
-     * is not the leader.
+     * Sets, for each server, the highest index up to which its log is known to match this leader's; 0 for all if this
+     * server is not the leader.
      */
     public StateFields matchIndex(Map<String, Long> indexes) {
         indexes.forEach((server, index) -> number("matchIndex of " + server, index));
         return put("matchIndex", new LinkedHashMap<>(indexes));
     }
 
-    /** The configuration that is in force on the server. */
+    /** Sets the voter configuration that is in effect on the server. */
     public StateFields voters(Voters voters) {
         return put(TraceEvent.VOTERS, voters);
     }
 
-    /** The change to the server's log. */
+    /** Sets the change that the event made to the server's log. */
     public StateFields log(LogChange change) {
         return put("log", change);
     }
 
-    /** These fields without one of them. */
+    /** Returns a copy without the named field. */
     public StateFields without(String field) {
         StateFields others = new StateFields();
         others.fields.putAll(fields);

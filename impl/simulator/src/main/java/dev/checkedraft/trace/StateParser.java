@@ -36,7 +36,7 @@ abstract class StateParser extends TreeParser {
 
     private final TraceLimits limits;
 
-    /** The header's servers. All events share these strings. */
+    /** The server names from the header. All parsed events share these string objects. */
     List<String> servers = List.of();
 
     StateParser(LineReader lines, String name, TraceLimits limits) {
@@ -108,7 +108,7 @@ abstract class StateParser extends TreeParser {
         return new Voters(sets);
     }
 
-    /** Reads a log's change or, from version 2 on, possibly its length and last term. */
+    /** Reads a state's "log": a {@link LogChange} or, from version 2 on, possibly just a {@link LogSize}. */
     private Object log() throws IOException {
         KnownFields log = LOG.read(this);
         if (log.containsKey("length") || log.containsKey("lastTerm")) {

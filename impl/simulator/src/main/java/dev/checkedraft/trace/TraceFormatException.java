@@ -14,7 +14,7 @@ public final class TraceFormatException extends IOException {
     private final int column;
     private final String problem;
 
-    /** Whether the line has syntax that only {@link VariantReader} knows. */
+    /** Whether the line uses syntax of a variant's (an edited spec's) trace, which only {@link VariantReader} reads. */
     boolean hasVariantSyntax;
 
     TraceFormatException(String file, long line, int column, String problem) {

@@ -19,12 +19,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param observes the state fields that are reported whenever they change: if an event lacks one, it is unchanged since
  *     the server's previous event, or since the start. Other fields are known only in events that contain them
  * @param about what produced the trace, as names and values; not checked
- * @param omits the events that may be missing from the trace, from {@link #OMITTABLE}; also HandleRejoin, once
- *     servers are left out
+ * @param omits the events that may be missing from the trace, from {@link #OMITTABLE}; also HandleRejoin, once servers
+ *     are left out
  * @param quorums the quorum sizes; null for majorities, and in version 3
  * @param initial for each server that does not start empty, its initial state, as in an event's {@code state}
- * @param membership how the voters change; null before version 3, where all servers vote
- * @param late the state fields that are read late: the reported value was current at some time since the server's
+ * @param membership the initial voters, and when membership changes take effect; null before version 3, where all
+ *     servers vote
+ * @param late the state fields whose values may lag: the reported value was current at some time since the server's
  *     previous event. They are known only in events that contain them
  * @param witnesses the servers that store the terms of entries, but not their values
  */
@@ -42,13 +43,13 @@ public record TraceHeader(
     /** The value of the field {@code format}. */
     public static final String FORMAT = "checked-raft-trace";
 
-    /** The version for this project's own Rafts. */
+    /** The format version for traces of this project's core and its ports, which follow {@code Raft.tla}. */
     public static final int VERSION = 1;
 
-    /** The version for other Rafts. */
+    /** The format version for traces of other Raft implementations, which {@code AnyRaft.tla} covers. */
     public static final int ANY_RAFT = 2;
 
-    /** The version for clusters whose voters change, of any Raft. */
+    /** The format version for traces with membership changes, from any Raft implementation. */
     public static final int MEMBERS = 3;
 
     /** The description of a valid server name, for error messages. */
@@ -73,13 +74,10 @@ public record TraceHeader(
         witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
     }
 
-    /**
-     * What {@code omits} may contain: all AppendEntries sent, only the heartbeats among them, and confirmations of
-     * reads.
-     */
+    /** The events that {@code omits} may name: all AppendEntries sends, only heartbeats, and read confirmations. */
     public static final List<String> OMITTABLE = List.of("SendAppendEntries", "Heartbeat", "ConfirmRead");
 
-    /** What {@code late} may contain: all fields but the log, whose changes must be reported in order. */
+    /** The fields that {@code late} may name: all but the log, whose changes must be reported in order. */
     public static final List<String> LATE =
             StateField.NAMES.stream().filter(field -> !field.equals("log")).toList();
 
@@ -110,7 +108,7 @@ public record TraceHeader(
         this(version, servers, observes, about, omits, quorums, initial, membership, Set.of());
     }
 
-    /** A header without changes of the voters. */
+    /** A header for a trace without membership changes. */
     public TraceHeader(
             int version,
             List<String> servers,

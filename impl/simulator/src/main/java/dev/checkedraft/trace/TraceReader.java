@@ -51,7 +51,7 @@ public final class TraceReader implements Closeable {
      * Removes servers from the rest of the trace: their events, and the messages from and to them.
      *
      * @throws IllegalArgumentException if one of them is not in the trace, if none would remain, or if the trace
-     *     reports changes of the voters
+     *     reports membership changes
      */
     public void leaveOut(Set<String> servers) {
         if (!servers.isEmpty()) {
@@ -91,12 +91,12 @@ public final class TraceReader implements Closeable {
         return lines.number();
     }
 
-    /** The length of that line, in bytes. */
+    /** The length in bytes of the last line read. */
     public int lineBytes() {
         return lines.length();
     }
 
-    /** The trace's name in error messages. For a rotated trace, that of the part with the last event returned. */
+    /** The trace's name in error messages. For a rotated trace, the name of the part that was read last. */
     public String name() {
         return in.name;
     }

@@ -6,8 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file names of a node's trace. It consists of the parts {@code trace-000001.ndjson}, {@code trace-000002.ndjson} and so on,
- * of which only the first has a header. {@link PartFinder} decides whether a file with such a name is really a part.
+ * The file names of a node's rotated trace. Such a trace consists of the parts {@code trace-000001.ndjson},
+ * {@code trace-000002.ndjson} and so on, of which only the first has a header. {@link PartFinder} decides whether a
+ * file with such a name is really a part.
  */
 public final class TraceRotation {
     private static final Pattern PART = Pattern.compile("(?:^|[/\\\\])trace-(\\d{6,9})\\.ndjson(?:\\.gz)?$");
@@ -20,7 +21,7 @@ public final class TraceRotation {
         return name.find() ? Integer.parseInt(String.valueOf(name.group(1))) : 0;
     }
 
-    /** Whether a file is a part in a node's own directory, and not just named like one. */
+    /** Whether a file is named like a part and is in a node's trace directory, which has a "trace-waiting" file. */
     public static boolean isOfNode(Path file) {
         return number(file.toString()) > 0 && Files.exists(file.resolveSibling("trace-waiting"));
     }

@@ -16,7 +16,7 @@ public abstract class TraceSource {
     /** A later file of a trace that has {@linkplain PartFinder several parts}. */
     public record Part(String name, InputStream bytes) {}
 
-    /** The first of the lines that were not checked, and the reason. */
+    /** A place where lines of the trace were not checked: the first such line, and the reason. */
     public record Loss(TraceLocation where, String reason) {}
 
     private final String name;
@@ -87,12 +87,14 @@ public abstract class TraceSource {
         return false;
     }
 
-    /** Sets what the reading thread does when it has read all that is written, before it waits for more; null for nothing. */
+    /**
+     * Sets the action that the reading thread runs when it has caught up with the writer and must wait; null for none.
+     */
     public final void onPause(@Nullable Runnable action) {
         onPause = action;
     }
 
-    /** A subclass calls this when a read starts to wait. */
+    /** Runs the {@link #onPause} action. A subclass calls this before a read blocks. */
     protected final void pause() {
         Runnable action = onPause;
         if (action != null) {
@@ -105,7 +107,10 @@ public abstract class TraceSource {
         return null;
     }
 
-    /** The end of the trace, if the reader has reached it and could not check it. Earlier findings stand, but a pass does not. */
+    /**
+     * Where the unchecked end of the trace begins, such as a half-written last line; null if there is none so far. A
+     * failure found before that line is still valid, but a pass is not.
+     */
     public final @Nullable Loss unreadEnd() {
         return unreadEnd;
     }
@@ -116,12 +121,15 @@ public abstract class TraceSource {
         }
     }
 
-    /** The first place at which the reader may have skipped lines. That can hide a divergence or cause one, so no verdict stands. */
+    /**
+     * The first place at which the reader may have skipped lines; null if there is none. A gap can hide a divergence or
+     * cause one, so it invalidates every verdict.
+     */
     public final @Nullable Loss gap() {
         return gap;
     }
 
-    /** A subclass calls this when the reader passes a place in a file where lines may be missing. */
+    /** Records a {@link #gap}. A subclass calls this when the reader passes a place where lines may be missing. */
     protected final void reportGap(Path file, String reason) {
         if (gap == null) {
             gap = new Loss(new TraceLocation(file.toString(), 1), reason);

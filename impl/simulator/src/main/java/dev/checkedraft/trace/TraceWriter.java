@@ -107,7 +107,7 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
         }
     }
 
-    /** Writes a key and its value, unless that is null. */
+    /** Writes a key and its value, or nothing if the value is null. */
     private void field(String key, @Nullable Object value) throws IOException {
         if (value != null) {
             json.writeFieldName(key);

@@ -116,7 +116,7 @@ public final class Tracer {
         emit(Action.RESTART, null, null, null, null, changes(after, null));
     }
 
-    /** Traces a start with an empty disk. Call it first, on a tracer from {@link #goOn}. */
+    /** Traces a start with an empty disk, named {@code start}. It must be the first event after {@link #goOn}. */
     void lostDisk(RaftState after, String start) {
         sink.accept(new TraceEvent(
                 TraceAction.LOSE_DISK, node, null, null, start, changes(after, new LogChange(1, List.of()))));

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Parses values whose types only an edited spec knows. */
+/** Parses untyped JSON values for traces of an edited spec, where only the spec knows each value's type. */
 abstract class TreeParser extends LineParser {
     TreeParser(LineReader lines, String name, TraceLimits limits) {
         super(lines, name, limits);
@@ -19,7 +19,7 @@ abstract class TreeParser extends LineParser {
      * Reads any value, as an {@code Integer}, {@code Boolean}, {@code String}, {@code List} or {@code Map}, or an empty
      * {@code Optional} for null.
      *
-     * @param skipsNulls whether null counts as an absent key, if this is an object
+     * @param skipsNulls if the value is an object, whether its keys with null values are left out
      */
     Object tree(boolean skipsNulls) throws IOException {
         if (is(JsonToken.START_OBJECT)) {
@@ -39,9 +39,10 @@ abstract class TreeParser extends LineParser {
     }
 
     /**
-     * Reads an object of {@linkplain #tree trees}.
+     * Reads an object with the {@code known} keys, whose values are untyped {@linkplain #tree trees}.
      *
-     * @param builtIn the keys for which null has its usual meaning. For the other known keys, it is a value
+     * @param builtIn the keys of the standard trace format, for which null has its usual meaning: mostly an absent key.
+     *     For the other known keys, null is a value
      */
     Map<String, Object> object(String what, Collection<String> known, Collection<String> builtIn) throws IOException {
         require(JsonToken.START_OBJECT, what);

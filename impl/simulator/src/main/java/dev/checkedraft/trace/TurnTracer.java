@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Traces, as steps of {@code Raft.tla}, an opened server whose caller releases nothing until it is durable. Internal: programs
- * use {@link ServerTracer}.
+ * Traces, as steps of {@code Raft.tla}, a server with asynchronous log writes whose caller sends nothing until it is
+ * durable. Internal: programs use {@link ServerTracer}.
  *
- * <p>Each event goes to the sink as its step happens. The caller works in turns. In each turn, it must:
+ * <p>Each event goes to the sink as its step happens. In each iteration of its event loop, or <em>turn</em>, the caller
+ * must:
  *
  * <ol>
  *   <li>give the server any inputs;
@@ -20,8 +21,8 @@ import java.util.function.Function;
  *   <li>send the {@link #packets} of those Outputs, and answer clients.
  * </ol>
  *
- * <p>After a crash, the trace must have the events up to the last Output whose Save is durable, and no later event that changed
- * the term, the vote or the log.
+ * <p>After a crash, the trace must have the events up to the last Output whose Save is durable, and no later event that
+ * changed the term, the vote or the log.
  */
 public final class TurnTracer extends ServerEvents {
     private final boolean isFirstStart;
@@ -59,7 +60,7 @@ public final class TurnTracer extends ServerEvents {
      * <p>A partial acknowledgement, which covers only the entries already on disk, is omitted because {@code Raft.tla} has no
      * such message. The full acknowledgement follows in the same turn.
      */
-    @SuppressWarnings("ReferenceEquality") // an earlier acknowledgement may be equal, and be in the trace
+    @SuppressWarnings("ReferenceEquality") // an equal, earlier acknowledgement may be traced and must be sent
     public List<Packet> packets(Output output) {
         List<Packet> packets = new ArrayList<>();
         for (Packet packet : output.packets()) {

@@ -35,7 +35,7 @@ public final class VariantReader extends StateParser {
     private final Map<String, Object> constants;
     private String event = "";
 
-    /** Reads the header. */
+    /** Creates a reader, and parses the trace's header. */
     public VariantReader(TraceInput input, VariantNames names) throws IOException {
         super(input.lines, input.name, input.limits);
         this.input = input;
@@ -58,17 +58,17 @@ public final class VariantReader extends StateParser {
         return constants;
     }
 
-    /** The last line that was read. */
+    /** The location of the last line that was read. */
     public TraceLocation where() {
         return new TraceLocation(input.name, input.lines.number());
     }
 
-    /** The error for a problem with that line. */
+    /** Creates the format error for a problem in the last line that was read. */
     public TraceFormatException malformed(String problem) {
         return new TraceFormatException(input.name, input.lines.number(), 1, PrintableText.of(problem));
     }
 
-    /** The keys of the next event; null at the end. A built-in event that the spec lacks has only its name. */
+    /** The next event's keys and values; null at the end. A standard event that the spec lacks has only its name. */
     public @Nullable Map<String, Object> next() throws IOException {
         if (!input.nextLine()) {
             return null;
@@ -118,12 +118,12 @@ public final class VariantReader extends StateParser {
         return error.hasVariantSyntax;
     }
 
-    /** A numbered server may be written without quotation marks. */
+    /** Reads the event's server. A server whose name is a number may be written without quotation marks. */
     private String node() throws IOException {
         return is(JsonToken.VALUE_NUMBER_INT) && servers.contains(in.getText()) ? in.getText() : server();
     }
 
-    /** The same error, with advice. */
+    /** Returns a copy of the error, with a note appended to its message. */
     public static TraceFormatException withNote(TraceFormatException error, String note) {
         return new TraceFormatException(error.file(), error.line(), error.column(), error.problem() + "; " + note);
     }

@@ -8,10 +8,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Short sequences of decisions that lead to states in which bugs tend to show: elections that reach only some nodes,
- * leaders with entries that no other node has, lagging nodes, late messages. At any time only some of the nodes
- * communicate, so that the others fall behind or keep leading an old term. This needs no link cuts, which keeps
- * schedules short.
+ * Short scripts of decisions, called moves, that a random run inserts to get to states in which bugs tend to show:
+ * elections that reach only some nodes, leaders with entries that no other node has, lagging nodes, late messages. At
+ * any time only some of the nodes communicate, so that the others fall behind or keep leading an old term. This needs
+ * no link cuts, which keeps schedules short.
  */
 final class BugSeekingMoves {
     private final RandomSchedules run;

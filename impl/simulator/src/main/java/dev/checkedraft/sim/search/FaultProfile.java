@@ -18,8 +18,8 @@ import dev.checkedraft.schedule.Setup;
  * @param replay at each step: that a message arrives that had already been delivered or lost
  * @param seekBugs at each step: that a {@linkplain BugSeekingMoves move} likely to expose a bug is made
  * @param fastClock the node whose clock runs ten times as fast as the others; 0 if none
- * @param slice at each step: that a leader sends an arbitrary slice of its log, as one with different flow control
- *     might. Unless it is 0, servers also receive snapshots that they no longer need
+ * @param slice at each step: that a leader sends an arbitrary range of its log entries, as a leader with different flow
+ *     control might. If this is above 0, servers also receive snapshots that they no longer need
  */
 public record FaultProfile(
         double drop,
@@ -86,7 +86,7 @@ public record FaultProfile(
                 0);
     }
 
-    /** A run that makes moves towards known kinds of bug, starting from the empty state. */
+    /** A profile that mostly makes {@link BugSeekingMoves}: short scripts that tend to expose known kinds of bug. */
     static FaultProfile seekingBugs(Rng rng) {
         return new FaultProfile(
                 rng.oneOf(0.0, 0.1),
@@ -103,7 +103,7 @@ public record FaultProfile(
                 0);
     }
 
-    /** Faults to test a port: a mix of the other profiles. */
+    /** A profile for testing a port, drawn at random from four of the other profiles. */
     static FaultProfile ofPort(Rng rng, int nodes) {
         return switch (rng.below(25)) {
             case 0, 1 -> manyProposals();
@@ -126,7 +126,7 @@ public record FaultProfile(
             case 4, 5, 6, 7, 8, 9, 10 -> sendingSlices(rng);
             default -> seekingBugs(rng);
         };
-        // Only runs with slices also get snapshots that the follower does not need.
+        // Only profiles with slice > 0 deliver snapshots that the follower no longer needs, so enable slices.
         return runsServers && profile.slice == 0 ? profile.withSlices(0.02) : profile;
     }
 
@@ -163,14 +163,14 @@ public record FaultProfile(
         return new FaultProfile(1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
 
-    /** No crashes, so that nodes run for a long time. Depending on the seed, the run seeks bugs or has few faults. */
+    /** A profile without crashes, so that nodes stay up for long. Half the time, it also makes bug-seeking moves. */
     static FaultProfile longRunning(Rng rng) {
         return rng.chance(0.5)
                 ? new FaultProfile(0.05, 0.05, 0, 0, 0.002, 0.05, 0.1, 0.3, 0.02, 0, 0, 0.02)
                 : new FaultProfile(0.05, 0.05, 0, 0, 0, 0.05, 0.1, 0.5, 0.05, rng.oneOf(0.5, 0.9), 0, 0.02);
     }
 
-    /** A run that seeks bugs, with arbitrary slices from leaders and with old messages. */
+    /** A bug-seeking profile in which leaders also send arbitrary ranges of entries, and old messages arrive again. */
     static FaultProfile sendingSlices(Rng rng) {
         FaultProfile seekingBugs = seekingBugs(rng);
         return new FaultProfile(

@@ -23,19 +23,19 @@ import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Short sequences of decisions that lead to states in which bugs of options and snapshots tend to show: a read from a
- * deposed leader, a follower that returns after the leader has compacted the entries it lacks, a transfer of leadership
- * while links are cut, changes of voters on both sides of a partition, and a leader whose disk has lost keys.
+ * Short scripts that a random run inserts to expose bugs in the optional features: a read from a deposed leader, a
+ * follower that returns after the leader has compacted the entries it lacks, leadership transfer while links are cut,
+ * membership changes on both sides of a partition, and a leader whose disk has lost keys.
  */
 final class OptionMoves {
-    /** Nodes compare their keys once a leader has lasted for 20 ticks; the repair takes a few more. */
+    /** The fault-free ticks that key repair needs: nodes compare keys after 20 ticks under one leader, then repair. */
     private static final int CALM_TICKS = 30;
 
     private final RandomSchedules run;
     private final Rng rng;
     private final int nodes;
 
-    /** Null if only leaders take requests. */
+    /** The moves that send requests to followers; null unless the nodes forward requests to the leader. */
     private final @Nullable ForwardingMoves forwarding;
 
     OptionMoves(RandomSchedules run) {
@@ -45,7 +45,7 @@ final class OptionMoves {
         this.forwarding = run.cluster.setup().options().contains(Setup.NODE) ? new ForwardingMoves(run) : null;
     }
 
-    /** Makes a random move. */
+    /** Runs one of the scripts, chosen at random. */
     void move() {
         int leader = oldestLeader();
         if (run.cluster.setup().options().contains(RunPart.LOST_KEYS) && rng.chance(0.3)) {
@@ -109,7 +109,7 @@ final class OptionMoves {
         }
     }
 
-    /** A leader is cut off, another one commits an entry, and a client reads from the first. */
+    /** Isolates the leader, has a new leader commit an entry, and then reads from the old leader. */
     private void readFromDeposedLeader(int leader) {
         if (leader == 0 || nodes < 3) {
             return;
@@ -147,7 +147,7 @@ final class OptionMoves {
         }
     }
 
-    /** A node misses entries, which the leader then replaces by a snapshot. */
+    /** Takes a follower offline while the leader appends and compacts entries, so that it needs a snapshot later. */
     private void returnAfterCompaction(int leader) {
         if (leader == 0 || nodes < 2) {
             return;
@@ -160,7 +160,7 @@ final class OptionMoves {
         boolean crashes = rng.chance(0.4);
         run.step(crashes ? new Crash(absent) : new Partition(List.of(absent)));
         if (!crashes && rng.chance(0.3)) {
-            // It may be elected, and then has entries that no other node gets.
+            // The isolated node may win an election, and then has entries that no other node receives.
             run.startElection(absent);
         }
         for (int k = rng.below(3); k >= 0; k--) {
@@ -179,14 +179,14 @@ final class OptionMoves {
         loseEntriesFor(absent);
         run.step(crashes ? new Restart(absent) : new HealAll());
         if (run.runsServers() && rng.chance(0.3)) {
-            // The snapshot follows a refusal or two, and arrives in a later term.
+            // The leader sends its snapshot after a rejection or two. Make it arrive when the follower's term is newer.
             replicate(leader, 1 + rng.below(2));
             run.startElection(absent);
         }
         replicate(leader, 3);
     }
 
-    /** A leader that was cut off has entries that no other node gets, and the next leader has compacted its log. */
+    /** Isolates the leader with unreplicated entries, and reconnects it after the next leader has compacted its log. */
     private void returnAfterLeading(int leader) {
         int next = run.anyOther(leader);
         run.step(new Partition(List.of(leader)));
@@ -203,7 +203,7 @@ final class OptionMoves {
     }
 
     /**
-     * A follower receives a snapshot of entries that it already has. Chance hardly ever arranges this, because a leader
+     * A follower receives a snapshot of entries that it already has. Random steps rarely get there, because a leader
      * sends a snapshot only to a follower that has rejected an AppendEntries:
      *
      * <ol>
@@ -266,7 +266,10 @@ final class OptionMoves {
                 .toList();
     }
 
-    /** A server sends each entry at once, and no snapshot unless that is lost. */
+    /**
+     * Drops the messages in flight to a node. A RaftServer sends each entry at once, so a follower needs a snapshot
+     * only if those messages are lost.
+     */
     private void loseEntriesFor(int node) {
         if (run.runsServers()) {
             run.dropMessagesTo(node);
@@ -274,8 +277,9 @@ final class OptionMoves {
     }
 
     /**
-     * Node 1 restarts without the keys of its snapshot, and may be elected. Then the leader lasts until the nodes have
-     * compared their keys, which it rarely does between other moves.
+     * Restarts node 1, which loses its snapshot's keys in the lost-keys workload, and may elect it. Then runs without
+     * faults until the nodes have compared their keys, which needs a longer-lived leader than random moves usually
+     * leave.
      */
     private void compareKeysAfterRestart(int leader) {
         if (leader == 0) {
@@ -293,7 +297,7 @@ final class OptionMoves {
         run.rounds(CALM_TICKS);
     }
 
-    /** Voters change on both sides of a cut, and before and after a snapshot. */
+    /** Makes membership changes on both sides of a partition, or before and after a log compaction. */
     private void changeVotersAroundPartition(int leader) {
         if (!run.changesVoters() || leader == 0 || nodes < 3) {
             return;
@@ -301,7 +305,7 @@ final class OptionMoves {
         int next = run.anyOther(leader);
         boolean isCutOff = rng.chance(0.5);
         if (run.runsServers()) {
-            // A server that is cut off begins no change.
+            // An isolated RaftServer starts no membership change, so request the change before the partition.
             run.changeVoters();
         }
         if (isCutOff) {

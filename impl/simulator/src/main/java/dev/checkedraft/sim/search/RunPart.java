@@ -18,8 +18,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The groups of random runs in {@code raft verify}. Each group covers different situations, and names milestones that its runs
- * must reach in total, so that it cannot pass vacuously.
+ * The simulation workloads of {@code raft verify}. Each is a group of random runs that covers different situations, and
+ * names milestones that its runs must reach in total, so that it cannot pass vacuously.
  */
 public enum RunPart {
     /** Every kind of fault, in short runs of small clusters. */
@@ -32,7 +32,7 @@ public enum RunPart {
     LONG(20),
     /** Clusters of 8 and 9 nodes. */
     LARGE(80),
-    /** Leaders that send arbitrary slices of their logs, and old messages that arrive late. */
+    /** Leaders that send arbitrary ranges of their logs, and old messages that arrive late. */
     PEERS(300),
     /** Terms and logs that start just below the limits of 16-bit and 32-bit integers, signed and unsigned. */
     LIMITS(100),
@@ -40,7 +40,7 @@ public enum RunPart {
     MEMBERS(200),
     /** PreVote, CheckQuorum, transfer and reads, driven by timers; then faults end, and each option must work. */
     OPTIONS(200),
-    /** Log compaction and the transfer of snapshots, while voters change. */
+    /** Log compaction and snapshot transfer, with membership changes in half of the runs. */
     SNAPSHOTS(300),
     /** Nodes of the {@code cluster} module, with their stores, state machines and clients. */
     NODES(200);
@@ -48,7 +48,7 @@ public enum RunPart {
     /** The maximum time to settle, in ticks of every clock. An election takes at most 20. */
     private static final int TICKS_TO_SETTLE = 400;
 
-    /** The option for runs in which n1's state machine loses its saved keys. */
+    /** The option for runs in which n1's state machine loses its persisted keys. */
     static final String LOST_KEYS = "lost-keys";
 
     /** The option with which a node's disk is replaced at some restarts. */
@@ -75,7 +75,7 @@ public enum RunPart {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The run for a seed. */
+    /** The plan of this workload's random run for a seed. */
     public Plan plan(long seed) {
         Rng rng = new Rng(seed);
         rng.next();
