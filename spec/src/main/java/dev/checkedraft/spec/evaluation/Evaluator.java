@@ -14,17 +14,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * TLC's evaluator for one module. TLC keeps the variables of a module in global state, and the validator has its own
- * module there. So each evaluator loads TLC's classes anew, which takes about a second.
+ * Evaluates the formulas of one TLA+ module with TLC, in this JVM. TLC keeps a module's variables in global state,
+ * which the validator already uses for its own module. So each evaluator loads a private copy of TLC's classes, which
+ * takes about a second.
  */
 public interface Evaluator {
     /** A state in which no constant and no variable has a value yet. */
     State newState();
 
-    /** Has the string at a place in the module stand for another value. */
+    /** Makes the string literal at this place in the module evaluate to another value, such as a model value. */
     void replaceString(Place place, TlaValue value);
 
-    /** The premises in a formula that are not among these, and not within another that is not; see {@link State#premises}. */
+    /** The outermost {@link Premise}s of a formula that are not in {@code met}, which {@link State#premises} fills. */
     List<Premise> premisesBesides(String formula, Set<Place> met);
 
     /** Whether Spec is {@code Init /\ [][Next]_v}, so that any steps of Next from Init are a behavior of it. */
@@ -34,15 +35,16 @@ public interface Evaluator {
     List<String> actions();
 
     /**
-     * Lets quantifiers over Nat range over the finite set {@code numbers} instead, where that can only make each of these
-     * formulas weaker. So a formula that is then false is really false.
+     * Makes quantifiers over Nat range over the finite set {@code numbers} instead, so that TLC can evaluate them. This
+     * is done only where it weakens each of these formulas, so a formula that is then false is false over Nat too.
      */
     void boundQuantifiers(List<String> formulas, String numbers);
 
     /**
      * Loads a module.
      *
-     * @param init its initial predicate, and {@code next} its next-state relation, without which TLC loads no module
+     * @param init the name of its initial predicate. TLC loads no module without this and the next-state relation
+     *     {@code next}
      * @param constants the names of its constants
      * @throws IOException if TLC cannot load it
      */
@@ -51,7 +53,7 @@ public interface Evaluator {
         return (Evaluator) new Loader().load(TlcEvaluator.class.getName(), folder, module, init, next, constants);
     }
 
-    /** Defines its own copies of TLC's classes, and of the packages that use them. */
+    /** A class loader with private copies of TLC's classes and the packages that use them, to isolate TLC's globals. */
     final class Loader extends ClassLoader {
         private static final List<String> USE_TLC = List.of(
                 "tlc2.",
@@ -61,7 +63,7 @@ public interface Evaluator {
                 "dev.checkedraft.spec.evaluation.",
                 "dev.checkedraft.spec.proof.syntax.");
 
-        /** The types in those packages that pass between the loader and its caller, and so must not be copied. */
+        /** The types that the loaded code exchanges with its caller. They come from the parent loader, not copies. */
         private final Set<String> shared = Stream.of(
                         Evaluator.class, State.class, Step.class, Premise.class, FailingPart.class)
                 .map(Class::getName)
@@ -69,7 +71,9 @@ public interface Evaluator {
 
         private final List<String> packages;
 
-        /** @param packages further packages to copy completely, each with its subpackages and a final dot */
+        /**
+         * @param packages further packages to copy, with their subpackages; each name ends with a dot
+         */
         public Loader(String... packages) {
             super(Evaluator.class.getClassLoader());
             this.packages = List.of(packages);
@@ -81,12 +85,12 @@ public interface Evaluator {
             return this;
         }
 
-        /** Creates an instance of the named class for a module. A loader can do so only once. */
+        /** Creates an instance of the named class for a module. TLC's state is global, so call this once per loader. */
         public Object load(String type, Path folder, String module, String init, String next, List<String> constants)
                 throws IOException {
             Path config = Files.createTempFile("checked-raft-", ".cfg");
             try {
-                // Each state has its own values for them.
+                // The constants get placeholders here, because each State sets its own values for them.
                 Files.writeString(
                         config,
                         constants.stream()

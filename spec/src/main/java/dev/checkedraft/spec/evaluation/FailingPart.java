@@ -26,7 +26,7 @@ public record FailingPart(
         @Nullable String error) {
     private static final Pattern INFINITE = Pattern.compile("(?i)(enumera|cardinality).*\\b(Nat|Int|Seq)\\b");
 
-    /** Whether the formula is false, and not just without a value. */
+    /** Whether the formula is false, as opposed to one that TLC could not evaluate. */
     public boolean isFalse() {
         return error == null;
     }

@@ -36,10 +36,10 @@ import tlc2.value.impl.Value;
  * numbers, TLC always picks the smallest candidate, and this class leaves the choice to TLC.
  */
 public final class TlcChoices {
-    /** The most positions at which to pick from the candidates: enough for all subsets of seven servers. */
+    /** The maximum number of candidates to try in turn for a CHOOSE: enough for all subsets of seven servers. */
     private static final int POSITIONS = 128;
 
-    /** How many random combinations of picks to try as well, before a rejection or if several sites have a choice. */
+    /** The number of random combinations of picks to try too, if an action is disabled or several CHOOSEs are open. */
     private static final int COMBINATIONS = 100;
 
     private static final ThreadLocal<@Nullable Trial> TRIAL = new ThreadLocal<>();
@@ -47,15 +47,17 @@ public final class TlcChoices {
     /** The CHOOSE expressions of the formula that may have several names as candidates. */
     private final List<SemanticNode> sites;
 
-    /** One evaluation of an action, whose number says which candidates to pick. */
+    /** The state of the repeated evaluation of one action. Its {@code number} selects each CHOOSE's candidate. */
     private static final class Trial {
         final List<SemanticNode> sites;
-        /** The sites that had several candidates, in any trial so far. */
+        /** The CHOOSE expressions that had several candidates in any evaluation so far. */
         final Set<SemanticNode> open = new HashSet<>();
 
         int number;
         int mostCandidates;
-        /** Whether all positions have been tried, so that the number is now a seed. */
+        /**
+         * Whether picks are now random, with {@code number} as the seed, rather than the candidate at that position.
+         */
         boolean isRandom;
 
         Trial(List<SemanticNode> sites) {
@@ -93,7 +95,7 @@ public final class TlcChoices {
         return sites;
     }
 
-    /** Whether a node is a CHOOSE whose text does not show that it picks a number. */
+    /** Whether a node is a CHOOSE that may pick a string or model value: its syntax does not show a numeric choice. */
     public static boolean mayPickName(SemanticNode node) {
         if (!(node instanceof OpApplNode choose) || !Nodes.operator(node).equals("$BoundedChoose")) {
             return false;
@@ -109,7 +111,7 @@ public final class TlcChoices {
     }
 
     /**
-     * Evaluates the steps of an action, once for each position among the candidates of its CHOOSE expressions.
+     * Evaluates the steps of an action, repeatedly, with its CHOOSE expressions picking different candidates each time.
      *
      * @throws NotEvaluated if the results differ
      */
@@ -191,7 +193,7 @@ public final class TlcChoices {
         return inner;
     }
 
-    /** A text of a value that does not depend on TLC's order of names, and has each name in quotation marks. */
+    /** A canonical text for a value: independent of TLC's order of strings and model values, which are all quoted. */
     private static String textOf(TlaValue value) {
         if (value instanceof TlaValue.Set set) {
             return sorted(set.elements().stream().map(TlcChoices::textOf));

@@ -27,7 +27,7 @@ public final class TlcConversion {
 
     private TlcConversion() {}
 
-    /** The value for TLC, normalized. */
+    /** Converts a value to a normalized TLC value. */
     public static Value of(TlaValue value) {
         if (value instanceof TlaValue.Int number) {
             return IntValue.gen(number.value());

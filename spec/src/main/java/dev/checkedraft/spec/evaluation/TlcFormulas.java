@@ -29,14 +29,14 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /**
- * Looks into formulas about a state or a step. TLC alone decides whether a formula holds; this class then asks it about
- * the parts, to say why.
+ * Explains why a formula fails in a state or on a step, and finds a step's action arguments and assigned values. TLC
+ * alone decides whether a formula holds; this class then has it evaluate subformulas, to locate the cause.
  */
 public final class TlcFormulas {
     private static final Set<String> COMPARISONS =
             Set.of("=", "/=", "<", ">", "\\leq", "\\geq", "\\in", "\\notin", "\\subseteq");
 
-    /** A longer value is not shown, and a longer error is cut. */
+    /** The maximum length of a value or an error in a report. Longer values are omitted, and longer errors are cut. */
     private static final int LONGEST = 200;
 
     private final Tool tool;
@@ -44,7 +44,7 @@ public final class TlcFormulas {
     private final TLCState before;
     private final TLCState after;
 
-    /** Whether {@code [][A]_v} holds of a step that leaves v as it is. */
+    /** Whether a stuttering step, which leaves v unchanged, satisfies {@code [][A]_v}. If not, A must hold. */
     private boolean mayStutter = true;
 
     /** Whether a failure has the values of all subexpressions, and the witnesses of a negated {@code \E}. */
@@ -114,7 +114,7 @@ public final class TlcFormulas {
             return part;
         }
         FailingPart whole = here(node, context, bound);
-        // A long definition, such as a next-state relation, is better known by its name.
+        // Report the failing subformula, unless it is so long that the whole, such as the name Next, is clearer.
         boolean isPartClearer = part != null
                 && part.text().length() <= Math.max(2 * LONGEST, whole.text().length());
         return part != null && isPartClearer && part.isFalse() == whole.isFalse() ? part : whole;
@@ -124,7 +124,9 @@ public final class TlcFormulas {
         return node instanceof LevelNode formula && formula.getLevel() == LevelConstants.TemporalLevel;
     }
 
-    /** The failure of the first part on which the formula depends; null if it has no such parts. */
+    /**
+     * The failure of the first subformula that makes this formula fail; null if the formula cannot be split further.
+     */
     private @Nullable FailingPart inPart(SemanticNode node, Context context, Map<String, TlaValue> bound) {
         if (node instanceof LetInNode let) {
             return failure(let.getBody(), context, bound);
@@ -137,7 +139,7 @@ public final class TlcFormulas {
         SemanticNode[] args = application.getArgs();
         OpDefNode definition = Nodes.ownDefinition(node);
         if (definition != null) {
-            // An operator with arguments says more by its name than by its parts.
+            // Do not descend into an operator with arguments: the call is more informative than a part of its body.
             return args.length == 0 ? inBody(definition.getBody(), context, bound) : null;
         }
         return switch (Nodes.operator(node)) {
@@ -151,7 +153,7 @@ public final class TlcFormulas {
         };
     }
 
-    /** An instance's substitution is no part to show: its text is that of the INSTANCE. */
+    /** The failure in a definition's body. Skips an INSTANCE substitution, whose source text is just the INSTANCE. */
     private @Nullable FailingPart inBody(SemanticNode body, Context context, Map<String, TlaValue> bound) {
         return body instanceof SubstInNode ? inPart(body, context, bound) : failure(body, context, bound);
     }
@@ -179,7 +181,7 @@ public final class TlcFormulas {
             }
             return null;
         } catch (RuntimeException e) {
-            // TLC cannot enumerate the set, which it says of the whole quantifier.
+            // TLC cannot enumerate the set. The caller reports that error for the whole quantifier.
             return null;
         }
     }
@@ -211,7 +213,10 @@ public final class TlcFormulas {
         return new FailingPart(Nodes.range(node), text(node), bound, operands, error);
     }
 
-    /** Adds the values of the largest subexpressions that have one, apart from those of built-in Boolean operators. */
+    /**
+     * Adds the values of the largest subexpressions that TLC can evaluate. Descends into built-in Boolean operators,
+     * since their operands say more than TRUE or FALSE.
+     */
     private void addValues(SemanticNode node, Context context, Map<String, TlaValue> values) {
         TlaValue value = node instanceof OpApplNode ? valueIfDefined(node, context) : null;
         String operator = Nodes.operator(node);
@@ -268,7 +273,7 @@ public final class TlcFormulas {
         return sources.line(Nodes.range(node));
     }
 
-    /** The context of an instance's body. */
+    /** The evaluation context inside an INSTANCE: {@code context} plus the instance's substitutions. */
     public static Context within(Tool tool, SubstInNode instance, Context context) {
         Context inner = context;
         for (Subst substitution : instance.getSubsts()) {
@@ -302,7 +307,9 @@ public final class TlcFormulas {
         return found;
     }
 
-    /** TLC would evaluate a set or function only when it is used, and so keep all earlier states. */
+    /**
+     * Evaluates a set or function eagerly; null if that fails. A lazy TLC value would keep all earlier states alive.
+     */
     private @Nullable Value enumerated(SemanticNode node, Context context) {
         try {
             Value value = value(node, context);
@@ -313,7 +320,7 @@ public final class TlcFormulas {
         }
     }
 
-    /** The arguments of an application of the action, within a formula, that holds of the step; null if none does. */
+    /** The arguments, by parameter name, of a call of {@code action} in a formula that holds on the step; else null. */
     @Nullable
     Map<String, TlaValue> arguments(SemanticNode node, Context context, String action) {
         if (!(node instanceof LevelNode formula && formula.getLevel() == LevelConstants.ActionLevel)

@@ -21,7 +21,10 @@ import tlc2.value.impl.IntValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
-/** Takes single steps of a next-state relation. Each witness must be in its quantifier's set, so no other step is possible. */
+/**
+ * Takes single steps of a next-state relation, by choosing values for the {@code \E} quantifiers around an action. Each
+ * value must be in its quantifier's set, so every step taken is one that the relation allows.
+ */
 final class TlcNext {
     private record Bound(FormalParamNode name, SemanticNode set) {}
 
@@ -34,7 +37,7 @@ final class TlcNext {
         this.tool = tool;
     }
 
-    /** Adds the disjuncts of a relation. */
+    /** Splits a next-state relation into its disjuncts, and registers each under the name of its action. */
     void add(SemanticNode next) {
         add(next, List.of());
     }
@@ -69,7 +72,7 @@ final class TlcNext {
         return List.copyOf(disjuncts.keySet());
     }
 
-    /** See {@link State#step}. Adds the witnesses to {@code taken}. */
+    /** Implements {@link State#step}. Adds the values chosen for the quantified variables to {@code taken}. */
     @Nullable
     TLCState step(TLCState state, String action, List<TlaValue> usual, int seed, Map<String, TlaValue> taken) {
         List<Disjunct> choices = disjuncts.get(action);
@@ -97,7 +100,10 @@ final class TlcNext {
         return after != null && after.allAssigned() ? after : null;
     }
 
-    /** Half of the numbers are next to the usual one, where off-by-one errors show. */
+    /**
+     * Draws a random element of a set; null if it is empty. For an infinite set, draws a small number, which half the
+     * time is adjacent to {@code usual}, to expose off-by-one errors.
+     */
     private static @Nullable Value draw(Value set, @Nullable Value usual, SplittableRandom random) {
         if (!set.isFinite()) {
             int near = usual instanceof IntValue number ? Math.max(0, number.val) : 0;

@@ -20,8 +20,8 @@ import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 
 /**
- * Finds the {@link Premise}s of a formula, and those that a state meets. It looks through conjunctions, implications, {@code \A}
- * and the definitions of the formula's own module.
+ * Detects vacuous truth: finds the {@link Premise}s of a formula, and records those that a state or step meets. It
+ * descends into conjunctions, implications, {@code \A} and the definitions of the formula's own module.
  */
 final class TlcPremises {
     private final Tool tool;
@@ -59,7 +59,9 @@ final class TlcPremises {
         return Nodes.operator(node).equals("=>") || Nodes.operator(node).equals("$BoundedForall");
     }
 
-    /** The parts that a formula claims to be true, if its premise is met. */
+    /**
+     * The subformulas that a formula asserts once its premise is met, such as its conjuncts or the Q of P implies Q.
+     */
     private List<SemanticNode> claims(SemanticNode node) {
         OpDefNode definition = Nodes.ownDefinition(node);
         if (definition != null) {
@@ -76,12 +78,12 @@ final class TlcPremises {
         };
     }
 
-    /** Adds the premises that a state or step meets; returns whether none is left. */
+    /** Adds the premises that a state or step meets to {@code met}. Returns whether all premises have now been met. */
     boolean meet(OpDefNode formula, TLCState before, TLCState after) {
         try {
             meet(formula.getBody(), Context.Empty, before, after);
         } catch (RuntimeException | StackOverflowError e) {
-            // The formula has no value here, which its evaluation reports.
+            // TLC cannot evaluate the formula here. The check of the formula itself reports that error.
         }
         return unmet(formula.getBody()).isEmpty();
     }
@@ -99,7 +101,10 @@ final class TlcPremises {
         }
     }
 
-    /** The meanings of names with which a formula claims its parts. */
+    /**
+     * The variable bindings under which a formula asserts its {@link #claims}: one per element for a {@code \A}, and
+     * none for an implication whose left side is false.
+     */
     private List<Context> contexts(SemanticNode node, Context context, TLCState before, TLCState after) {
         OpDefNode definition = Nodes.ownDefinition(node);
         List<Context> contexts = new ArrayList<>();

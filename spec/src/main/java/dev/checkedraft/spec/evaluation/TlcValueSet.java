@@ -31,7 +31,8 @@ import tlc2.value.impl.ValueEnumeration;
 import tlc2.value.impl.ValueVec;
 
 /**
- * Checks the values of one trace against the spec's assumptions about the constant {@code Value}. Both replays use it.
+ * Checks the values of one trace against the spec's assumptions about the constant {@code Value}. Replays against
+ * Raft.tla and against an edited Next both use it.
  *
  * <p>A trace shows only some elements of Value. The spec covers the trace if some set, the <em>witness</em>, has all of
  * them and satisfies every assumption. For {@code ASSUME Cardinality(Value) = 2} and a trace that proposes "a", the
@@ -50,16 +51,18 @@ public final class TlcValueSet {
 
     private final List<SemanticNode> ofWholeSet = new ArrayList<>();
 
-    /** The values that the trace or an assumption puts into Value, by their text. */
+    /** The known elements of Value, which the trace shows or an assumption requires, keyed by their text. */
     private final Map<String, Value> known = new LinkedHashMap<>();
 
-    /** The sets that an assumption such as {@code Value = S} offers. */
+    /** Candidates for the whole set Value, taken from assumptions such as {@code Value = S}. */
     private final List<Value> offered = new ArrayList<>();
 
-    /** Null if it must be searched again. */
+    /** A set that contains all known values and satisfies every assumption; null if a new search is needed. */
     private @Nullable Value witness;
 
     /**
+     * Starts with no values from the trace.
+     *
      * @param assumptions the conjuncts of the spec's assumptions
      * @param context overrides other constants
      * @throws NotEvaluated if no set satisfies the assumptions
@@ -112,7 +115,7 @@ public final class TlcValueSet {
         };
     }
 
-    /** Notes the elements that an assumption requires, or the sets that it offers. */
+    /** Records the elements that an assumption requires in Value, or the candidate sets that it gives for Value. */
     private void noteElements(SemanticNode assumption) {
         List<SemanticNode> parts = Nodes.children(assumption);
         if (parts.size() != 2 || parts.stream().noneMatch(this::isValue) || ofElements.contains(assumption)) {
@@ -147,7 +150,7 @@ public final class TlcValueSet {
     /**
      * Adds a value of the trace.
      *
-     * @throws NotEvaluated if there is no longer a witness
+     * @throws NotEvaluated if no set is found that has all values so far and satisfies the assumptions
      */
     public void add(Value value) {
         if (known.putIfAbsent(textOf(value), value) != null) {
@@ -160,7 +163,10 @@ public final class TlcValueSet {
         }
     }
 
-    /** Tries to keep the witness, so that a trace with many values takes linear time. */
+    /**
+     * Adds a value to the current witness set, and returns whether the assumptions still hold. Avoiding a new search
+     * keeps the time linear in the number of values.
+     */
     private boolean extendsWitness(Value value) {
         Value set = witness();
         if (isIn(value, set)) {
@@ -171,7 +177,7 @@ public final class TlcValueSet {
         }
         int position = sorted.elems.size();
         try {
-            // TLC sorts names by age, so a new one usually comes last.
+            // TLC orders strings and model values by when it first saw them, so a new one usually comes last.
             while (position > 0 && sorted.elems.elementAt(position - 1).compareTo(value) > 0) {
                 position--;
             }
@@ -182,7 +188,9 @@ public final class TlcValueSet {
         return falseOf(ofWholeSet, sorted).isEmpty();
     }
 
-    /** A set that Value can be. If the assumptions allow, it has a value that the trace has not shown. */
+    /**
+     * A set that satisfies the assumptions about Value and has the trace's values, plus a spare one if they allow it.
+     */
     public Value witness() {
         Value set = witness != null ? witness : search();
         witness = set;

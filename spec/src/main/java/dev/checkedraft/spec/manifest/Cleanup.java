@@ -30,7 +30,7 @@ public final class Cleanup {
         return directory;
     }
 
-    /** Kills a process when this JVM ends. */
+    /** Registers a process to be killed when this JVM ends. */
     public static void watch(Process process) {
         PROCESSES.add(process);
     }

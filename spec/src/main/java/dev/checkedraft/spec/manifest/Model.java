@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param with the changes to that file, each as for {@link ModelConfig#with}
  * @param about what the model shows, and its bounds
  * @param reason why these bounds were chosen, if {@code about} and the file's comment do not say so
- * @param build whether it is one of the short ones
+ * @param build whether the model is quick enough for the build's tests to check it
  * @param arguments additional arguments for TLC
  * @param then the model to check next, under the same name, if this one holds; empty for none
  */
@@ -52,7 +52,7 @@ public record Model(
     public enum Mode {
         /** Explores all states, breadth first. */
         CHECK,
-        /** Random runs. */
+        /** Checks random behaviors, in TLC's simulation mode. */
         SIMULATE,
         /** Explores all states, then checks all infinite behaviors. */
         LIVENESS
@@ -64,9 +64,9 @@ public record Model(
         SAFETY,
         /** Something good eventually happens. */
         LIVENESS,
-        /** Something is possible: the property that it never happens must be violated. */
+        /** Shows that a state is reachable: TLC must find a violation of the claim that it never occurs. */
         WITNESS,
-        /** The reductions used by other models lose nothing. */
+        /** Shows that the state-space reductions used by other models hide no behavior. */
         SOUNDNESS,
         /** Measures the effect of the reductions, by checking the same bounds without them. */
         COMPARISON

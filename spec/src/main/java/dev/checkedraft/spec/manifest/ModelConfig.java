@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The configuration of a model, as far as a run needs to know it.
+ * A TLC configuration file, as a list of tokens that can be queried and edited.
  *
  * @param name the file's name
- * @param words the words of the file, without comments
+ * @param words the tokens of the file, without comments
  */
 public record ModelConfig(String name, List<String> words) {
     private static final Pattern COMMENT = Pattern.compile("\\(\\*.*?\\*\\)|\\\\\\*[^\\n]*", Pattern.DOTALL);
@@ -84,7 +84,7 @@ public record ModelConfig(String name, List<String> words) {
         return all;
     }
 
-    /** The operator that takes the place of another, in any module; null if none does. */
+    /** The operator that this configuration substitutes for another with {@code <-}, in any module; null if none. */
     public @Nullable String replacement(String operator) {
         for (int k = 0; k + 2 < words.size(); k++) {
             if (words.get(k).equals(operator) && words.get(k + 1).equals("<-")) {

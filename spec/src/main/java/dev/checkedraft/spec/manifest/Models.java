@@ -23,11 +23,11 @@ public record Models(@JsonProperty("models") List<Model> all, List<Soundness> so
     }
 
     /**
-     * Two models with the same bounds. Both print the servers' variables in each state reached, after the word
-     * "servers", and must print the same set.
+     * A check that a model's state-space reductions hide no state, by comparing two models with the same bounds. Both
+     * print the servers' variables in each state reached, after the word "servers", and must print the same set.
      *
      * @param about the bounds, and what is compared
-     * @param build whether the comparison is one of the short ones
+     * @param build whether the comparison is quick enough for the build's tests
      * @param full the model without reductions
      * @param reduced the model with reductions
      * @param servers the number of distinct states of the servers

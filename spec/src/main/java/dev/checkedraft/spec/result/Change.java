@@ -53,7 +53,7 @@ public record Change(
         }
     }
 
-    /** Whether listing the elements added and removed is clearer than showing both sets. */
+    /** Whether a set has records or functions as elements, so that listing the changes is clearer than showing both. */
     private static boolean isLarge(TlaValue.Set before, TlaValue.Set after) {
         return java.util.stream.Stream.concat(before.elements().stream(), after.elements().stream())
                 .anyMatch(element -> element instanceof TlaValue.Struct || element instanceof TlaValue.Function);

@@ -30,7 +30,8 @@ public sealed interface CheckOutcome {
      * TLC failed.
      *
      * @param message one line, with the location if there is one
-     * @param isOfReading whether it could not read the modules, the configuration or its JVM's options
+     * @param isOfReading whether TLC failed before checking, because it could not read the modules, the configuration
+     *     or its JVM's options
      */
     record Failure(String message, boolean isOfReading) implements CheckOutcome {
         public Failure(String message) {

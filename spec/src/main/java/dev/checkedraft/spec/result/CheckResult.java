@@ -15,8 +15,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param seconds the time from the start of the JVM to its end
  * @param counterexample the behavior that violates the property, or that leads to a distributed worker's error; null if
  *     TLC printed none, or only a part
- * @param runToError the behavior up to the state in which an expression had no value; null unless the outcome is such a
- *     failure
+ * @param runToError the behavior up to the state in which TLC could not evaluate an expression; null unless the outcome
+ *     is such a failure
  * @param checkpoint the directory from which a later run can continue; null if TLC finished or wrote no checkpoint
  * @param warnings TLC's warnings, one line each
  */

@@ -20,7 +20,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * the action is the definition that TLC reports, and the node is the one whose variables changed.
  *
  * @param steps the steps, starting with an initial state
- * @param ending what follows the last step forever, in words; empty if the steps alone violate the property
+ * @param ending for a liveness violation, how the behavior loops or stutters after the last step, in words; empty if
+ *     the steps alone violate the property
  */
 public record Counterexample(List<Step> steps, String ending) {
     /** The variable that records the step leading to a state. */
@@ -149,7 +150,7 @@ public record Counterexample(List<Step> steps, String ending) {
                                 .append(System.lineSeparator()));
             }
             for (Change change : step.changes()) {
-                // If a model records messages in its events, this variable holds only what they are derived from.
+                // If steps record the message that they handle, omit the messages variable, which only generates them.
                 if (!recordsMessages || !change.where().startsWith(ModelState.MESSAGES)) {
                     out.append(change.format(indent, width)).append(System.lineSeparator());
                 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** A match of a pattern in TLC's output. A group that did not take part is empty, or 0. */
+/** A regex match in TLC's output. A group that did not match reads as the empty string, or as 0. */
 public record Match(MatchResult result) {
     /** The first match in a text. */
     public static Optional<Match> find(Pattern pattern, String text) {
@@ -16,7 +16,7 @@ public record Match(MatchResult result) {
         return Objects.toString(result.group(group), "");
     }
 
-    /** A number, in which TLC may have separated the thousands. */
+    /** The group as a number, ignoring the commas that TLC prints as thousands separators. */
     public long number(int group) {
         return text(group).isEmpty() ? 0 : Long.parseLong(text(group).replace(",", ""));
     }

@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The names of the actions of Raft.tla, which traces and the Java core use too, and the inference of a step's action if
- * the model does not record it. TLC reports only the enclosing definition, which may contain several actions.
+ * Infers which action of Raft.tla a counterexample's step is, if the model does not record it. TLC reports only the
+ * enclosing definition, which may contain several actions. Traces and the Java core use the same action names.
  */
 final class RaftActions {
     static final List<String> NAMES = List.of(
@@ -62,7 +62,7 @@ final class RaftActions {
         } else if (newVote && after.votedAgainst(node, node)) {
             return Optional.of("HandleRequestVote");
         }
-        // Any message can carry a newer term.
+        // Otherwise the step is ambiguous: any message can carry a newer term.
         return Optional.empty();
     }
 }

@@ -38,7 +38,11 @@ public final class DistributedCheck {
     private final Cluster cluster;
     private final TlcOutput.Launcher server;
 
-    /** @param options {@link CheckOptions#workers()} is the number of threads per local worker */
+    /**
+     * Creates a check that runs on these participants.
+     *
+     * @param options {@link CheckOptions#workers()} is the number of threads per local worker
+     */
     public DistributedCheck(SpecFiles files, CheckOptions options, Cluster cluster) {
         this(files, options, cluster, TlcProcess::start);
     }
@@ -59,7 +63,7 @@ public final class DistributedCheck {
      * @param remoteWorkers whether other workers may join, so that the server waits for them
      */
     public record Cluster(String host, int port, int localWorkers, boolean remoteWorkers) {
-        /** TLC's default. */
+        /** The default port of TLC's server. */
         public static final int DEFAULT_PORT = 10997;
 
         public Cluster {
@@ -120,8 +124,8 @@ public final class DistributedCheck {
     public CheckResult check(Model model, Consumer<TlcProgress> progress) throws IOException, InterruptedException {
         requireSupported(model);
         Attempt first = attempt(model, cluster.localWorkers(), options.workers(), progress);
-        // TLC's server can crash without a verdict if a worker thread registers just after the search has ended. That
-        // happens when the search is shorter than the start of the workers. With one thread, none can be late.
+        // TLC's server can crash without a verdict if a worker thread registers just after the search has ended, as
+        // happens if the search is faster than the workers' startup. Retry with one thread, which cannot be late.
         CheckResult result = first.failedInShutdown() && cluster.localWorkers() > 0
                 ? attempt(model, 1, 1, progress).result()
                 : first.result();
@@ -164,7 +168,7 @@ public final class DistributedCheck {
         if (recover != null) {
             Checkpoint checkpoint = Checkpoint.find(recover, model.module(), Checkpoint.describe(served, config), true);
             checkpoint.discardLaterStates();
-            // The checkpoint that TlcMain requests waits for the first progress report.
+            // Report sooner, because the checkpoint that TlcMain requests is written only at the first progress report.
             jvm.add("-D" + SERVER + ".report=3000");
             recover = checkpoint.directory();
         }

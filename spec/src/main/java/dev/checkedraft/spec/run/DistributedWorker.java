@@ -73,7 +73,7 @@ public final class DistributedWorker {
             System.out.println(REFUSED + refusal.get());
             return 2;
         }
-        // RMI refers to an exported object only weakly.
+        // Keep strong references, because RMI refers to an exported object only weakly.
         List<TLCWorker> workers = new ArrayList<>();
         for (int thread = 0; thread < threads; thread++) {
             workers.add(new StepChecker(thread, model, server.getFPSetManager()));
@@ -142,14 +142,17 @@ public final class DistributedWorker {
 
         private record Step(TLCState from, TLCState to) {}
 
-        /** Reports any error with the state before it. Only the behavior that leads there reaches the user. */
+        /**
+         * Expands a block of states for the server. Reports any error with the state before it, since only the behavior
+         * that leads to that state reaches the user.
+         */
         @Override
         @SuppressWarnings("nullness:argument") // TLC takes null for "no second state"
         public synchronized NextStateResult getNextStates(TLCState[] states) throws WorkerException, RemoteException {
             long start = System.nanoTime();
             TLCState current = states[0];
             try {
-                // In the order of their fingerprints, in which the server looks them up fastest.
+                // Sort the steps by fingerprint, the order in which the server looks them up fastest.
                 SortedMap<Long, Step> steps = new TreeMap<>();
                 long generated = 0;
                 for (TLCState state : states) {
@@ -158,8 +161,8 @@ public final class DistributedWorker {
                 }
                 LongVec all = new LongVec();
                 steps.keySet().forEach(all::addElement);
-                // If the lookup fails, TLC answers that nothing is new. A fingerprint that is never stored reveals
-                // that.
+                // If the lookup fails, TLC answers that no state is new. Detect that with a fingerprint that is never
+                // stored.
                 all.addElement(Long.MAX_VALUE);
                 BitVector isNew = known.containsBlock(new LongVec[] {all})[0];
                 if (!isNew.get(steps.size())) {
@@ -177,7 +180,8 @@ public final class DistributedWorker {
                     }
                     index++;
                 }
-                // The server adds the new states, and subtracts one per block.
+                // Correct the count of generated states: the server itself adds the new ones, and subtracts one per
+                // block.
                 long uncounted = generated - successors.size() + 1;
                 return new NextStateResult(
                         new TLCStateVec[] {successors},

@@ -7,11 +7,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Writes values as TLA+ expressions for a generated module, which needs the standard modules Integers and TLC. Only a
- * configuration can name a model value, so each gets a constant.
+ * Writes values as TLA+ expressions for a generated module, which needs the standard modules Integers and TLC. A module
+ * cannot contain a model value directly, so each becomes a constant that the TLC configuration assigns.
  */
 public final class Literals {
-    /** In a printed value: a string, a field name, a Boolean or a number, or else a model value, as group 1. */
+    /** Matches a string, field name, Boolean, number or model value in a printed value. Group 1 is the model value. */
     private static final Pattern TOKEN =
             Pattern.compile("\"(?:\\\\.|[^\"\\\\])*+\"|\\w+ \\|->|\\b(?:TRUE|FALSE|\\d+)\\b|(\\w+)");
 
@@ -38,7 +38,7 @@ public final class Literals {
                 .collect(Collectors.joining());
     }
 
-    /** The lines of the configuration for those declarations. */
+    /** The lines of the TLC configuration that assign a model value to each constant in {@link #declarations}. */
     public String assignments() {
         return modelValues.stream()
                 .map(name -> "CONSTANT " + CONSTANT + name + " = " + name + "\n")

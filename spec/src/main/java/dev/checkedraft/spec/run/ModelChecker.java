@@ -69,8 +69,8 @@ public final class ModelChecker {
 
     /**
      * Repeats the search for a violation with every step recorded, if the model can record steps but its configuration
-     * disables that. Uses one worker, so that the counterexample is the shortest. After a resumed run, repeats only the
-     * counterexample.
+     * disables that. Uses one worker, so that the counterexample is the shortest. If the run was resumed from a
+     * checkpoint, only its counterexample is replayed.
      *
      * @param result the result of {@link #check} for the model
      * @return the same result, with a better counterexample if one was found
@@ -95,7 +95,8 @@ public final class ModelChecker {
     }
 
     /**
-     * Checks the behavior of an earlier result again, without a search; only the initial states if it has none.
+     * Replays an earlier result's counterexample in TLC, without a full search. If the result has none, checks only the
+     * initial states.
      *
      * @return the new outcome and counterexample, with the earlier counts
      */
@@ -117,8 +118,8 @@ public final class ModelChecker {
     }
 
     /**
-     * Runs TLC. With several workers, the bundled TLC can miss a liveness violation (tlaplus/tlaplus#971). So a run in which
-     * it unexpectedly announces such a property starts again with one.
+     * Runs TLC. With several workers, the bundled TLC can miss a liveness violation (tlaplus/tlaplus#971). So liveness
+     * models get one worker, and any other run restarts with one worker if TLC reports that it checks liveness.
      */
     CheckResult run(Model model, ModelConfig config, CheckOptions how, Consumer<TlcProgress> progress)
             throws IOException, InterruptedException {

@@ -22,7 +22,7 @@ import tlc2.output.EC;
 
 /** Builds the result of a run from TLC's messages. The codes are those of tlc2.output.EC. */
 final class ResultReader {
-    /** TLC's exit codes for a module, and for a configuration, that it cannot read. */
+    /** TLC's exit codes for a module that it cannot parse (150) and a configuration that it cannot parse (151). */
     private static final Set<Integer> UNREADABLE = Set.of(150, 151);
 
     /** A process that a signal has ended exits with this code plus the signal's number, which is below 16 here. */
@@ -31,7 +31,7 @@ final class ResultReader {
     /** What a JVM prints when it runs out of memory. */
     static final String OUT_OF_MEMORY = "Terminating due to java.lang.OutOfMemoryError";
 
-    /** The outcome if a distributed server prints a behavior: it does not say what a worker has found at its end. */
+    /** The outcome if distributed TLC prints a behavior, since its server does not say which error the worker found. */
     static final CheckOutcome WORKER_ERROR = new CheckOutcome.Undecided("a worker has found an error");
 
     private static final Pattern HEAP_REJECTED = Pattern.compile(
@@ -97,7 +97,7 @@ final class ResultReader {
         return checkpointing == null ? null : Path.of(checkpointing);
     }
 
-    /** Whether TLC has found a property that single states and steps do not decide. It says so before it searches. */
+    /** Whether TLC has announced that it checks a liveness property, which it does before the search begins. */
     boolean checksLiveness() {
         return liveness;
     }
@@ -132,7 +132,7 @@ final class ResultReader {
                 outOfMemory = true;
             case EC.TLC_MODE_SIMU -> simulation = true;
             case EC.TLC_LIVE_IMPLIED -> liveness = true;
-            case EC.TLC_ENVIRONMENT_JVM_GC -> {} // about a JVM option that the user did not choose
+            case EC.TLC_ENVIRONMENT_JVM_GC -> {} // a warning about a JVM option that the user did not choose
             case EC.TLC_SUCCESS -> finished = true;
             case EC.TLC_DISTRIBUTED_SERVER_RUNNING -> serverReady = true;
             case EC.TLC_DISTRIBUTED_WORKER_STATS -> serverShuttingDown = true;
@@ -173,7 +173,7 @@ final class ResultReader {
                 // Codes from 5000 on are about the configuration file. They are nested in an error without a text of
                 // its own.
                 if (message.isError() || message.code() / 1000 == 5) {
-                    // After an overflow, the reason is in a nested message that is no error itself.
+                    // After an overflow, the error is blank, and the reason is in the nested message just before it.
                     failed(text.isBlank() ? previous : text);
                 } else if (message.isWarning()) {
                     warnings.add(oneLine(text.replace("(Use the -nowarning option to disable this warning.)", "")));
@@ -183,7 +183,7 @@ final class ResultReader {
         previous = text;
     }
 
-    /** Looks for the JVM's own complaints, which it prints to either stream. */
+    /** Detects the JVM's own errors, out of memory and a rejected heap size, which it prints to either stream. */
     private void jvmOutput(String text) {
         outOfMemory |= text.contains(OUT_OF_MEMORY);
         if (HEAP_REJECTED.matcher(text).lookingAt()) {
@@ -330,7 +330,7 @@ final class ResultReader {
         return Match.find(pattern, text).map(found -> found.text(1));
     }
 
-    /** If the initial state violates a property, it is part of the message that says so. */
+    /** Records a violation in an initial state. TLC prints that state inside the message, not as a separate trace. */
     private void violatedInitially(Kind kind, String property, String text) {
         violated(kind, property);
         if (states.isEmpty() && text.contains("\n")) {

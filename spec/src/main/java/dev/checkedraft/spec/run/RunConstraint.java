@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * Constrains a model to the states of one behavior. TLC then checks that behavior again, and every step that leaves it, in
- * seconds, however large the model is.
+ * Constrains a model to the states of one counterexample. TLC then rechecks that behavior, and every step that branches
+ * off it, in seconds, however large the model is.
  */
 final class RunConstraint {
     /** The constrained model's module. */
@@ -24,14 +24,14 @@ final class RunConstraint {
     static ModelConfig write(Path directory, String module, ModelConfig config, List<Counterexample.Step> steps)
             throws IOException {
         Literals literals = new Literals();
-        // TLC rejects a constraint that is a constant.
+        // Start with ENABLED FALSE rather than FALSE, because TLC rejects a constraint that is a constant.
         StringBuilder states = new StringBuilder("IsStateOfRun == (ENABLED FALSE)");
         for (Counterexample.Step step : steps) {
             StringJoiner state = new StringJoiner(" /\\ ", "\n    \\/ (", ")");
             step.state().forEach((variable, value) -> state.add(variable + " = " + literals.of(value)));
             states.append(state);
         }
-        // TLC orders strings by when it first reads them, and CHOOSE depends on that. So it reads the states last.
+        // CHOOSE depends on the order in which TLC first reads strings, so put the states in a module read last.
         writeModule(directory, MODULE, "EXTENDS " + module + ", " + MODULE + "States");
         writeModule(
                 directory,
@@ -44,7 +44,7 @@ final class RunConstraint {
         Files.writeString(directory.resolve(name + ".tla"), "---- MODULE " + name + " ----\n" + body + "\n====\n");
     }
 
-    /** Whether TLC found an error in the model. It can also fail on the constraint, as on values of mixed types. */
+    /** Whether TLC found an error in the model itself, and not in the generated constraint, such as mixed types. */
     static boolean showsError(CheckResult result) {
         return result.outcome() instanceof CheckOutcome.Violation
                 || (result.outcome() instanceof CheckOutcome.Failure failure

@@ -44,8 +44,7 @@ final class TlcMain {
         daemon("progress", TlcMain::printProgress);
         keepLoopbackPrivate();
         if (Arrays.asList(arguments).contains("-recover")) {
-            // Until its first checkpoint, TLC deletes the queue files that it has read, which the resumed checkpoint
-            // needs.
+            // Force a checkpoint now. Until its first one, TLC deletes queue files that the old checkpoint needs.
             TLCGlobals.forceChkpt();
         }
         try {
@@ -58,8 +57,8 @@ final class TlcMain {
     }
 
     /**
-     * Makes RMI listen on the loopback interface only, if that is where this JVM is reached. By default, RMI listens on
-     * all interfaces, and it has no authentication.
+     * Makes RMI listen on the loopback interface only, if {@link #RMI_HOST} is a loopback address. By default, RMI
+     * listens on all interfaces, and it has no authentication.
      */
     static void keepLoopbackPrivate() throws IOException {
         String host = System.getProperty(RMI_HOST);
@@ -108,7 +107,7 @@ final class TlcMain {
             while (true) {
                 Thread.sleep(INTERVAL_MILLIS);
                 MBeanServer server = ManagementFactory.getPlatformMBeanServer();
-                // It is registered only after TLC has parsed the spec, and never in a simulation.
+                // TLC registers the bean only after it has parsed the spec, and never in a simulation.
                 if (server.isRegistered(bean)) {
                     System.err.println(PROGRESS
                             + server.getAttribute(bean, "StatesGenerated") + " "

@@ -11,7 +11,7 @@ interface TlcOutput extends AutoCloseable {
         TlcOutput start(TlcProcess.Command command) throws IOException;
     }
 
-    /** The next line of either stream; null if there is none in that time, or no more at all. */
+    /** The next line of standard output or standard error; null if none arrives in time, or the output has ended. */
     TlcProcess.@Nullable Line next(long millis) throws InterruptedException;
 
     /** Whether all output has been read. */

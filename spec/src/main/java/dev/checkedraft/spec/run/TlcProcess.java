@@ -60,9 +60,9 @@ final class TlcProcess implements TlcOutput {
             List<String> line = new ArrayList<>();
             line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             line.add("-XX:+UseParallelGC");
-            // Otherwise, TLC may hang, or blame the expression that it was evaluating.
+            // Otherwise, TLC may hang when out of memory, or report an error in the expression being evaluated.
             line.add("-XX:+ExitOnOutOfMemoryError");
-            // TLC names its directory after the time, and fails if that exists.
+            // TLC names its state directory after the current time, and fails if that directory already exists.
             line.add("-Dutil.FileUtil.milliseconds=true");
             line.add("-Dfile.encoding=UTF-8");
             line.add("-Djava.awt.headless=true");

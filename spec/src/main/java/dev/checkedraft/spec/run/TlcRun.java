@@ -48,7 +48,7 @@ final class TlcRun implements AutoCloseable {
         String supervise(boolean serverIsReady) throws IOException, InterruptedException;
     }
 
-    /** Writes the configuration, and returns the command that checks it. The arguments follow those of the options. */
+    /** Writes the TLC configuration file, and returns the command that checks it, with {@code arguments} last. */
     TlcProcess.Command command(String mainClass, List<String> jvmArguments, List<String> arguments) throws IOException {
         List<String> jvm = new ArrayList<>();
         if (options.heap() != null) {

@@ -3,7 +3,10 @@ package dev.checkedraft.spec.substitute;
 import java.util.List;
 import java.util.Map;
 
-/** An entry of {@code substitutes.txt}, whose header describes the fields. */
+/**
+ * A Java copy, reduced model or finished proof that stands in for part of the spec while that part is unchanged. Each
+ * is an entry of {@code substitutes.txt}, whose header describes the fields.
+ */
 record Substitute(
         String name,
         String description,
@@ -43,7 +46,7 @@ record Substitute(
         return definition.substring(0, definition.indexOf('!'));
     }
 
-    /** Whether an item of {@link #replaces} is a proof plan or a configuration. */
+    /** Whether an item of {@link #replaces} names a file (a proof plan or TLC configuration), not a definition. */
     static boolean isFile(String item) {
         return !item.contains("!");
     }
