@@ -7,16 +7,16 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Interns strings from traces as TLC strings. TLC compares strings by number, and its own table never frees them; this
- * table frees a string once nothing refers to it. Strings from traces are never compared with names in the spec, so the
- * two tables can assign numbers independently.
+ * Interns strings from traces as TLC strings. TLC compares strings by the number that interning assigns, and its own
+ * table never frees them; this table frees a string once nothing refers to it. Strings from traces are never compared
+ * with names in the spec, so the two tables can assign numbers independently.
  *
  * <p>It is in this package because a {@code UniqueString} cannot be created elsewhere.
  */
 public final class TraceStrings {
     /**
-     * The next number. Numbers start far above those of TLC. TLC sorts by the difference of two numbers, which must not
-     * overflow.
+     * The number for the next new string. Numbers start far above TLC's own. TLC sorts by the difference of two
+     * numbers, which must not overflow.
      */
     private static final AtomicInteger NEXT = new AtomicInteger(1 << 24);
 

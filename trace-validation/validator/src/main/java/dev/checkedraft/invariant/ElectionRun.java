@@ -113,7 +113,7 @@ final class ElectionRun {
         }
     }
 
-    /** Sends a random slice of the leader's log. It usually starts at index 1, so that the consistency check passes. */
+    /** Sends a random range of the leader's log. It usually starts at index 1, so that the consistency check passes. */
     private void replicate(int leader, int follower) {
         int last = cluster.lastIndex(leader);
         int to = rng.oneOf(last, last, last - 1, rng.below(last + 1));

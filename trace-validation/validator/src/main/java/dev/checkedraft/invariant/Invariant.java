@@ -43,42 +43,44 @@ public final class Invariant {
 
     /**
      * Parses a formula over the variables of {@code Raft.tla}, or several definitions, as {@code raft invariant} takes
-     * them. A definition that another uses other than as a conjunct is a helper, and is not checked by itself. A text
-     * that extends {@code RaftMembership} is read as by {@link #ofMembers}.
+     * them. A definition is a helper, and is not checked by itself, if another definition uses it anywhere but as a
+     * conjunct. A text that extends {@code RaftMembership} is read as by {@link #ofMembers}.
      *
      * <p>A string may stand for a server, such as {@code "n1"}, or for a value.
      *
-     * @throws IllegalArgumentException if it is no such text; the message has the line and the column
+     * @throws IllegalArgumentException if the text is invalid; the message has the line and the column
      */
     public static Invariant of(String formula) {
         return new Invariant(formula, false);
     }
 
-    /** The same for {@code RaftMembership.tla}. In its random runs, the voters change. */
+    /** Like {@link #of}, for a formula over {@code RaftMembership.tla}. Its random runs include membership changes. */
     public static Invariant ofMembers(String formula) {
         return new Invariant(formula, true);
     }
 
     /**
-     * Makes a random run of 1 to 7 servers with all faults. The same seed gives the same run. If a formula
-     * names a server, the run has it.
+     * Checks the invariant in a random run of 1 to 7 servers with all faults. The same seed gives the same run. The
+     * cluster includes every server that a formula names.
      *
-     * @throws AssertionError if a formula is false after some step, or has no value there. The message has a shortened
-     *     run, in words and as text for {@link Schedule#parse}. Also if the run violates a safety property, or does not
-     *     show what a formula reads
+     * @throws AssertionError if a formula is false or cannot be evaluated after some step. The message has a shrunk
+     *     run, in words and as text for {@link Schedule#parse}. Also if the run violates a safety property, or its
+     *     trace lacks state that a formula reads
      */
     public void mustHoldInRandomRun(long seed) {
         mustHold(runs.randomRun(seed, formulas.names(), met));
     }
 
     /**
-     * Runs a schedule, such as one that {@code Schedules} of the test kit generates. Decisions that do not apply are
-     * skipped without notice. For a script, also assert that {@code SimulatedCore.run(schedule).skipped()} is empty.
+     * Checks the invariant in the run of a schedule, such as one that {@code Schedules} of the test kit generates.
+     * Decisions that do not apply are skipped without notice. For a script, also assert that
+     * {@code SimulatedCore.run(schedule).skipped()} is empty.
      *
-     * @throws AssertionError as {@link #mustHoldInRandomRun} does; and if the run does not show what a formula reads, like
-     *     the entries of a log after a snapshot
-     * @throws IllegalArgumentException if the schedule changes voters, and this invariant is not {@link #ofMembers}; if
-     *     it lacks a server that a formula names; or if it has a {@code base-term}, since its trace then has other terms and indexes than the servers
+     * @throws AssertionError as {@link #mustHoldInRandomRun} does; and if the run hides state that a formula reads,
+     *     such as the entries of a log after a snapshot
+     * @throws IllegalArgumentException if the schedule has membership changes, and this invariant is not
+     *     {@link #ofMembers}; if it lacks a server that a formula names; or if it has a {@code base-term}, since its
+     *     trace then has other terms and indexes than the servers
      */
     public void mustHold(Schedule schedule) {
         if (schedule.setup().voters() > 0 && !formulas.isOfMembers()) {
@@ -91,8 +93,9 @@ public final class Invariant {
     }
 
     /**
-     * Says of each premise that no run has met so far, such as the left side of an implication, where it is. If there is
-     * one, the runs have not tested what follows it. So assert after the last run that there is none.
+     * Describes each premise that no run has met so far, with its location. A premise is, for example, the left side of
+     * an implication: while it is never true, the right side is untested. So assert after the last run that this list
+     * is empty.
      */
     public List<String> premisesNeverMet() {
         return formulas.names().stream()

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Turns a run of Raft.tla that TLC has found into a schedule for the core. */
+/** Converts a TLC counterexample of Raft.tla into a schedule for the core. */
 public final class ModelSchedule {
     private final List<String> servers;
     private final Simulation simulation;
@@ -27,10 +27,11 @@ public final class ModelSchedule {
     private final List<Decision> applied = new ArrayList<>();
 
     /**
-     * A run as far as the core can make it. The core sends more than the spec must, so its states may differ.
+     * The schedule that follows a counterexample as far as the core can. The core sends more messages than the spec
+     * requires, so its states may differ.
      *
-     * @param schedule has only decisions that apply to the core
-     * @param firstSkipped names the first step of the run that the core cannot take; null if it takes all
+     * @param schedule the decisions that applied to the core
+     * @param firstSkipped names the first step of the counterexample that the core cannot take; null if it takes all
      */
     public record Conversion(Schedule schedule, @Nullable String firstSkipped) {}
 
@@ -39,7 +40,7 @@ public final class ModelSchedule {
         this.simulation = simulation;
     }
 
-    /** Why a run has no schedule; null if it has one. */
+    /** Why a counterexample cannot be converted to a schedule; null if it can. */
     public static @Nullable String obstacle(Counterexample run) {
         if (run.servers().isEmpty() || run.servers().size() > NodeIds.MOST) {
             return "a schedule needs 1 to " + NodeIds.MOST + " Raft servers, and the model has "
@@ -60,7 +61,7 @@ public final class ModelSchedule {
         return null;
     }
 
-    /** Follows a run with the core. If the run has an {@link #obstacle}, the core skips those steps. */
+    /** Replays a counterexample on the core. If it has an {@link #obstacle}, the core skips the affected steps. */
     public static Conversion of(Counterexample run) {
         Setup setup = Setup.of(run.servers().size(), 0);
         try (Simulation simulation = new Simulation(setup, TraceSink.NONE, StepChecker.NONE)) {
@@ -78,7 +79,7 @@ public final class ModelSchedule {
         }
     }
 
-    /** Returns whether the core could take the step. */
+    /** Applies the decision that corresponds to a counterexample's step. Returns whether the core could take it. */
     private boolean take(CounterexampleStep step) {
         int node = servers.indexOf(step.node()) + 1;
         Map<String, TlaValue> message = step.message();
@@ -129,7 +130,7 @@ public final class ModelSchedule {
         return applies;
     }
 
-    /** Entries follow from the other fields and their number. */
+    /** Whether a packet matches a spec message. Entries are compared by count, as the other fields determine them. */
     private boolean isSame(Envelope<?> packet, Map<String, TlaValue> message) {
         return packet.message() instanceof Message own
                 && own.fields().entrySet().stream()

@@ -30,18 +30,18 @@ final class ArrivingTrace implements MergedTrace {
 
     private @Nullable TraceHeader header;
 
-    /** Whether the thread has read all that is written, and waits for more. */
+    /** Whether the reader thread has caught up with the trace's writer, and waits for more lines. */
     private boolean isPaused;
 
     private boolean hasEnded;
 
-    /** Whether a stop has ended the trace, and not its writer or an error. */
+    /** Whether the trace ended because its source was stopped, rather than at its real end or with an error. */
     private boolean isCutOff;
 
-    /** Whether the run may see an end that a stop has caused. */
+    /** Whether {@link #releaseEnd} was called. Until then, the merge is not told that a stopped trace has ended. */
     private boolean isEndReleased;
 
-    /** What the thread has thrown after the queued events; null if nothing. */
+    /** The reader thread's exception, to rethrow once the queued events are consumed; null if there is none. */
     private @Nullable Throwable failure;
 
     private boolean isAbandoned;
@@ -79,7 +79,9 @@ final class ArrivingTrace implements MergedTrace {
         }
     }
 
-    /** Returns false if nobody needs the event. */
+    /**
+     * Queues an event, after waiting for room. Returns false if the trace was abandoned, so that reading should stop.
+     */
     private boolean enqueue(Line line) throws IOException {
         synchronized (lock) {
             isPaused = false;
@@ -98,7 +100,7 @@ final class ArrivingTrace implements MergedTrace {
         }
     }
 
-    /** Waits until a condition on the traces of a run holds. */
+    /** Waits on the lock that the traces of a run share, until the condition holds. */
     static void await(Object lock, BooleanSupplier condition) throws InterruptedIOException {
         synchronized (lock) {
             try {
@@ -134,21 +136,26 @@ final class ArrivingTrace implements MergedTrace {
         }
     }
 
-    /** Whether {@link #next} can return at once. */
+    /** Whether the merge can proceed with this trace: an event is queued, or the trace has an end that it may see. */
     boolean isReady() {
         synchronized (lock) {
             return !queue.isEmpty() || (hasEnded && (!isCutOff || isEndReleased));
         }
     }
 
-    /** Waits while the thread is still reading, so that the speed of the threads does not decide the order of the events. */
+    /**
+     * Whether an event or the end is ready. First waits for the reader thread to catch up with the writer, so that
+     * thread timing does not decide the order of events.
+     */
     @Override
     public boolean hasArrived() throws IOException {
         await(lock, () -> !queue.isEmpty() || hasEnded || (isPaused && !isEndReleased));
         return isReady();
     }
 
-    /** Lets the run see the end of a stopped trace. From now on, every event and the end count as arrived, and are waited for. */
+    /**
+     * Lets the merge see the end of a stopped trace. From now on, {@link #hasArrived} waits for an event or the end.
+     */
     void releaseEnd() {
         update(() -> isEndReleased = true);
     }
@@ -168,7 +175,7 @@ final class ArrivingTrace implements MergedTrace {
         }
     }
 
-    /** Throws what the thread has thrown, if anything. */
+    /** Rethrows the reader thread's exception, if there was one. */
     void throwFailure() throws IOException {
         synchronized (lock) {
             if (failure instanceof IOException e) {
@@ -181,7 +188,7 @@ final class ArrivingTrace implements MergedTrace {
         }
     }
 
-    /** Makes the thread end without reading the rest. */
+    /** Stops the source, and makes the reader thread exit without reading the rest of the trace. */
     void abandon() {
         source.stop();
         update(() -> isAbandoned = true);

@@ -80,7 +80,7 @@ public final class LiveMerge {
         return new Result(header, verdict);
     }
 
-    /** Waits for the header of any trace. The validation does not need the others before their first events. */
+    /** Waits for the first header of any trace, and returns it. Other headers are not needed until their events are. */
     private TraceHeader firstHeader() throws IOException {
         ArrivingTrace.await(
                 lock,
@@ -100,7 +100,7 @@ public final class LiveMerge {
         throw new IllegalStateException("a trace has ended without a header or an error");
     }
 
-    /** The same trace, but its header is compared with that of the run before its first event or its end is returned. */
+    /** Wraps a trace, to check that its header matches the run's before its first event or its end is returned. */
     private static MergedTrace checked(ArrivingTrace trace, TraceHeader expected) {
         return new MergedTrace() {
             private boolean isChecked;
@@ -129,7 +129,7 @@ public final class LiveMerge {
         };
     }
 
-    /** Waits until a trace that the merger needs can go on. Returns false if all such traces have ended. */
+    /** Waits until a trace that the merger needs has an event or its end ready. False if all of them were cut off. */
     private boolean awaitWantedEvent(Merger merger) throws IOException {
         List<ArrivingTrace> wanted = IntStream.range(0, traces.size())
                 .filter(merger::wants)

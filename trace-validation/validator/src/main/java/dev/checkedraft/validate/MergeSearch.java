@@ -205,8 +205,8 @@ final class MergeSearch {
     }
 
     /**
-     * Frees what is needed only to backtrack to before a mark. After a divergence, frees nothing while the search can still
-     * restart, since a restart undoes every message sent since the divergence.
+     * Frees the data that is needed only to backtrack to a point before this mark. After a divergence, frees nothing
+     * while the search can still restart, since a restart undoes every message sent since the divergence.
      */
     private void releaseMarksBefore(MergingReplay.@Nullable Mark mark) {
         if (resumption == null || replayedBefore > 0) {
@@ -360,7 +360,7 @@ final class MergeSearch {
             return;
         }
         if (merging.replay().finalVerdict() instanceof Verdict.Diverged read) {
-            // Reads and lost disks are only checked while there is no other order to try.
+            // A read or disk loss diverged. Those are checked only when no other order remains, so this is final.
             finalVerdict = read;
             furthestCount = replayedCount();
             return;
@@ -440,7 +440,7 @@ final class MergeSearch {
         if (stuck != null) {
             recordUnexplained(stuck);
         } else if (read >= 0) {
-            // No more can become known about this read, so check it now.
+            // No later event can tell more about this read, so check it now.
             replayNext(read, new Readiness[waiting.size()]);
             return;
         }

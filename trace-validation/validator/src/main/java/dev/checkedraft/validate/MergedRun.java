@@ -22,7 +22,11 @@ public final class MergedRun {
     private final List<MergedTrace> traces;
     private final Merger merger;
 
-    /** @throws IllegalArgumentException if the traces' headers differ in more than {@code about} */
+    /**
+     * Creates a run from the readers of its traces.
+     *
+     * @throws IllegalArgumentException if the traces' headers differ in more than {@code about}
+     */
     public MergedRun(List<TraceReader> traces, ValidatorOptions options) {
         TraceHeader header = traces.get(0).header();
         for (TraceReader trace : traces) {

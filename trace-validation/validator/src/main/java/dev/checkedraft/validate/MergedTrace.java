@@ -8,7 +8,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** One of the traces of a {@link MergedRun}. */
 interface MergedTrace {
-    /** An event and its line. */
+    /** An event and its location in the trace file. */
     record Line(TraceEvent event, TraceLocation where) {}
 
     /** The next event; null at the end of the trace. */
@@ -20,7 +20,7 @@ interface MergedTrace {
         return true;
     }
 
-    /** The trace that a reader returns. */
+    /** Adapts a reader of a complete trace. */
     static MergedTrace of(TraceReader reader) {
         return () -> {
             TraceEvent event = reader.next();

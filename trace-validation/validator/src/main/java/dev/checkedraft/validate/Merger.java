@@ -125,7 +125,7 @@ public final class Merger {
         return search;
     }
 
-    /** See {@link MergeSearch#resume}. */
+    /** Resumes the search after a divergence; see {@link MergeSearch#resume}. */
     boolean resume() {
         validator.forgetRules();
         return search.resume();

@@ -36,7 +36,8 @@ public final class SingleRun {
     /**
      * Validates each event as soon as its line has been read.
      *
-     * @param source the reader's source, which is stopped if the verdict needs no more waiting; null if it never waits
+     * @param source the reader's source, which is stopped once the verdict no longer depends on later events; null if
+     *     it never waits
      * @param listener is given each event before it is validated
      */
     public static Verdict validate(
@@ -47,7 +48,8 @@ public final class SingleRun {
             throws IOException {
         TraceValidator validator = TraceValidator.open(reader, options);
         if (source != null && source.isFollowed()) {
-            // A conflict with the header's initial states does not end the replay, and a followed trace never ends.
+            // A conflict with the header's initial states does not end the replay, and a followed trace never ends by
+            // itself. So stop the source once the reader has caught up and the verdict is unsafe.
             source.onPause(() -> {
                 if (validator.verdict() instanceof Verdict.Unsafe) {
                     source.stop();

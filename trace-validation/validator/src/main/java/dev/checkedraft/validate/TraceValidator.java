@@ -60,23 +60,25 @@ public final class TraceValidator {
     private final int likely;
     private Replay replay;
 
-    /** Whether to try Raft.tla alone before AnyRaft.tla. */
+    /** Whether a retry after a wrong guess first replays against Raft.tla alone, before allowing AnyRaft.tla steps. */
     private final boolean triesRaftFirst;
 
     private ReplayRetry retry;
 
-    /** Starts the replays after the last divergence; null if there was none. */
+    /** Creates the replays that resume after the last divergence (see {@link #goOn}); null if there was none. */
     private @Nullable Resumption resumption;
 
     /** Events after the last divergence that are still to be replayed. */
     private final Deque<ReplayRetry.LocatedEvent> remaining = new ArrayDeque<>();
 
-    /** The number of events before those of the current replay. */
+    /** The number of events up to and including the last divergence, after which the current replay starts. */
     private long eventsBefore;
 
     private boolean isDecided;
 
-    /** Compares the events with the initial states. Null if there are none, and after a divergence. */
+    /**
+     * Checks events against the header's initial states. Null if the header has none, or after {@link #forgetRules}.
+     */
     private @Nullable TraceRules rules;
 
     private final boolean lacksServers;
@@ -140,8 +142,8 @@ public final class TraceValidator {
     }
 
     /**
-     * Opens a validator that first tries only this many of the messages that an event may have handled. The verdict
-     * does not depend on it.
+     * Opens a validator that, if an event does not say which message it handled, first tries only the {@code likely}
+     * likeliest messages. That number affects speed, but not the verdict.
      */
     public static TraceValidator open(
             TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec, int likely) {
@@ -161,7 +163,10 @@ public final class TraceValidator {
                 true);
     }
 
-    /** Opens a validator that only replays the steps, for a caller that checks the rules itself. */
+    /**
+     * Opens a validator that replays the steps but skips {@link TraceRules}, for a caller that checks those rules
+     * itself. Its acceptance does not claim that every theorem of the spec was checked.
+     */
     public static TraceValidator ofSteps(
             TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec) {
         TraceValidator validator = new TraceValidator(header, options, name, spec, Replay.LIKELY, false, false);
@@ -170,7 +175,7 @@ public final class TraceValidator {
     }
 
     /**
-     * Creates a replay of the events after the last divergence, before the first of them.
+     * Creates a fresh replay, positioned at the start of the trace or just after the last divergence.
      *
      * @param all whether to try every message that an event may have handled, not just the likeliest first
      */
@@ -178,7 +183,7 @@ public final class TraceValidator {
         return replay(options, all);
     }
 
-    /** The same with other options. */
+    /** Like {@link #replay(boolean)}, with other options. */
     Replay replay(ValidatorOptions newOptions, boolean all) {
         int tried = all ? Replay.ALL : likely;
         return resumption == null
@@ -187,7 +192,7 @@ public final class TraceValidator {
     }
 
     /**
-     * Resumes after a divergence, assuming that what its event reports is true. The verdict is then that on the later
+     * Resumes after a divergence, assuming that what its event reports is true. The verdict then covers only the later
      * events.
      *
      * @return whether all later events known so far are explained; if not, there is another verdict
@@ -215,20 +220,17 @@ public final class TraceValidator {
         return !isDecided;
     }
 
-    /**
-     * The events of one of several traces, with limits on their commit indexes. See {@link
-     * ReplayRetry#withCommitLimits}.
-     */
+    /** Adds an upper bound on the commit index to each event of one trace; see {@link ReplayRetry#withCommitLimits}. */
     List<ReplayRetry.LocatedEvent> withCommitLimits(List<ReplayRetry.LocatedEvent> events) {
         return retry.withCommitLimits(events);
     }
 
-    /** The number of messages or states up to which all are tried at once. */
+    /** How many candidate messages or states a replay tries at first. If there are more, it guesses the likeliest. */
     int likely() {
         return likely;
     }
 
-    /** Converts an event for the evaluator. */
+    /** Converts an event's fields to TLC values. */
     EventValues values(TraceEvent event) {
         return new EventValues(unknownValues.removeFrom(event), cluster);
     }
@@ -308,7 +310,7 @@ public final class TraceValidator {
         return !isDecided;
     }
 
-    /** What the current replay has left out. */
+    /** The candidate messages and steps that the current replay has skipped as unlikely. */
     Untried untried() {
         return replay.untried();
     }
@@ -327,7 +329,7 @@ public final class TraceValidator {
         return withRules(replay.verdict());
     }
 
-    /** Notes, before the first event, that the events come from several files, which do not show their order. */
+    /** Declares that events are merged from several files, so their order is not known. Call before the first event. */
     void expectSeveralFiles() {
         rules = rules == null ? null : new TraceRules(header, name, true, lacksServers);
     }
@@ -344,7 +346,10 @@ public final class TraceValidator {
         rules = null;
     }
 
-    /** The verdict of a replay, unless that accepts events which conflict with the initial states, or skips a theorem. */
+    /**
+     * Adjusts a replay's verdict for two further checks: the events may conflict with the header's initial states, and
+     * acceptance becomes undecided if one of the spec's theorems could not be checked.
+     */
     Verdict withRules(Verdict replayed) {
         Verdict verdict = rules == null ? replayed : rules.qualify(replayed);
         return doubt != null && verdict instanceof Verdict.Accepted

@@ -34,8 +34,9 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Validates one trace against an edited spec's own Next, after {@link TraceValidator} has stopped without a verdict. It
- * allows no steps of AnyRaft.tla. Any thread may ask for the verdict so far.
+ * Validates one trace against an edited spec's own Next. It is the fallback for when the <em>first replay</em>, by
+ * {@link TraceValidator}, cannot handle the edit and stops without a verdict. It allows no steps of AnyRaft.tla. Any
+ * thread may ask for the verdict so far.
  */
 public final class VariantValidator {
 
@@ -47,18 +48,18 @@ public final class VariantValidator {
     private Set<String> observes = Set.of();
     private long events;
     private long lastLine;
-    /** Why the first replay stopped; null if there was none. */
+    /** The exception that stopped {@link TraceValidator}'s replay of this trace; null if that replay did not run. */
     private @Nullable Exception firstStop;
 
     private @Nullable Verdict decided;
-    /** The first property that could not be evaluated. A later event may still be rejected. */
+    /** The verdict for the first property that could not be evaluated, or null. A later rejection overrides it. */
     private Verdict.@Nullable Undecided doubt;
 
     public VariantValidator(ValidatorOptions options) {
         this.options = options;
     }
 
-    /** Whether this class takes over a trace whose first replay ended with this exception. */
+    /** Whether this class should validate a trace again, after {@link TraceValidator} stopped with this exception. */
     public static boolean takesOver(TraceSpec spec, Exception stop) {
         boolean isOfModule = stop instanceof UncheckedIOException && stop.getCause() instanceof SpecTree.Unreadable;
         return stop instanceof TraceFormatException unreadable
@@ -67,18 +68,20 @@ public final class VariantValidator {
                         && spec.isEdited();
     }
 
-    /** How many bytes of a stream to keep for a second replay. */
+    /** How many bytes of a piped trace to buffer, so that this class can replay the trace from its start. */
     public static int bytesToKeep(TraceSpec spec) {
         return spec.mayReplayNext() ? MAX_KEPT : 0;
     }
 
-    /** The exception for something that only the first replay supports. */
+    /** The exception for a feature that {@link TraceValidator} supports, but a replay against Next does not. */
     public static NotEvaluated unsupported(String what) {
         return new NotEvaluated(
                 "this edit needs a replay against Next, which does not support " + what + ": see docs/VARIANTS.md");
     }
 
-    /** The same, but if a value of the trace has stopped the first replay, the exception also names that value. */
+    /**
+     * Like {@link #unsupported(String)}, but also names the trace's value that stopped the first replay, if one did.
+     */
     private static NotEvaluated unsupported(String what, @Nullable Exception stop) {
         NotEvaluated limit = unsupported(what);
         return stop instanceof Unreplayable first && first.isAboutValue()
@@ -98,7 +101,7 @@ public final class VariantValidator {
         }
     }
 
-    /** The text of a trace. */
+    /** Serializes a header and events as the bytes of a trace file. */
     public static byte[] lines(TraceHeader header, List<TraceEvent> trace) {
         ByteArrayOutputStream lines = new ByteArrayOutputStream();
         try (TraceWriter writer = new TraceWriter(lines, header)) {
@@ -107,7 +110,7 @@ public final class VariantValidator {
         return lines.toByteArray();
     }
 
-    /** The start of a trace that this class {@linkplain #takesOver takes over}. */
+    /** Reopens a trace that this class {@linkplain #takesOver takes over} at its first line. */
     public static TraceInput rewind(TraceInput input, Exception stop) throws IOException {
         TraceInput again = input.again();
         if (again == null) {
@@ -117,7 +120,7 @@ public final class VariantValidator {
         return again;
     }
 
-    /** Validates a trace from its start, and closes it. */
+    /** Validates and closes a rewound trace, whose first replay ended with the exception {@code stop}. */
     public Verdict validateAfter(Exception stop, TraceInput again) throws IOException {
         firstStop = stop;
         if (!(stop instanceof TraceFormatException unreadable)) {
@@ -125,7 +128,8 @@ public final class VariantValidator {
         }
         Verdict verdict = validate(again, unreadable.line());
         if (decided != null && lastLine < unreadable.line() && options.spec().hasOriginalEvents()) {
-            // The first replay got further, and nothing shows that its line is valid for this variant.
+            // The first replay got further before it found a malformed line, and nothing shows that this variant allows
+            // that line. So report the format error.
             throw VariantReader.withNote(
                     unreadable,
                     "if your spec allows this, the replay against Next stops earlier, at "
@@ -135,11 +139,11 @@ public final class VariantValidator {
         return verdict;
     }
 
-    /** Throws if a trace needs this class, but also an option that it does not support. */
+    /** Throws if a trace needs a replay against Next, which does not support this command-line option. */
     public static void refuseAfter(Exception stop, TraceSpec spec, String option) {
-        // If the original events suffice, an unreadable line is most likely just that.
+        // If the spec has only the original events, a line that cannot be parsed is most likely just malformed.
         if (takesOver(spec, stop) && !(stop instanceof TraceFormatException && spec.hasOriginalEvents())) {
-            spec.substitutes().spec().module("Raft"); // reports a syntax error
+            spec.substitutes().spec().module("Raft"); // throws if Raft.tla has a syntax error
             throw unsupported(option, stop);
         }
     }

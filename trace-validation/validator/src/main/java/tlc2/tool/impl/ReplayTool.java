@@ -29,8 +29,8 @@ import tlc2.value.impl.Value;
 import util.FilenameToStream;
 
 /**
- * TLC's evaluator, with two changes: sequences share memory ({@link LogValue}), and evaluations of marked expressions
- * are recorded in a {@link Visits}.
+ * TLC's evaluator, with two changes: sequences share memory ({@link LogValue}), and it records in a {@link Visits}
+ * which {@linkplain #mark(List) marked} expressions were evaluated, for spec coverage.
  *
  * <p>It is in this package because {@code Tool} cannot be extended elsewhere.
  */
@@ -38,14 +38,14 @@ public final class ReplayTool extends ChoosingTool {
     private static final long serialVersionUID = 1L;
 
     /**
-     * The mark of each expression, starting at 1; 0 if it has none. Indexed by the node's uid, minus the lowest uid of
-     * a marked node.
+     * For each expression, 1 plus its index among the marked expressions, or 0 if it is not marked. Indexed by the
+     * expression's uid minus {@link #leastUid}.
      */
     private transient int[] marks = {};
 
     private transient int leastUid;
 
-    /** Converts a configuration to the form in which entries store it. */
+    /** Converts a voter configuration from a TLA+ set to the form in which log entries store it. */
     private transient UnaryOperator<Value> storedConfiguration = UnaryOperator.identity();
 
     public ReplayTool(String dir, String module, String config, FilenameToStream resolver) {
@@ -65,7 +65,10 @@ public final class ReplayTool extends ChoosingTool {
         override("Membership!Sides", Sides.class, "of", 2);
     }
 
-    /** Lets interpreted actions append configurations, which {@link #eval} has turned into sets. */
+    /**
+     * Sets the conversion that undoes {@link #eval}'s expansion of voter configurations into sets. It is applied when
+     * an action that TLC interprets builds a log entry from such a set.
+     */
     public void storeConfigurationsAs(UnaryOperator<Value> conversion) {
         storedConfiguration = conversion;
     }
@@ -95,7 +98,9 @@ public final class ReplayTool extends ChoosingTool {
         }
     }
 
-    /** Marks expressions with their indexes in the list. */
+    /**
+     * Selects the expressions whose evaluations are recorded. An expression's <em>mark</em> is its index in the list.
+     */
     public void mark(List<? extends SemanticNode> expressions) {
         IntSummaryStatistics uids =
                 expressions.stream().mapToInt(SemanticNode::getUid).summaryStatistics();
@@ -107,8 +112,8 @@ public final class ReplayTool extends ChoosingTool {
     }
 
     /**
-     * Records which marked expressions were evaluated. TLC passes it through all evaluations, as it does with a cost
-     * model.
+     * Records which marked expressions were evaluated. It implements TLC's {@link CostModel} only because TLC passes a
+     * cost model through all evaluations.
      */
     public static final class Visits implements CostModel {
         private final boolean[] visited;
@@ -135,7 +140,9 @@ public final class ReplayTool extends ChoosingTool {
             }
         }
 
-        /** Adds 1 for each expression evaluated since the last {@link #clear}. */
+        /**
+         * Increments {@code counts[mark]} for each marked expression that was evaluated since the last {@link #clear}.
+         */
         public void countIn(long[] counts) {
             for (int k = 0; k < count; k++) {
                 counts[marks[k]]++;

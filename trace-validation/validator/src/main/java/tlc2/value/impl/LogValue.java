@@ -390,7 +390,7 @@ public final class LogValue extends Value implements Applicable {
         }
         for (int k = 0; k < a.length; k++) {
             if (k > 0 && a[k] == a[k - 1] && b[k] == b[k - 1]) {
-                continue; // part of a repetition, which was compared already
+                continue; // a repeated node, equal to the one just compared
             }
             if (a[k] != b[k] && !(a[k] instanceof Object[] node ? same(node, (Object[]) b[k]) : a[k].equals(b[k]))) {
                 return false;
