@@ -11,31 +11,32 @@ import net.jqwik.api.Arbitrary;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The contract test for the storage of a {@code RaftServer}: after any sequence of Saves, a store loads their sum. It
- * cannot find a missing fsync or a torn write, because every write completes.
+ * The contract test for the storage of a {@code RaftServer}: after any sequence of Saves, a store must load the state
+ * that they produce together ({@link Save#sum}). It cannot find a missing fsync or a torn write, because every write
+ * completes.
  *
- * <p>A workload is one line of steps, separated by semicolons. The steps drive three real servers, and the store gets the
- * Saves of one: server {@code a}, the only initial voter of the cluster {@code workload}. Commands are arbitrary bytes.
- * Snapshot names have up to about 4,200 characters, which varies the header's size, and no snapshots exist. If your store also
- * manages snapshot files, test it without that part.
+ * <p>A workload is one line of steps, separated by semicolons. The steps drive three real servers, and the store gets
+ * the Saves of one: server {@code a}, the only initial voter of the cluster {@code workload}. Commands are arbitrary
+ * bytes. Snapshot names have up to about 4,200 characters, which varies the header's size, and no snapshots exist. If
+ * your store also manages snapshot files, test it without that part.
  *
  * <ul>
  *   <li>{@code start INDEX TERM} comes first. The log begins after a snapshot at that index, unless it is 0.
  *   <li>{@code append COUNT BYTES} commits a batch of commands of that length.
  *   <li>{@code trickle COUNT BYTES} commits commands one Save at a time, each a byte shorter than the one before.
- *   <li>{@code truncate COUNT BYTES} appends commands that the next leader discards. With an even COUNT, they
- *       begin in the middle of a Save.
+ *   <li>{@code truncate COUNT BYTES} appends commands that the next leader discards. With an even COUNT, they begin in
+ *       the middle of a Save.
  *   <li>{@code overwrite COUNT BYTES LOST} replaces LOST uncommitted commands by COUNT of another leader. LOST is 1 if
  *       omitted.
- *   <li>{@code install LOST MISSED} installs a snapshot, after that many uncommitted and missed commands. With an
- *       odd MISSED, its Save also has an entry.
- *   <li>{@code replace COUNT} stores that many entries in an empty log, and then overwrites them from the first. Unless the
- *       workload has just started, it installs a snapshot to empty the log.
+ *   <li>{@code install LOST MISSED} installs a snapshot, after that many uncommitted and missed commands. With an odd
+ *       MISSED, its Save also has an entry.
+ *   <li>{@code replace COUNT} stores that many entries in an empty log, and then overwrites them from the first. Unless
+ *       the workload has just started, it installs a snapshot to empty the log.
  *   <li>{@code compact KEPT} takes a snapshot that many entries before the end of the log.
  *   <li>{@code elect} changes the leader, and {@code vote} persists a new term and the vote in it separately.
  *   <li>{@code voters} removes a voter and adds it again.
- *   <li>{@code restart DELAY COUNT} waits for DELAY Saves, and then reopens the store COUNT times, one Save apart.
- *       If the workload ends before that, short commands supply the remaining Saves.
+ *   <li>{@code restart DELAY COUNT} waits for DELAY Saves, and then reopens the store COUNT times, one Save apart. If
+ *       the workload ends before that, short commands supply the remaining Saves.
  * </ul>
  *
  * <p>A step stops proposing after 2 MiB. Later versions will run a saved workload, but its Saves may differ.

@@ -38,7 +38,7 @@ final class Workloads {
                 Tuple.of(8, overwriteMany),
                 Tuple.of(4, replace),
                 Tuple.of(7, step("install", count, count)));
-        // These are slow, so they come last, where the store loads them only once.
+        // Huge appends are slow, so they come last, where the store loads them only once.
         Arbitrary<String> huge = Arbitraries.frequency(
                 Tuple.of(10, ""), Tuple.of(1, "; append 65537 0"), Tuple.of(1, "; append 1 16777217"));
         // jqwik shrinks the arguments in order, so the slow step is removed first.
@@ -61,7 +61,10 @@ final class Workloads {
                 .as((limit, distance) -> Math.max(0, limit - distance));
     }
 
-    /** Small numbers, and those next to a power of two: often up to the usual bits, sometimes up to the maximum. */
+    /**
+     * Sizes that are small or next to a power of two. Powers up to {@code usualBits} are three times as likely as the
+     * higher ones, up to {@code maxBits}.
+     */
     private static Arbitrary<Integer> sizes(int small, int usualBits, int maxBits) {
         List<Integer> values = new ArrayList<>();
         for (int bits = 1; bits <= maxBits; bits++) {

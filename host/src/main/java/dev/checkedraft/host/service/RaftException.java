@@ -9,7 +9,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** Later versions may add reasons. */
+    /** Why a request failed. Later versions may add reasons. */
     public enum Reason {
         /** The request may have taken effect, or may do so later. Retry a write only if it has a session. */
         UNKNOWN,
@@ -56,7 +56,7 @@ public final class RaftException extends RuntimeException {
 
     @Override
     @SuppressWarnings(
-            "OverrideThrowableToString") // a log shows the reason, and the message stays that of the Rejection
+            "OverrideThrowableToString") // logs show the reason, while getMessage() stays the Rejection's
     public String toString() {
         return reason + ": " + getMessage();
     }

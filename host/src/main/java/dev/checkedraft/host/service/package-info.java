@@ -1,5 +1,8 @@
 /**
- * What a replicated service implements, and how its requests fail.
+ * The interfaces between the host and a replicated service.
+ *
+ * <p>A service implements {@code StateMachine}, and keeps its state in a {@code Table}. Clients call it through
+ * {@code RaftClient}, and a failed request gives a {@code RaftException}.
  *
  * <p>What API.md does not list is internal.
  */
