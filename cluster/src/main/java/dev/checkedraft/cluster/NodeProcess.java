@@ -44,7 +44,7 @@ public final class NodeProcess {
                 "-XX:+UseSerialGC",
                 // The optimizing compiler would allow faster writes with many clients, but take more memory.
                 "-XX:TieredStopAtLevel=1",
-                // Otherwise, only the thread that needed memory would end.
+                // Otherwise, an OutOfMemoryError would end only the thread that threw it.
                 "-XX:+ExitOnOutOfMemoryError",
                 // SQLite has native code: without this option, JDK 24 and later print a warning.
                 "--enable-native-access=ALL-UNNAMED",

@@ -41,7 +41,7 @@ public final class OnlineValidation {
         thread.start();
     }
 
-    /** One node's trace, across its parts and its replaced disks. It ends when all nodes have stopped, or with the validation. */
+    /** One node's trace, across its parts and replaced disks. It ends once the nodes or the validation have stopped. */
     private static final class NodeSource extends PipeSource {
         private final Path directory;
         private final AtomicBoolean isComplete;
@@ -66,7 +66,7 @@ public final class OnlineValidation {
         }
     }
 
-    /** Records the first gap, unless there was a verdict before it. */
+    /** Returns a listener that records the first trace gap in {@code gap}, unless there already is a verdict. */
     private static Consumer<String> gaps(
             AtomicReference<@Nullable String> gap, CompletableFuture<TraceReport> verdict) {
         return reason -> gap.compareAndSet(null, verdict.isDone() ? null : reason);

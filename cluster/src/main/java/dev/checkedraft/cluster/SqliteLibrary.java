@@ -26,7 +26,7 @@ final class SqliteLibrary {
         }
         try {
             loadFrom(Files.createTempDirectory("raft-sqlite"));
-        } catch (Exception e) { // as the driver declares
+        } catch (Exception e) { // the driver declares that it throws Exception
             try {
                 Files.createDirectories(directory);
                 loadFrom(Files.createDirectories(directory.resolve("sqlite-library")));

@@ -16,7 +16,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param session the client's session, 0 for none: then a command that is sent twice is applied twice
  * @param seq the command's number in its session, 1 for the first
  * @param key the key; empty for the command that opens a session
- * @param expect of a compare-and-set, the expected value; null if the key must have none
+ * @param expect the value that a compare-and-set expects; null if the key must have none
  * @param value the new value; null to delete the key
  */
 public record KvWrite(
@@ -79,7 +79,7 @@ public record KvWrite(
             throw new IllegalArgumentException(
                     "op " + op.label() + ": expected no " + (op == Op.PUT || expect != null ? "expect" : "value"));
         }
-        // In JSON, a character takes at most 6 bytes, and everything else less than 150.
+        // Skip encoding a short command: in JSON, a character takes at most 6 bytes, and the rest under 150.
         boolean isShort = 6 * (key.length() + length(expect) + length(value)) + 150 <= MAX_BYTES;
         if (!isShort
                 && encoded(op, session, seq, key, expect, value).getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
@@ -91,7 +91,7 @@ public record KvWrite(
         return text == null ? 0 : text.length();
     }
 
-    /** Opens a session. */
+    /** The command that opens a session. */
     public static KvWrite openSession() {
         return new KvWrite(Op.SESSION, 0, 0, "", null, null);
     }

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Decides which web pages may send requests to a node: those of the cluster's nodes, but not those of other sites in a
- * browser on this machine. Other sites are recognized by their origin, or by the requested host: with DNS rebinding, a
- * site's name resolves to this machine, and its pages send no origin.
+ * Protects a node from requests by other websites that are open in a browser on this machine. Only pages served by the
+ * cluster's nodes are allowed. Both the Origin and the Host header are checked, because with DNS rebinding a site's
+ * name resolves to this machine, and its pages send no Origin.
  */
 final class AllowedOrigins {
     private static final Pattern PORT = Pattern.compile(":[0-9]*$");
@@ -40,7 +40,9 @@ final class AllowedOrigins {
         return origins.contains(origin);
     }
 
-    /** Whether requests may name this host, with or without a port. With TLS, the certificate decides that. */
+    /**
+     * Whether a request may have this Host header, with or without a port. With TLS, the certificate decides instead.
+     */
     boolean isHost(String authority) {
         String host = PORT.matcher(authority).replaceFirst("").toLowerCase(Locale.ROOT);
         return isSecure

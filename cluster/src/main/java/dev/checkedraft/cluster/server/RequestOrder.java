@@ -16,7 +16,7 @@ import java.util.Deque;
  * Holds back a pipelined request until the previous one is answered. It directly follows the codec, so that responses are in
  * request order whichever handler writes them.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // of sending: the writer has the promise
+@SuppressWarnings("FutureReturnValueIgnored") // the caller of write() already holds the promise
 final class RequestOrder extends ChannelDuplexHandler {
     private final Deque<Object> held = new ArrayDeque<>();
     private boolean isUnanswered = false;

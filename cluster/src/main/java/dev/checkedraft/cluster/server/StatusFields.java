@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class StatusFields {
     private StatusFields() {}
 
-    /** A role as the spec names it. A node that waits for the cluster's state counts as a follower. */
+    /** The server's role as the spec names it. A node that is rejoining after disk loss counts as a follower. */
     static String role(Status status) {
         return switch (status.role()) {
             case LEADER -> "Leader";

@@ -20,10 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class ObservedSteps implements StepObserver {
     static final long UNCHANGED = Long.MAX_VALUE;
 
-    /**
-     * If the combined steps include any of these actions, the first in this list is reported, since checks or
-     * milestones depend on it.
-     */
+    /** The actions that checks or milestones depend on. Combined steps are reported as the first that they include. */
     private static final List<Action> NOTABLE = List.of(Action.START_ELECTION, Action.CHANGE_VOTERS, Action.PROPOSE);
 
     /**
@@ -54,12 +51,12 @@ final class ObservedSteps implements StepObserver {
         return node;
     }
 
-    /** Whether the server has started without a state, and has installed no snapshot since. */
+    /** Whether the server started on an empty disk, and has not installed a snapshot since. */
     boolean isRejoining() {
         return isRejoining;
     }
 
-    /** The steps since the last call; null if there were none. */
+    /** Returns the combined effect of the steps since the last call, and resets it; null if there were no steps. */
     @Nullable
     Sum take() {
         Sum taken = sum;

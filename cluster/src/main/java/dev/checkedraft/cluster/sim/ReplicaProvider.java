@@ -18,13 +18,13 @@ public final class ReplicaProvider implements ServerProvider {
 
     static final String FILES = "files";
 
-    /** The option for runs in which n1 loses its saved keys; it has no effect with {@value #FILES}. */
+    /** The option for runs in which n1 loses its stored key-value rows; it has no effect with {@value #FILES}. */
     static final String LOST_KEYS = "lost-keys";
 
     /** The option for runs in which disks are replaced. */
     static final String NEW_DISKS = "new-disks";
 
-    /** The option for runs whose nodes have to find out that their cluster is new. */
+    /** The option for runs whose nodes start on empty disks, and must discover that their cluster is new. */
     static final String EMPTY = "empty";
 
     @Override

@@ -11,7 +11,7 @@ public final class RowComparison {
     /** The number of digests that are kept. No node is expected to lag further behind. */
     private static final int MAX_DIGESTS = 20_000;
 
-    /** By the index of the last applied entry, the digest of the first node that reached it. */
+    /** For each applied index, the row digest of the first node that reached it. */
     private final TreeMap<Long, NodeDigest> digests = new TreeMap<>();
 
     private final Map<String, ReplicatedState> states = new HashMap<>();
@@ -19,8 +19,8 @@ public final class RowComparison {
     private record NodeDigest(String node, long digest) {}
 
     /**
-     * Compares a node's state with that of the first node that had applied the same entries. Call this after each turn
-     * of a node. Returns a description of the difference; empty if there is none.
+     * Compares a node's state with that of the first node that had applied the same entries. Call this after each
+     * iteration of a node's event loop. Returns a description of the difference; empty if there is none.
      */
     public String check(String node, ReplicatedState state) {
         states.put(node, state);

@@ -11,9 +11,9 @@ import java.util.Random;
  *
  * @param maxWaitingBytes the limit on a leader's uncommitted writes, in bytes
  * @param timeoutTicks the timeout of a client's request
- * @param nanosPerEntry how far the clock advances with each applied entry. If it is above 0, a turn applies only a few
- *     entries
- * @param sharesTurns whether some messages wait for the next input and share its turn, as on a busy node
+ * @param nanosPerEntry how far the clock advances with each applied entry. If it is above 0, an iteration of the event
+ *     loop applies only a few entries
+ * @param sharesTurns whether some messages are handled together with the next input, as on a busy node
  */
 record RunSettings(
         MemoryLimits limits,
@@ -27,7 +27,7 @@ record RunSettings(
 
     static RunSettings of(long seed) {
         Random random = new Random(SplitMix64.mix(seed));
-        // Few entries are kept, so that many followers need a snapshot. In half of the runs, it has several parts.
+        // Keep few entries, so that followers often need a snapshot. In half the runs, it has several chunks.
         long keptBytes = random.nextInt(4) * 3L * ENTRY_BYTES;
         MemoryLimits limits = new MemoryLimits(
                 2 + random.nextInt(8),

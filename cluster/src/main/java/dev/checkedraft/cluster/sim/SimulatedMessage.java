@@ -37,7 +37,7 @@ record SimulatedMessage(Envelope envelope, Object content) implements Server.Car
         return new SimulatedMessage(envelope, packet == null ? message : Packets.content(packet));
     }
 
-    /** The message of the spec, without the entries of a snapshot; null if there is none. */
+    /** The equivalent spec message, without a snapshot's entries; null if the spec has no such message. */
     @Nullable
     Message inSpec() {
         if (content instanceof InstallSnapshot m) {

@@ -105,12 +105,11 @@ final class ClusterProcesses implements Closeable {
 
     /**
      * Runs a node once, so that its JVM archives the classes that it has loaded. Later starts, which take most of the
-     * time of a torture run, then need a third less processor time.
+     * time of a torture run, then need a third less CPU time.
      */
     void archiveClasses() throws IOException, InterruptedException {
         String id = ids().get(0);
-        // Only this run writes the archive: with a full disk, a JVM could not write it, and would end with another exit
-        // code.
+        // Only this start writes the archive. With a full disk, writing it would fail and change the exit code.
         start(id, directory(id), "-XX:ArchiveClassesAtExit=" + classArchive());
         awaitServing(id);
         process(id).stop();

@@ -12,7 +12,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Checks whether the history of one key is linearizable: whether its operations could have taken effect one after
- * another, each between its call and its return. Uses the search of Wing and Gong with Lowe's memory of visited
+ * another, each between its call and its return. Uses the search of Wing and Gong with Lowe's memoization of visited
  * configurations.
  */
 final class Linearizability {
@@ -31,7 +31,7 @@ final class Linearizability {
     /** The operations that have taken effect, and the key's value after them. */
     private record Configuration(BitSet taken, @Nullable String value) {}
 
-    /** A configuration on the search path, and the next operation to try there. */
+    /** A frame of the depth-first search: a configuration, and the index of the next operation to try from it. */
     private static final class SearchStep {
         final Configuration configuration;
         int next = 0;
@@ -107,10 +107,12 @@ final class Linearizability {
         return true;
     }
 
-    /** Returns the configuration after the step's next operation; null if none is left. */
+    /**
+     * Applies the next untried operation that may take effect in a search step's configuration; null if none is left.
+     */
     private static @Nullable Configuration next(List<Operation> operations, SearchStep step) {
         BitSet taken = step.configuration.taken;
-        // An operation must not take effect before another one that had returned before its call.
+        // Real-time order: an operation cannot take effect until all that returned before its call have.
         long firstEnd = Long.MAX_VALUE;
         for (int k = taken.nextClearBit(0); k < operations.size(); k = taken.nextClearBit(k + 1)) {
             if (operations.get(k).call() > firstEnd) {

@@ -18,7 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 record Operation(
         Kind kind, @Nullable String expect, @Nullable String value, boolean changed, long call, long end) {
-    /** The end of an operation that never returned. */
+    /** The return time of an operation that never returned. */
     static final long OPEN = Long.MAX_VALUE;
 
     /** The types of operations. */

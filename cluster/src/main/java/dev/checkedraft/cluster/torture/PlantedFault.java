@@ -1,19 +1,19 @@
 package dev.checkedraft.cluster.torture;
 
-/** A fault that can be planted in the nodes, to check that torture detects it. */
+/** A bug that can be injected into the nodes, to check that {@code raft torture} detects it. */
 enum PlantedFault {
-    /** Responses and messages are sent before the transaction is committed. */
+    /** A node sends responses and messages before its storage transaction is committed. */
     LATE_COMMIT,
-    /** A vote is saved only with the next transaction. */
+    /** A node persists its vote only with the next storage transaction, after it has sent the vote. */
     VOTE_APART,
-    /** Commits are not synced. */
+    /** A node commits storage transactions without an fsync. */
     NO_SYNC,
-    /** A read is answered without a round of heartbeats. */
+    /** A leader answers a read without first confirming its leadership with a round of heartbeats. */
     READ_AT_ONCE,
-    /** A restarted node has its keys, but has lost which requests its sessions have made. */
+    /** A restarted node keeps its keys, but forgets which requests each session has made, so retries apply twice. */
     SESSIONS_LOST,
-    /** A node accepts the data of another node. */
+    /** A node starts on the data of another node, instead of rejecting it. */
     ANY_DATA,
-    /** A node accepts the data of a cluster with other members. */
+    /** A node starts on the data of a cluster with other members, instead of rejecting it. */
     ANY_MEMBERS
 }

@@ -38,7 +38,7 @@ final class ProcessFaults {
     private final DiskFaults disks;
     private final FaultCounts counts;
 
-    /** The faults of the current round that are still to come, in any order. */
+    /** The faults still to be injected in the current round; {@link #next} picks from them at random. */
     private final List<PlannedFault> remaining = new ArrayList<>();
 
     private final NodeStateCheck states;
@@ -83,7 +83,7 @@ final class ProcessFaults {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    /** Returns the leader half of the time, since most errors would show there. */
+    /** Returns the leader half of the time, since faults on the leader expose the most bugs; else another node. */
     private String anyNode() {
         return node(random.nextBoolean());
     }
@@ -240,7 +240,7 @@ final class ProcessFaults {
         }
     }
 
-    /** Loses packets: no connection ends, but none works any more, not even once the network is restored. */
+    /** Silently drops these nodes' packets for a while. Their connections stay open but dead, even afterwards. */
     private void losePackets(List<String> ids) throws InterruptedException {
         counts.add("lost packets", "all packets from and to " + String.join(" and ", ids) + " are lost");
         nodes.lose(ids);

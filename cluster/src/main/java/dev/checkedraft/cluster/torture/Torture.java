@@ -28,7 +28,7 @@ final class Torture {
     /** How long the cluster may take to answer after a fault; much longer than a slow machine needs. */
     static final Duration RECOVERY = Duration.ofMinutes(3);
 
-    /** How much longer a run may take until each kind of fault has occurred. */
+    /** How long a run may continue beyond its requested duration, so that every kind of fault occurs. */
     private static final Duration EXTENSION = Duration.ofMinutes(5);
 
     /**
@@ -132,7 +132,7 @@ final class Torture {
         }
     }
 
-    /** Measures the part of a processor that a thread gets now, from 0 to 1. */
+    /** Measures the share of one CPU that a busy thread gets now, from 0 to 1. */
     private static double processorShare() {
         long workNanos = 100_000_000;
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
