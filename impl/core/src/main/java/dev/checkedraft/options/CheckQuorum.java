@@ -17,13 +17,14 @@ import java.util.TreeSet;
  * has no other step that ends leadership within a term. That has three consequences:
  *
  * <ul>
- *   <li>Create all options anew, for the new node.
- *   <li>The new node hands out the entries after its snapshot again. Skip those that the state machine has applied.
+ *   <li>Create new instances of this package's classes for the new node.
+ *   <li>The new node returns the committed entries after its snapshot again. Skip those that the state machine has
+ *       applied.
  *   <li>Until then, the state machine is ahead of the node. Send a follower the saved snapshot instead of the state
  *       machine's data: see {@link Compaction#snapshotFor}.
  * </ul>
  *
- * @deprecated {@code server.RaftServer} has CheckQuorum inside.
+ * @deprecated {@code server.RaftServer} has CheckQuorum built in.
  */
 @Deprecated
 public final class CheckQuorum {
@@ -41,7 +42,7 @@ public final class CheckQuorum {
         this.node = node;
     }
 
-    /** Records that a response from this server has arrived. A request does not show that it hears this one. */
+    /** Records a response from a server. Requests do not count: they do not show that the server hears this node. */
     public void heard(String server) {
         heard.put(server, tick);
     }

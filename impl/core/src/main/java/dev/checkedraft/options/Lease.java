@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * after an AppendEntries, and {@link #tick} after each tick. Elections take longer, because a new leader must wait for
  * the old promises to expire.
  *
- * <p>A lease sees only its own server. So these rules are the caller's, and breaking one can give a stale read:
+ * <p>This class sees only its own server, so the caller must enforce these rules. Breaking one can cause a stale read:
  *
  * <ol>
  *   <li>All servers use leases, <b>with the same promise</b>, also across restarts. By default that is the shortest
@@ -27,7 +27,7 @@ import java.util.TreeSet;
  *   <li>During a promise, the clocks of two servers differ by {@code drift} ticks at most. So take the ticks from a
  *       clock that runs while the process is paused, and catch up with it before {@link #isHeld} and {@link #followed}.
  *   <li>Do not call {@link RaftNode#startElection} yourself: the node's vote for itself would break its promise.
- *   <li>Give the lease to {@link Transfer}, which ends it before the successor stands.
+ *   <li>Give the lease to {@link Transfer}, which ends it before the successor campaigns.
  * </ol>
  *
  * <p>A successor also needs the votes of servers that are bound by a promise. For that, send {@link #isReleased} with
@@ -42,19 +42,19 @@ public final class Lease {
     private final int length;
     private long tick = 0;
 
-    /** The tick until which this server grants no vote. It may have promised so before a restart. */
+    /** The tick until which this server grants no vote. It starts above 0, to honor a promise made before a restart. */
     private long promised;
 
-    /** For each server, the tick at which the last AppendEntries that it answered was sent. */
+    /** For each server, the tick at which the leader sent the last AppendEntries that the server answered. */
     private final Map<String, Long> answered = new HashMap<>();
 
-    /** The term of these responses. */
+    /** The term of the responses in {@link #answered}. */
     private long term = 0;
 
     /** The last term in which the lease was given up. */
     private long givenUp = 0;
 
-    /** The last term in which this server stood because its leader asked it to. */
+    /** The last term in which this server campaigned because of a leadership transfer. */
     private long releasedTerm = 0;
 
     /** Creates the lease of a new or restarted node, in a cluster whose servers have the same shortest timeout. */
@@ -63,12 +63,12 @@ public final class Lease {
     }
 
     /**
-     * Creates the lease of a new or restarted node. It lasts for {@code promise - drift - 1} ticks from a stamp: a
-     * promise may begin just before a tick, so it is up to one tick shorter than it counts.
+     * Creates the lease of a new or restarted node. The lease lasts for {@code promise - drift - 1} ticks from a stamp.
+     * One tick is subtracted because a follower's promise may begin just before its next tick.
      *
      * @param drift the maximum difference between two clocks after a promise, in ticks; less than the promise
-     * @param promise the ticks for which the leader relies on a promise: the same on all servers, and at most the
-     *     shortest election timeout of each
+     * @param promise for how many ticks the leader relies on a follower's promise not to vote: the same on all servers,
+     *     and at most the shortest election timeout of each
      */
     public Lease(RaftNode node, int drift, int promise) {
         int timeout = node.config().minElectionTimeout();
@@ -89,12 +89,12 @@ public final class Lease {
         tick++;
     }
 
-    /** The stamp to send with an AppendEntries now. */
+    /** The current tick, to send as a timestamp with an AppendEntries. The response must echo it. */
     public long stamp() {
         return tick;
     }
 
-    /** Records a response that repeats this stamp. It counts only if it has this leader's term. */
+    /** Records a response that echoes this {@link #stamp}. It is ignored unless it has this leader's term. */
     public void heard(AppendEntriesResponse response, long stamp) {
         if (response.term() == node.currentTerm()) {
             heard(response.from(), stamp);
@@ -103,7 +103,7 @@ public final class Lease {
 
     /**
      * Records that a server has answered an AppendEntries with this stamp. Call it only for a response of this leader's
-     * term. A stamp from the future is ignored: it is that of another clock.
+     * term. A stamp from the future is ignored: it must come from another clock.
      */
     public void heard(String server, long stamp) {
         if (!node.isLeader() || stamp > tick) {
@@ -116,7 +116,9 @@ public final class Lease {
         answered.merge(server, stamp, Math::max);
     }
 
-    /** Records that the node has handled an AppendEntries. If it follows the sender, this renews its promise. */
+    /**
+     * Records that the node has handled an AppendEntries. If the sender is its leader, the node's promise is renewed.
+     */
     public void followed(String leader) {
         if (leader.equals(node.leader())) {
             promised = tick + node.config().minElectionTimeout();
@@ -131,20 +133,20 @@ public final class Lease {
         return allows(message, false);
     }
 
-    /** Like {@link #allows(Message)}, with what the sender's {@link #isReleased} said of the message. */
+    /** Like {@link #allows(Message)}, given the result of the sender's {@link #isReleased} for the message. */
     public boolean allows(Message message, boolean isReleased) {
         return !(message instanceof RequestVote) || isReleased || tick >= promised;
     }
 
     /**
-     * Whether a message of this node is a RequestVote to which promises do not apply: the leader has given up its lease,
-     * and asked this node to stand.
+     * Whether an outgoing message is a RequestVote that overrides the voters' promises. That is so after a leadership
+     * transfer: the leader has given up its lease, and asked this node to campaign.
      */
     public boolean isReleased(Message message) {
         return message instanceof RequestVote && message.term() == releasedTerm;
     }
 
-    /** Records that the node has just stood for election because of a {@link Transfer.TimeoutNow}. */
+    /** Records that the node has just started an election because of a {@link Transfer.TimeoutNow}. */
     void release() {
         releasedTerm = node.currentTerm();
     }

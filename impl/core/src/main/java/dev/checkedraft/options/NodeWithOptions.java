@@ -19,18 +19,18 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 @Deprecated
 public record NodeWithOptions(
         RaftNode node, PreVoting preVoting, CheckQuorum quorum, Transfer transfer, VoterChange voters) {
-    /** Receives the results of each input immediately. */
+    /** Receives the node's outputs and messages as soon as each input produces them. */
     public interface Host {
         void did(Ready ready);
 
         /**
-         * Sends a message that no {@link Ready} has: a {@link PreVoting.Message}, {@link TimeoutNow} or {@link
-         * InstallSnapshot}.
+         * Sends a message outside a {@link Ready}: a {@link PreVoting.Message}, {@link TimeoutNow} or
+         * {@link InstallSnapshot}.
          */
         void sends(Object message, String to);
     }
 
-    /** Creates all features, with a {@link CheckQuorum} that the transfer and voter changes consult. */
+    /** Creates all features for a node. Leadership transfer and membership changes consult its {@link CheckQuorum}. */
     public static NodeWithOptions of(RaftNode node) {
         CheckQuorum quorum = new CheckQuorum(node);
         return new NodeWithOptions(
@@ -58,7 +58,7 @@ public record NodeWithOptions(
         if (message instanceof Message m) {
             Ready ready = node.step(m);
             if (m instanceof RequestVoteResponse || m instanceof AppendEntriesResponse) {
-                // A request does not show that its sender hears this node.
+                // Only responses count for CheckQuorum: a request does not show that its sender hears this node.
                 quorum.heard(m.from());
             }
             host.did(ready);

@@ -20,13 +20,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * answers in the leader's term had seen no newer term when the read arrived, so no newer leader had committed anything
  * by then.
  *
- * <p>A response of figure 2 does not identify the heartbeat that it answers. So send the {@link #number} with each
- * AppendEntries, and copy it to the response if that has the request's term. A number is unique within a term, because
- * a server that restarts never leads the same term again.
+ * <p>An AppendEntries response in the Raft paper's figure 2 does not identify the heartbeat that it answers. So send
+ * the {@link #number} with each AppendEntries, and copy it to the response if that has the request's term. A number is
+ * unique within a term, because a server that restarts never leads the same term again.
  *
- * <p>A round fails when its leader leaves office, and no later term confirms it. Refuse the reads that {@link
- * #takeFailed} returns, or wait for {@link #takeOlderThan} to return them. Create a new object when the node restarts,
- * also for {@link CheckQuorum}: the old node does not know that it was replaced.
+ * <p>A round fails when its leader steps down; a later term cannot confirm it. Reject the reads that
+ * {@link #takeFailed} returns, or wait for {@link #takeOlderThan} to return them. Create a new object when the node
+ * restarts, also for {@link CheckQuorum}: the old node does not know that it was replaced.
  *
  * @param <R> the caller's representation of a read
  * @deprecated Use {@code server.RaftServer} and its {@code readIndex}, whose decisions are proved.
@@ -37,13 +37,17 @@ public class ReadRounds<R> {
     private final Deque<Round<R>> rounds = new ArrayDeque<>();
     private long number = 0;
 
-    /** The last node that {@link #begin(RaftNode)} got. */
+    /** The node that was last passed to {@link #begin(RaftNode)}. */
     private @Nullable RaftNode current;
 
     /** A read, and the tick at which it arrived. */
     private record PendingRead<R>(R read, long arrival) {}
 
-    /** @param leader the node that began the round, in that term; null if the caller named none */
+    /**
+     * A batch of reads that one round of heartbeats confirms.
+     *
+     * @param leader the node that began the round, in {@code term}; null if {@link #begin(String)} began it
+     */
     private record Round<R>(
             long number, @Nullable RaftNode leader, long term, List<PendingRead<R>> reads, Set<String> heard) {}
 
@@ -62,7 +66,7 @@ public class ReadRounds<R> {
         return !newReads.isEmpty() || !rounds.isEmpty();
     }
 
-    /** The number of the last round, to send with an AppendEntries now; 0 before the first. */
+    /** The number of the latest round, to send with each AppendEntries; 0 before the first round. */
     public long number() {
         return number;
     }
@@ -72,17 +76,16 @@ public class ReadRounds<R> {
         return rounds.isEmpty() || hasFailed(rounds.getLast()) ? 0 : number;
     }
 
-    /**
-     * The name of a round in a trace, where all its reads count as one. It is unique, because a term has one leader.
-     */
+    /** The trace name of a round, whose reads are traced as one read. It is unique because a term has one leader. */
     public static String name(String leader, long term, long round) {
         return leader + "." + term + "." + round;
     }
 
     /**
-     * Like {@link #begin(RaftNode)}, for a Raft other than a {@link RaftNode}. Such a round knows no term, so the caller
-     * has two more duties. The leader must have committed an entry of its term. And as soon as it leaves office, drop
-     * all reads with {@code takeOlderThan(Long.MAX_VALUE)}: a later term would confirm them, and they would be stale.
+     * Like {@link #begin(RaftNode)}, for a Raft implementation other than {@link RaftNode}. Such a round has no term,
+     * so the caller must meet two more requirements. The leader must have committed an entry of its term. And as soon
+     * as it steps down, drop all reads with {@code takeOlderThan(Long.MAX_VALUE)}: a later term would confirm them, and
+     * they would be stale.
      */
     public void begin(String self) {
         begin(self, null, 0);
@@ -108,7 +111,7 @@ public class ReadRounds<R> {
         return true;
     }
 
-    /** Records a response that repeats the number of a round. It counts only for rounds of its own term. */
+    /** Records a response that echoes a round's {@link #number}. It counts only for rounds of the response's term. */
     public void heard(AppendEntriesResponse response, long round) {
         for (Round<R> open : rounds) {
             if (open.term == response.term() && open.number <= round) {
@@ -117,7 +120,7 @@ public class ReadRounds<R> {
         }
     }
 
-    /** Records that a peer has answered a message of that round. Call it only for a response of the leader's term. */
+    /** Records a peer's response that echoes this round number. Call it only for a response of the leader's term. */
     public void heard(String peer, long round) {
         for (Round<R> open : rounds) {
             if (open.number <= round) {
@@ -166,7 +169,7 @@ public class ReadRounds<R> {
         return leader != null && !(leader.equals(current) && leader.isLeader() && leader.currentTerm() == round.term);
     }
 
-    /** Whether these servers are enough to rule out that a newer leader had committed anything. */
+    /** Whether responses from the {@code heard} servers confirm a round, which by default takes a quorum. */
     protected boolean isEnough(Set<String> heard, Voters voters) {
         return voters.isQuorum(heard);
     }

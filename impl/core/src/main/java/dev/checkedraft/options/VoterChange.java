@@ -12,12 +12,14 @@ import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Changes the voters to a requested set in one or more {@link Reconfiguration} steps. A server gets its vote only when
- * it keeps up with the commits, because a voter that is far behind delays them (section 4.2.1 of Ongaro's thesis).
+ * Drives a leader's membership change to a requested set of voters, in one or more {@link Reconfiguration} steps. A
+ * server becomes a voter only when it keeps up with the commits, because a voter that is far behind delays them
+ * (section 4.2.1 of Ongaro's thesis).
  *
- * <p>With a {@link CheckQuorum}, a server that has not responded lately gets no vote, and no step is taken after which
- * the responding servers are no quorum, because such a step could not be undone. Without one, a request for servers
- * that are down stops the cluster until they are back. A voter that {@link Config#servers} lacks always counts as down.
+ * <p>With a {@link CheckQuorum}, a server that has not responded recently does not become a voter, and no step is taken
+ * after which the responding servers are not a quorum, because such a step could not be undone. Without one, a request
+ * for servers that are down stops the cluster until they are back. A voter that {@link Config#servers} lacks always
+ * counts as down.
  *
  * <p>A change is done when an entry that it has appended is committed. It appends one even for the current voters,
  * because a deposed leader does not know that they have changed. {@link #obstacle} says what a request waits for.
@@ -42,21 +44,23 @@ public final class VoterChange {
     /** Whether a configuration has been proposed for this request. */
     private boolean hasProposed = false;
 
-    /** The index at which this request has appended its target; 0 before that. */
+    /** The log index at which this request appended its target configuration; 0 until it does. */
     private long targetIndex = 0;
 
-    /** Whether that entry was seen to be committed. */
+    /** Whether the entry at {@link #targetIndex} was seen to be committed. */
     private boolean isCommitted = false;
 
-    /** The commit index at some time within the last shortest election timeout. */
+    /**
+     * The commit index as sampled once per minimum election timeout. A server that has reached it counts as caught up.
+     */
     private long recentCommit = 0;
 
-    /** Creates the state of a new or restarted node. Any server may get a vote. */
+    /** Creates the membership change state of a new or restarted node. Any server may become a voter. */
     public VoterChange(RaftNode node) {
         this(node, null);
     }
 
-    /** Like {@link #VoterChange(RaftNode)}, but only a server that responds may get a vote. */
+    /** Like {@link #VoterChange(RaftNode)}, but only a server that responds may become a voter. */
     public VoterChange(RaftNode node, @Nullable CheckQuorum quorum) {
         this.node = node;
         this.quorum = quorum;
@@ -91,11 +95,11 @@ public final class VoterChange {
     }
 
     /**
-     * Whether this request has appended the requested configuration, and that entry is committed. Also true if this node
-     * had to step down because of it. If the node leaves office before, the outcome is unknown.
+     * Whether this request has appended the requested configuration, and that entry is committed. Also true if this
+     * node had to step down because of it. If the node loses leadership before that, the outcome is unknown.
      */
     public boolean isDone() {
-        // A later leader may have replaced the entry. A snapshot may hide its term, so the result is kept.
+        // A later leader may have replaced the entry, so check its term. Cache the result, as compaction hides that.
         isCommitted |= targetIndex > 0
                 && targetIndex <= node.commitIndex()
                 && (node.currentTerm() == term || node.termAt(targetIndex) == term);
@@ -155,7 +159,7 @@ public final class VoterChange {
                 if (!responding.contains(server)) {
                     return server + " does not respond";
                 }
-                // Under load, all followers are behind the leader's log, and a distant one is behind its commit index.
+                // Under load, even a healthy follower lags behind the commit index, so reaching a recent one is enough.
                 long missing = node.commitIndex() - node.matchIndex(server);
                 if (missing > node.config().maxEntries() && node.matchIndex(server) < recentCommit) {
                     return server + " still lacks " + missing + " entries";

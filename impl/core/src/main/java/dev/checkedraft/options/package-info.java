@@ -1,7 +1,10 @@
 /**
- * Optional features of a node, one by one: PreVote, CheckQuorum, leadership transfer, linearizable reads, leases, and
- * voter changes in several steps. They keep working, but are deprecated: {@code server.RaftServer} has them all, and
- * keeps the rules that these classes leave to their caller.
+ * Deprecated, separate classes for a node's optional features: PreVote, CheckQuorum, leadership transfer, linearizable
+ * reads, leases, and membership changes in several steps. They keep working, but {@code server.RaftServer} has all
+ * these features, and enforces the rules that these classes leave to their caller.
+ *
+ * <p>Start with {@code NodeWithOptions}, which combines {@code PreVoting}, {@code CheckQuorum}, {@code Transfer} and
+ * {@code VoterChange}. {@code ReadRounds} and {@code Lease} serve reads.
  *
  * <p>What API.md does not list is internal.
  */
