@@ -55,8 +55,7 @@ public final class RaftException extends RuntimeException {
     }
 
     @Override
-    @SuppressWarnings(
-            "OverrideThrowableToString") // logs show the reason, while getMessage() stays the Rejection's
+    @SuppressWarnings("OverrideThrowableToString") // logs show the reason, while getMessage() stays the Rejection's
     public String toString() {
         return reason + ": " + getMessage();
     }
