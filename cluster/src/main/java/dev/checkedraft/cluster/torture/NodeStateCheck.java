@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  * expected voters.
  */
 final class NodeStateCheck {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     private final HttpClient http = KvClient.http();
     private final List<String> urls;
@@ -38,7 +38,7 @@ final class NodeStateCheck {
     List<JsonNode> fetchAndCheck() throws InterruptedException, Violation {
         List<JsonNode> states = new ArrayList<>();
         for (String url : urls) {
-            KvClient.KvResponse status = KvClient.getFrom(http, url + "/status", PATIENCE);
+            KvClient.KvResponse status = KvClient.getFrom(http, url + "/status", STATUS_TIMEOUT);
             // A node may not answer because of a fault.
             if (status != null) {
                 check(status.body());
@@ -59,8 +59,8 @@ final class NodeStateCheck {
     }
 
     /** Waits until all nodes have applied the same entries, once no client writes. */
-    void awaitEqual(Duration patience) throws InterruptedException, Violation, TimeoutException {
-        long end = System.nanoTime() + patience.toNanos();
+    void awaitEqual(Duration timeout) throws InterruptedException, Violation, TimeoutException {
+        long end = System.nanoTime() + timeout.toNanos();
         while (true) {
             List<JsonNode> states = fetchAndCheck();
             long different = states.stream()
@@ -71,7 +71,7 @@ final class NodeStateCheck {
                 return;
             }
             if (System.nanoTime() > end) {
-                throw new TimeoutException("the nodes have not all applied the same entries in " + patience.toSeconds()
+                throw new TimeoutException("the nodes have not all applied the same entries in " + timeout.toSeconds()
                         + " s, although no client writes");
             }
             Thread.sleep(50);

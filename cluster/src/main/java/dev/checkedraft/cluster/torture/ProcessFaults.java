@@ -26,7 +26,7 @@ final class ProcessFaults {
      * How long to wait before testing leases. Each election slows down the following ones. After this long without one,
      * the other nodes elect a new leader fast enough to expose a lease that is much too long.
      */
-    private static final long CALM_MILLIS = 10_000;
+    private static final long STABLE_LEADER_MILLIS = 10_000;
 
     /** After this many writes, the newest keys have probably changed. */
     private static final int SOME_WRITES = 10;
@@ -163,7 +163,7 @@ final class ProcessFaults {
      */
     private void suspendLeader() throws IOException, InterruptedException {
         if (nodes.hasLeases()) {
-            Thread.sleep(CALM_MILLIS);
+            Thread.sleep(STABLE_LEADER_MILLIS);
         }
         awaitWrites(FRESH_WRITES);
         String id = node(true);

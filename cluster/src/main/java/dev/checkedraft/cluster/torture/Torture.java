@@ -40,7 +40,7 @@ final class Torture {
     private static final int SHOWN = 12;
 
     /** If a thread gets less than this share of a CPU, a correct cluster may need minutes to elect a leader. */
-    private static final double MIN_PROCESSOR_SHARE = 0.05;
+    private static final double MIN_CPU_SHARE = 0.05;
 
     private final RandomGenerator random;
     private final ClusterProcesses nodes;
@@ -123,8 +123,8 @@ final class Torture {
 
     /** Records a timeout: as a failure, or as a reason for no verdict if the machine is starved of CPU time. */
     private void addTimeout(String problem) {
-        double share = processorShare();
-        if (share >= MIN_PROCESSOR_SHARE) {
+        double share = cpuShare();
+        if (share >= MIN_CPU_SHARE) {
             failures.add(problem);
         } else {
             String percent = String.format(Locale.ROOT, "%.1f%%", 100 * share);
@@ -133,7 +133,7 @@ final class Torture {
     }
 
     /** Measures the share of one CPU that a busy thread gets now, from 0 to 1. */
-    private static double processorShare() {
+    private static double cpuShare() {
         long workNanos = 100_000_000;
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         long start = System.nanoTime();

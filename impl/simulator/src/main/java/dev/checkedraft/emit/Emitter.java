@@ -53,7 +53,7 @@ public final class Emitter {
     private @Nullable MessageFields lastAppend = null;
 
     /** The term of the last election whose RequestVotes were traced; -1 if there was none. */
-    private long askedTerm = -1;
+    private long lastElectionTerm = -1;
 
     // The current step.
     private boolean open = false;
@@ -417,7 +417,7 @@ public final class Emitter {
     private boolean repeatsRequestForVote(MessageFields message) {
         Map<String, Object> after = reported;
         return message.kind() == TraceMessage.REQUEST_VOTE
-                && message.term() <= askedTerm
+                && message.term() <= lastElectionTerm
                 && after != null
                 && message.term() < EmittedState.term(after);
     }
@@ -467,7 +467,7 @@ public final class Emitter {
         Map<String, Object> msg = includesMessage && handled != null ? handled.map() : null;
         Map<String, Object> common = sent == null ? null : sent.common();
         if (sent != null && action == TraceAction.START_ELECTION) {
-            askedTerm = sent.term();
+            lastElectionTerm = sent.term();
         }
         return new TraceEvent(action, node, msg, common, null, state, last.unknown(step.after));
     }

@@ -80,10 +80,10 @@ final class OptionChecker {
     private final Map<String, Long> acknowledged = new HashMap<>();
 
     /** The TimeoutNow messages that the server has sent since it started. */
-    private final Set<TimeoutNow> timeoutsNow = new HashSet<>();
+    private final Set<TimeoutNow> sentTimeoutNows = new HashSet<>();
 
     /** The servers that requested a PreVote since a leader was last heard, with the tick of their first request. */
-    private final Map<String, Long> askers = new HashMap<>();
+    private final Map<String, Long> preVoteRequestTicks = new HashMap<>();
 
     /** Why the server may start an election without PreVotes; null if it may not. */
     private @Nullable String cause = null;
@@ -96,10 +96,10 @@ final class OptionChecker {
 
     void started() {
         steppedDown();
-        timeoutsNow.clear();
+        sentTimeoutNows.clear();
     }
 
-    /** Resets the state, except for {@code timeoutsNow}: a leader that steps down still knows whom it told to campaign. */
+    /** Resets all but {@code sentTimeoutNows}: a leader that steps down still knows whom it told to campaign. */
     void steppedDown() {
         clock = 0;
         leader = null;
@@ -108,7 +108,7 @@ final class OptionChecker {
         supporters.clear();
         ledTerm = 0;
         successors.clear();
-        askers.clear();
+        preVoteRequestTicks.clear();
     }
 
     /**
@@ -141,7 +141,7 @@ final class OptionChecker {
                 acknowledged.merge(m.from(), m.success() ? m.matchIndex() : 0, Math::max);
             }
             if (inSpec instanceof RequestVote m
-                    && isOfOwnSuccessor(m, before)
+                    && isFromTransferTarget(m, before)
                     && !isUpToDate(m.lastLogIndex(), m.lastLogTerm(), before.log())) {
                 cause = "its transfer target campaigned too late and is missing entries";
             }
@@ -149,7 +149,7 @@ final class OptionChecker {
                 if (!mayBeDropped) {
                     heardLeader = clock;
                     supporters.clear();
-                    askers.clear();
+                    preVoteRequestTicks.clear();
                 } else if (leaderTerm != inSpec.term() || leader == null) {
                     heardLeader = NEVER;
                 }
@@ -174,8 +174,8 @@ final class OptionChecker {
     }
 
     /** Whether a TimeoutNow from this server caused the RequestVote, and the server knows of no later term or winner. */
-    private boolean isOfOwnSuccessor(RequestVote m, RaftState before) {
-        return timeoutsNow.contains(new TimeoutNow(m.term() - 1, name, m.from()))
+    private boolean isFromTransferTarget(RequestVote m, RaftState before) {
+        return sentTimeoutNows.contains(new TimeoutNow(m.term() - 1, name, m.from()))
                 && before.currentTerm() <= m.term()
                 && (leader == null || leaderTerm < m.term());
     }
@@ -208,7 +208,7 @@ final class OptionChecker {
         if (message instanceof PreVoteResponse m && handled instanceof PreVote request) {
             boolean knowsLeader = leader != null && leaderTerm == now.currentTerm();
             long silence = clock - heardLeader;
-            long asksFor = clock - askers.computeIfAbsent(request.from(), first -> clock);
+            long asksFor = clock - preVoteRequestTicks.computeIfAbsent(request.from(), first -> clock);
             boolean hasGivenUp = silence >= setup.minElectionTimeout() - 1 || asksFor > 3L * setup.heartbeatInterval();
             boolean hears = now.isLeader() || (knowsLeader && !hasGivenUp);
             boolean isUpToDate = isUpToDate(request.lastLogIndex(), request.lastLogTerm(), now.log());
@@ -234,7 +234,7 @@ final class OptionChecker {
             } else if (matchIndex < now.log().size()) {
                 throw violation("sends TimeoutNow to " + m.to() + ", which lacks entries");
             }
-            timeoutsNow.add(m);
+            sentTimeoutNows.add(m);
         }
     }
 

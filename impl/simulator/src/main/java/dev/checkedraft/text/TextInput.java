@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class TextInput {
     /** The number of leading bytes that are examined to identify the encoding. */
-    private static final int PEEKED = 4;
+    private static final int PEEK_BYTES = 4;
 
     private static final int CHUNK = 1 << 13;
 
@@ -50,12 +50,12 @@ public final class TextInput {
      * @throws TextException here or in a later read, if the bytes cannot be decoded
      */
     public static InputStream utf8(InputStream in) throws IOException {
-        PushbackInputStream all = new PushbackInputStream(in, PEEKED);
+        PushbackInputStream all = new PushbackInputStream(in, PEEK_BYTES);
         byte[] first = peek(all);
         if (!startsWith(first, 0x1F, 0x8B)) {
             return decode(all, first);
         }
-        PushbackInputStream unpacked = new PushbackInputStream(new GzipInput(all), PEEKED);
+        PushbackInputStream unpacked = new PushbackInputStream(new GzipInput(all), PEEK_BYTES);
         return decode(unpacked, peek(unpacked));
     }
 
@@ -109,7 +109,7 @@ public final class TextInput {
         if (first.length < 2) {
             return null;
         }
-        boolean isLong = first.length == PEEKED && first[2] == 0 && first[3] == 0;
+        boolean isLong = first.length == PEEK_BYTES && first[2] == 0 && first[3] == 0;
         if (startsWith(first, 0xFF, 0xFE) || (first[0] != 0 && first[1] == 0)) {
             return isLong ? Charset.forName("UTF-32LE") : StandardCharsets.UTF_16LE;
         }
@@ -129,7 +129,7 @@ public final class TextInput {
     }
 
     private static byte[] peek(PushbackInputStream in) throws IOException {
-        byte[] first = in.readNBytes(PEEKED);
+        byte[] first = in.readNBytes(PEEK_BYTES);
         in.unread(first);
         return first;
     }

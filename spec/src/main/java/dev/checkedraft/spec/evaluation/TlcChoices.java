@@ -37,10 +37,10 @@ import tlc2.value.impl.Value;
  */
 public final class TlcChoices {
     /** The maximum number of candidates to try in turn for a CHOOSE: enough for all subsets of seven servers. */
-    private static final int POSITIONS = 128;
+    private static final int MAX_POSITIONS = 128;
 
     /** The number of random combinations of picks to try too, if an action is disabled or several CHOOSEs are open. */
-    private static final int COMBINATIONS = 100;
+    private static final int RANDOM_COMBINATIONS = 100;
 
     private static final ThreadLocal<@Nullable Trial> TRIAL = new ThreadLocal<>();
 
@@ -65,7 +65,7 @@ public final class TlcChoices {
         }
 
         int positions() {
-            return Math.min(mostCandidates, POSITIONS);
+            return Math.min(mostCandidates, MAX_POSITIONS);
         }
 
         Value pick(SemanticNode site, List<Candidate> candidates) {
@@ -123,7 +123,7 @@ public final class TlcChoices {
         TRIAL.set(trial);
         try {
             T first = evaluation.get();
-            int combinations = first.isEmpty() || trial.open.size() > 1 ? COMBINATIONS : 0;
+            int combinations = first.isEmpty() || trial.open.size() > 1 ? RANDOM_COMBINATIONS : 0;
             while (!trial.open.isEmpty() && ++trial.number < trial.positions() + combinations) {
                 trial.isRandom = trial.number >= trial.positions();
                 T other = evaluation.get();

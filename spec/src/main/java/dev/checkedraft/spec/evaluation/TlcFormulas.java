@@ -37,7 +37,7 @@ public final class TlcFormulas {
             Set.of("=", "/=", "<", ">", "\\leq", "\\geq", "\\in", "\\notin", "\\subseteq");
 
     /** The maximum length of a value or an error in a report. Longer values are omitted, and longer errors are cut. */
-    private static final int LONGEST = 200;
+    private static final int MAX_TEXT_LENGTH = 200;
 
     private final Tool tool;
     private final SourceText sources;
@@ -113,10 +113,11 @@ public final class TlcFormulas {
         if (isTemporal(node)) {
             return part;
         }
-        FailingPart whole = here(node, context, bound);
+        FailingPart whole = failureOfWhole(node, context, bound);
         // Report the failing subformula, unless it is so long that the whole, such as the name Next, is clearer.
         boolean isPartClearer = part != null
-                && part.text().length() <= Math.max(2 * LONGEST, whole.text().length());
+                && part.text().length()
+                        <= Math.max(2 * MAX_TEXT_LENGTH, whole.text().length());
         return part != null && isPartClearer && part.isFalse() == whole.isFalse() ? part : whole;
     }
 
@@ -186,7 +187,7 @@ public final class TlcFormulas {
         }
     }
 
-    private FailingPart here(SemanticNode node, Context context, Map<String, TlaValue> bound) {
+    private FailingPart failureOfWhole(SemanticNode node, Context context, Map<String, TlaValue> bound) {
         String error = null;
         Map<String, TlaValue> operands = new LinkedHashMap<>();
         try {
@@ -198,10 +199,10 @@ public final class TlcFormulas {
                 operands.keySet().removeAll(bound.keySet());
             } else if (COMPARISONS.contains(Nodes.operator(node))) {
                 for (SemanticNode side : Nodes.arguments(node)) {
-                    TlaValue its = TlcConversion.from(value(side, context));
+                    TlaValue sideValue = TlcConversion.from(value(side, context));
                     String text = text(side);
-                    if (!bound.containsKey(text) && isWorthShowing(its, text)) {
-                        operands.put(text, its);
+                    if (!bound.containsKey(text) && isWorthShowing(sideValue, text)) {
+                        operands.put(text, sideValue);
                     }
                 }
             }
@@ -257,7 +258,7 @@ public final class TlcFormulas {
 
     private static boolean isWorthShowing(TlaValue value, String text) {
         return !(value instanceof TlaValue.Opaque)
-                && value.toString().length() <= LONGEST
+                && value.toString().length() <= MAX_TEXT_LENGTH
                 && !value.toString().replace("\"", "").equals(text.replace("\"", ""));
     }
 
@@ -266,7 +267,7 @@ public final class TlcFormulas {
                 .replaceAll("line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
                 .replaceAll("\\s+", " ")
                 .strip();
-        return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + " ...";
+        return line.length() <= MAX_TEXT_LENGTH ? line : line.substring(0, MAX_TEXT_LENGTH) + " ...";
     }
 
     private String text(SemanticNode node) {

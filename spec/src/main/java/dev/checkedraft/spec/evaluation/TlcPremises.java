@@ -50,7 +50,7 @@ final class TlcPremises {
         if (hasPremise(node) && !met.contains(Nodes.range(node))) {
             unmet.add((OpApplNode) node);
         } else {
-            claims(node).forEach(part -> unmet.addAll(unmet(part)));
+            assertedParts(node).forEach(part -> unmet.addAll(unmet(part)));
         }
         return unmet;
     }
@@ -62,7 +62,7 @@ final class TlcPremises {
     /**
      * The subformulas that a formula asserts once its premise is met, such as its conjuncts or the Q of P implies Q.
      */
-    private List<SemanticNode> claims(SemanticNode node) {
+    private List<SemanticNode> assertedParts(SemanticNode node) {
         OpDefNode definition = Nodes.ownDefinition(node);
         if (definition != null) {
             boolean isOwn = definition.getLocation().source().equals(tool.getRootName());
@@ -97,13 +97,13 @@ final class TlcPremises {
             met.add(Nodes.range(node));
         }
         for (Context inner : contexts) {
-            claims(node).forEach(part -> meet(part, inner, before, after));
+            assertedParts(node).forEach(part -> meet(part, inner, before, after));
         }
     }
 
     /**
-     * The variable bindings under which a formula asserts its {@link #claims}: one per element for a {@code \A}, and
-     * none for an implication whose left side is false.
+     * The variable bindings under which a formula asserts its {@link #assertedParts}: one per element for a
+     * {@code \A}, and none for an implication whose left side is false.
      */
     private List<Context> contexts(SemanticNode node, Context context, TLCState before, TLCState after) {
         OpDefNode definition = Nodes.ownDefinition(node);

@@ -47,15 +47,15 @@ public final class TlcValueSet {
     private final Context context;
 
     /** The assumptions that hold for a set if they hold for each of its elements, such as {@code Value \subseteq Nat}. */
-    private final List<SemanticNode> ofElements = new ArrayList<>();
+    private final List<SemanticNode> elementAssumptions = new ArrayList<>();
 
-    private final List<SemanticNode> ofWholeSet = new ArrayList<>();
+    private final List<SemanticNode> wholeSetAssumptions = new ArrayList<>();
 
     /** The known elements of Value, which the trace shows or an assumption requires, keyed by their text. */
     private final Map<String, Value> known = new LinkedHashMap<>();
 
     /** Candidates for the whole set Value, taken from assumptions such as {@code Value = S}. */
-    private final List<Value> offered = new ArrayList<>();
+    private final List<Value> candidateSets = new ArrayList<>();
 
     /** A set that contains all known values and satisfies every assumption; null if a new search is needed. */
     private @Nullable Value witness;
@@ -74,7 +74,7 @@ public final class TlcValueSet {
         this.context = context;
         for (SemanticNode assumption : assumptions) {
             if (mentionsValue(assumption)) {
-                (isOfElements(assumption) ? ofElements : ofWholeSet).add(assumption);
+                (isAboutElements(assumption) ? elementAssumptions : wholeSetAssumptions).add(assumption);
                 noteElements(assumption);
             }
         }
@@ -89,7 +89,7 @@ public final class TlcValueSet {
         return node instanceof OpApplNode name && name.getOperator().equals(constant);
     }
 
-    private boolean isOfElements(SemanticNode assumption) {
+    private boolean isAboutElements(SemanticNode assumption) {
         List<SemanticNode> parts = Nodes.children(assumption);
         if (parts.size() != 2 || parts.stream().allMatch(TlcValueSet::mentionsValue)) {
             return false;
@@ -118,7 +118,7 @@ public final class TlcValueSet {
     /** Records the elements that an assumption requires in Value, or the candidate sets that it gives for Value. */
     private void noteElements(SemanticNode assumption) {
         List<SemanticNode> parts = Nodes.children(assumption);
-        if (parts.size() != 2 || parts.stream().noneMatch(this::isValue) || ofElements.contains(assumption)) {
+        if (parts.size() != 2 || parts.stream().noneMatch(this::isValue) || elementAssumptions.contains(assumption)) {
             return;
         }
         boolean isLeft = isValue(parts.get(0));
@@ -127,11 +127,11 @@ public final class TlcValueSet {
         if (other == null) {
             return;
         } else if (operator.equals("=")) {
-            offered.add(other);
+            candidateSets.add(other);
         } else if (operator.equals("\\in") && !isLeft) {
             known.put(textOf(other), other);
         } else if (operator.equals("\\in")) {
-            elements(other, MAX_LISTED).forEach(offered::add);
+            elements(other, MAX_LISTED).forEach(candidateSets::add);
         } else if (operator.equals("\\subseteq") && !isLeft) {
             elements(other, MAX_LISTED).forEach(element -> known.put(textOf(element), element));
         }
@@ -144,7 +144,7 @@ public final class TlcValueSet {
 
     /** Whether the assumptions about single elements allow this value. */
     public boolean allows(Value value) {
-        return falseOf(ofElements, setOf(List.of(value))).isEmpty();
+        return unsatisfied(elementAssumptions, setOf(List.of(value))).isEmpty();
     }
 
     /**
@@ -156,9 +156,9 @@ public final class TlcValueSet {
         if (known.putIfAbsent(textOf(value), value) != null) {
             return;
         }
-        if (!allows(value) || (!ofWholeSet.isEmpty() && !extendsWitness(value))) {
+        if (!allows(value) || (!wholeSetAssumptions.isEmpty() && !extendsWitness(value))) {
             witness = search();
-        } else if (ofWholeSet.isEmpty()) {
+        } else if (wholeSetAssumptions.isEmpty()) {
             witness = null;
         }
     }
@@ -172,7 +172,7 @@ public final class TlcValueSet {
         if (isIn(value, set)) {
             return true;
         }
-        if (!offered.isEmpty() || !(set instanceof SetEnumValue sorted)) {
+        if (!candidateSets.isEmpty() || !(set instanceof SetEnumValue sorted)) {
             return false;
         }
         int position = sorted.elems.size();
@@ -185,7 +185,7 @@ public final class TlcValueSet {
             return false;
         }
         sorted.elems.insertElementAt(value, position);
-        return falseOf(ofWholeSet, sorted).isEmpty();
+        return unsatisfied(wholeSetAssumptions, sorted).isEmpty();
     }
 
     /**
@@ -198,20 +198,20 @@ public final class TlcValueSet {
     }
 
     private Value search() {
-        List<SemanticNode> all =
-                Stream.concat(ofElements.stream(), ofWholeSet.stream()).toList();
-        for (Value set : offered) {
+        List<SemanticNode> all = Stream.concat(elementAssumptions.stream(), wholeSetAssumptions.stream())
+                .toList();
+        for (Value set : candidateSets) {
             if (known.values().stream().allMatch(value -> isIn(value, set))
-                    && falseOf(all, set).isEmpty()) {
+                    && unsatisfied(all, set).isEmpty()) {
                 return set;
             }
         }
         List<Value> values = new ArrayList<>(known.values());
-        List<SemanticNode> failing = falseOf(all, setOf(values));
+        List<SemanticNode> failing = unsatisfied(all, setOf(values));
         for (Value spare : (Iterable<Value>) spares()::iterator) {
             values.add(spare);
             Value set = setOf(values);
-            List<SemanticNode> still = falseOf(all, set);
+            List<SemanticNode> still = unsatisfied(all, set);
             if (set.isNormalized() && still.isEmpty()) {
                 return set;
             } else if (set.isNormalized() && failing.containsAll(still)) {
@@ -234,7 +234,7 @@ public final class TlcValueSet {
 
     /** Values that the trace has not shown, of the types that the assumptions allow. */
     private Stream<Value> spares() {
-        Stream<Value> listed = ofElements.stream()
+        Stream<Value> listed = elementAssumptions.stream()
                 .filter(assumption -> Nodes.operator(assumption).equals("\\subseteq"))
                 .flatMap(assumption ->
                         elements(evaluate(Nodes.arguments(assumption)[1], SetEnumValue.EmptySet), MAX_SPARES));
@@ -261,7 +261,7 @@ public final class TlcValueSet {
         }
     }
 
-    private List<SemanticNode> falseOf(List<SemanticNode> assumptions, Value set) {
+    private List<SemanticNode> unsatisfied(List<SemanticNode> assumptions, Value set) {
         return assumptions.stream()
                 .filter(assumption -> !(evaluate(assumption, set) instanceof BoolValue truth && truth.val))
                 .toList();

@@ -110,9 +110,10 @@ public record Counterexample(List<Step> steps, String ending) {
             return new Step("Init", null, null, after, List.of());
         }
         List<Change> changes = Change.between(before, after);
-        if (event instanceof TlaValue.Struct said && said.fields().get("action") instanceof TlaValue.Str action) {
-            TlaValue node = said.fields().get("node");
-            TlaValue detail = said.fields().get("detail");
+        if (event instanceof TlaValue.Struct eventRecord
+                && eventRecord.fields().get("action") instanceof TlaValue.Str action) {
+            TlaValue node = eventRecord.fields().get("node");
+            TlaValue detail = eventRecord.fields().get("detail");
             boolean empty =
                     detail instanceof TlaValue.Tuple tuple && tuple.elements().isEmpty();
             return new Step(

@@ -66,7 +66,7 @@ final class ResultReader {
     private String previous = "";
     private @Nullable String rejectedHeap;
     private boolean outOfMemory;
-    private boolean isRunLost;
+    private boolean isBehaviorLost;
     private boolean liveness;
     private boolean finished;
     private boolean simulation;
@@ -160,7 +160,7 @@ final class ResultReader {
                 Match.find(BACK, text)
                         .ifPresent(back -> ending = "and then " + back.text(2) + " leads back to step " + back.text(1));
             case EC.TLC_FAILED_TO_RECOVER_INIT, EC.TLC_FAILED_TO_RECOVER_NEXT -> {
-                isRunLost = true;
+                isBehaviorLost = true;
                 failed(text);
             }
             case EC.TLC_NESTED_EXPRESSION -> failedAt = text;
@@ -201,7 +201,7 @@ final class ResultReader {
     CheckResult result(int exit, List<String> errors, @Nullable String stopped, double seconds) {
         errors.forEach(this::jvmOutput);
         boolean isKilled = exit > SIGNALED && exit < SIGNALED + 16;
-        boolean hasWholeRun = !states.isEmpty() && !isKilled && !outOfMemory && !isRunLost;
+        boolean hasWholeBehavior = !states.isEmpty() && !isKilled && !outOfMemory && !isBehaviorLost;
         CheckOutcome outcome;
         if (violation != null) {
             outcome = violation;
@@ -210,7 +210,7 @@ final class ResultReader {
                     "Java rejects TLC's heap size (" + rejectedHeap + "): use a size such as --heap 4g", true);
         } else if (outOfMemory) {
             outcome = CheckOutcome.Undecided.OUT_OF_MEMORY;
-        } else if (serverReady && (isRunLost || (failure == null && hasWholeRun))) {
+        } else if (serverReady && (isBehaviorLost || (failure == null && hasWholeBehavior))) {
             outcome = WORKER_ERROR;
         } else if (failure != null) {
             String message = oneLine(failure) + place();
@@ -227,11 +227,11 @@ final class ResultReader {
                             + String.join(" and ", config.reductions()) + " can hide a violation; check again without")
                     : new CheckOutcome.Ok();
         } else {
-            String said = errors.stream()
+            String firstError = errors.stream()
                     .filter(line -> !line.isBlank() && !line.contains("Picked up "))
                     .findFirst()
                     .orElse("it gave no reason");
-            outcome = new CheckOutcome.Failure("TLC exited with code " + exit + ": " + said);
+            outcome = new CheckOutcome.Failure("TLC exited with code " + exit + ": " + firstError);
         }
         TlcProgress last = progress(seconds);
         return new CheckResult(
@@ -241,10 +241,12 @@ final class ResultReader {
                 Math.max(0, last.queue()),
                 last.depth(),
                 seconds,
-                hasWholeRun && (outcome instanceof CheckOutcome.Violation || outcome.equals(WORKER_ERROR))
+                hasWholeBehavior && (outcome instanceof CheckOutcome.Violation || outcome.equals(WORKER_ERROR))
                         ? Counterexample.of(states, ending, sources)
                         : null,
-                hasWholeRun && outcome instanceof CheckOutcome.Failure ? Counterexample.of(states, "", sources) : null,
+                hasWholeBehavior && outcome instanceof CheckOutcome.Failure
+                        ? Counterexample.of(states, "", sources)
+                        : null,
                 outcome instanceof CheckOutcome.Ok ? null : checkpoint,
                 List.copyOf(warnings));
     }

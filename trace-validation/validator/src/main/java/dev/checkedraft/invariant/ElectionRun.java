@@ -19,28 +19,28 @@ import java.util.TreeSet;
  * idle messages, so it gets through many terms in few steps.
  */
 final class ElectionRun {
-    private static final int MOST_ELECTIONS = 8;
+    private static final int MAX_ELECTIONS = 8;
 
     private final Cluster cluster;
     private final Rng rng;
     private final int nodes;
 
     /** The number of nodes that take turns as candidates. With fewer, they overwrite each other's entries more often. */
-    private final int rivals;
+    private final int candidateCount;
 
     /** The probability that a candidate asks the current leaders last, so that they may miss the election and keep leading. */
-    private final double sparesLeaders;
+    private final double leadersLastProbability;
 
     /** The probability that a leader replicates to a given follower in one iteration. */
-    private final double reach;
+    private final double replicationProbability;
 
     ElectionRun(Cluster cluster, long seed) {
         this.cluster = cluster;
         this.rng = new Rng(~seed);
         this.nodes = cluster.setup().nodes();
-        this.rivals = rng.oneOf(2, 2, 3, nodes);
-        this.sparesLeaders = rng.oneOf(0.0, 0.7, 1.0);
-        this.reach = rng.oneOf(0.3, 0.5, 0.7);
+        this.candidateCount = rng.oneOf(2, 2, 3, nodes);
+        this.leadersLastProbability = rng.oneOf(0.0, 0.7, 1.0);
+        this.replicationProbability = rng.oneOf(0.3, 0.5, 0.7);
     }
 
     /** A cluster of 3 to 9 servers. With membership changes ({@code isOfMembers}), a random number of them are initial voters. */
@@ -53,13 +53,14 @@ final class ElectionRun {
 
     void run() {
         int candidate = 1;
-        for (int elections = 4 + rng.below(MOST_ELECTIONS - 3); elections > 0; elections--) {
+        for (int elections = 4 + rng.below(MAX_ELECTIONS - 3); elections > 0; elections--) {
             if (cluster.leads(candidate)) {
                 restart(candidate);
             }
             elect(candidate);
             lead(candidate);
-            candidate = 1 + (candidate + rng.below(rng.chance(0.9) ? rivals - 1 : rivals)) % rivals;
+            candidate =
+                    1 + (candidate + rng.below(rng.chance(0.9) ? candidateCount - 1 : candidateCount)) % candidateCount;
             if (rng.chance(0.2)) {
                 lead(1 + rng.below(nodes));
             }
@@ -80,7 +81,7 @@ final class ElectionRun {
     /** Starts an election, usually in a new highest term, and requests votes one by one until the candidate wins. */
     private void elect(int candidate) {
         List<Integer> voters = others(candidate);
-        if (rng.chance(sparesLeaders)) {
+        if (rng.chance(leadersLastProbability)) {
             voters.sort(Comparator.comparing(cluster::leads));
         }
         long latest = voters.stream().mapToLong(cluster::currentTerm).max().orElse(0);
@@ -106,7 +107,7 @@ final class ElectionRun {
                 cluster.step(new Decision.Propose(leader, "v" + (1 + rng.below(2))));
             }
             for (int follower : others(leader)) {
-                if (cluster.leads(leader) && rng.chance(reach)) {
+                if (cluster.leads(leader) && rng.chance(replicationProbability)) {
                     replicate(leader, follower);
                 }
             }

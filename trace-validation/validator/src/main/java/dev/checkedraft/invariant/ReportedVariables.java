@@ -36,13 +36,13 @@ final class ReportedVariables {
     static final String MESSAGES = "messages";
 
     /** The maximum size of {@code messages}. A formula reads all messages after each step, so the time grows quadratically. */
-    private static final int MOST_MESSAGES = 5_000;
+    private static final int MAX_MESSAGES = 5_000;
 
     /** The constants that collect the values and configurations seen in entries. They become unknown once any log is unknown. */
-    private static final Set<String> OF_ENTRIES = Set.of("Value", "Configurations");
+    private static final Set<String> ENTRY_CONSTANTS = Set.of("Value", "Configurations");
 
     /** The fields whose default initial values do not apply to a server that starts as leader. */
-    private static final List<String> OF_LEADERS = List.of("matchIndex", "votesGranted", "votesRefused");
+    private static final List<String> LEADER_FIELDS = List.of("matchIndex", "votesGranted", "votesRefused");
 
     private static final TlaValue NONE = new TlaValue.Set(Set.of());
 
@@ -68,7 +68,7 @@ final class ReportedVariables {
         this.header = header;
         this.state = state;
         this.wanted = new HashSet<>(wanted);
-        if (!Collections.disjoint(wanted, OF_ENTRIES)) {
+        if (!Collections.disjoint(wanted, ENTRY_CONSTANTS)) {
             this.wanted.add("log");
         }
         TlaValue servers = set(header.servers().stream().map(Literal::server).toList());
@@ -94,13 +94,13 @@ final class ReportedVariables {
             begin(initial.getKey(), initial.getValue());
         }
         for (String server : header.witnesses()) {
-            forget("log", server, server + " is a witness, whose log has no values");
+            markUnknown("log", server, server + " is a witness, whose log has no values");
         }
         if (!header.initial().isEmpty()) {
-            forgetMessages("the trace begins in the middle of a run, without the messages sent before");
+            markMessagesUnknown("the trace begins in the middle of a run, without the messages sent before");
         } else if (header.omits().contains("SendAppendEntries")
                 || header.omits().contains("Heartbeat")) {
-            forgetMessages("the trace omits messages that leaders send");
+            markMessagesUnknown("the trace omits messages that leaders send");
         }
     }
 
@@ -131,7 +131,7 @@ final class ReportedVariables {
             if (StateField.named(field) != null
                     && !isUnchanged
                     && !event.state().containsKey(field)) {
-                forget(field, server, "the trace does not report " + field);
+                markUnknown(field, server, "the trace does not report " + field);
             }
         }
         noteEntries(event.msg());
@@ -146,9 +146,9 @@ final class ReportedVariables {
 
     private void begin(String server, Map<String, Object> fields) {
         if (fields.getOrDefault("role", "").equals("Leader")) {
-            for (String field : OF_LEADERS) {
+            for (String field : LEADER_FIELDS) {
                 if (!header.observes().contains(field) || header.late().contains(field)) {
-                    forget(field, server, "the trace does not report " + field + " of the leader " + server);
+                    markUnknown(field, server, "the trace does not report " + field + " of the leader " + server);
                 }
             }
         }
@@ -162,14 +162,14 @@ final class ReportedVariables {
         changed.add(field);
         TlaValue at = Literal.server(server);
         if (header.late().contains(field)) {
-            forget(field, server, "the trace reports " + field + " late");
+            markUnknown(field, server, "the trace reports " + field + " late");
         } else if (field.equals("log")) {
             reportLog(server, value);
         } else if (value instanceof Map<?, ?> indexes) {
             reportMatchIndex(server, indexes);
         } else {
             state.set(field, at, field.equals("role") ? new TlaValue.Str(value.toString()) : value(value));
-            remember(field, server);
+            markKnown(field, server);
         }
     }
 
@@ -205,20 +205,20 @@ final class ReportedVariables {
 
     private void reportLog(String server, Object value) {
         if (!(value instanceof LogChange change)) {
-            forget("log", server, "the trace reports only the length of a log, not its entries");
+            markUnknown("log", server, "the trace reports only the length of a log, not its entries");
             return;
         }
         List<Entry> log = logs.computeIfAbsent(server, first -> new ArrayList<>());
         boolean continues = change.from() <= log.size() + 1L && isLogKnown(server);
         if (header.witnesses().contains(server) || (change.from() > 1 && !continues)) {
-            forget("log", server, "the trace does not report all entries of a log");
+            markUnknown("log", server, "the trace does not report all entries of a log");
             return;
         }
         List<TlaValue> entries = change.entries().stream().map(this::entry).toList();
         state.splice("log", Literal.server(server), (int) change.from() - 1, entries);
         log.subList((int) change.from() - 1, log.size()).clear();
         log.addAll(change.entries());
-        remember("log", server);
+        markKnown("log", server);
     }
 
     /** Updates a server's {@code matchIndex}. An event reports only the indexes that have changed. */
@@ -229,20 +229,20 @@ final class ReportedVariables {
         header.servers().forEach(peer -> values.put(Literal.server(peer), own.getOrDefault(peer, number(0L))));
         state.set("matchIndex", Literal.server(server), new TlaValue.Function(values));
         if (header.servers().stream().allMatch(peer -> peer.equals(server) || indexes.containsKey(peer))) {
-            remember("matchIndex", server);
+            markKnown("matchIndex", server);
         } else if (!header.observes().contains("matchIndex")) {
-            forget("matchIndex", server, "the trace does not report all of matchIndex");
+            markUnknown("matchIndex", server, "the trace does not report all of matchIndex");
         }
     }
 
-    private void forget(String variable, String server, String why) {
+    private void markUnknown(String variable, String server, String why) {
         unknown.computeIfAbsent(variable, first -> new LinkedHashMap<>()).putIfAbsent(server, why);
         if (variable.equals("log")) {
-            OF_ENTRIES.forEach(constant -> forget(constant, "", why));
+            ENTRY_CONSTANTS.forEach(constant -> markUnknown(constant, "", why));
         }
     }
 
-    private void remember(String variable, String server) {
+    private void markKnown(String variable, String server) {
         Map<String, String> reasons = unknown.get(variable);
         if (reasons != null) {
             reasons.remove(server);
@@ -292,7 +292,7 @@ final class ReportedVariables {
                 }
                 message.put(name, new TlaValue.Tuple(values));
             } else if (value == null || name.equals("entries")) {
-                forgetMessages("the trace does not report " + name + " of each " + kind.label() + " sent");
+                markMessagesUnknown("the trace does not report " + name + " of each " + kind.label() + " sent");
                 return;
             } else {
                 message.put(name, value(value));
@@ -300,14 +300,14 @@ final class ReportedVariables {
         }
         if (state.add(MESSAGES, new TlaValue.Struct(message))) {
             changed.add(MESSAGES);
-            if (++messages > MOST_MESSAGES) {
-                forgetMessages("the trace has more than " + MOST_MESSAGES + " different messages");
+            if (++messages > MAX_MESSAGES) {
+                markMessagesUnknown("the trace has more than " + MAX_MESSAGES + " different messages");
             }
         }
     }
 
-    private void forgetMessages(String why) {
-        forget(MESSAGES, "", why);
+    private void markMessagesUnknown(String why) {
+        markUnknown(MESSAGES, "", why);
     }
 
     // ---------------------------------------------------------------------------------------------------------- values
@@ -317,7 +317,7 @@ final class ReportedVariables {
      * messages.
      */
     private void noteEntries(@Nullable Map<String, Object> message) {
-        boolean isWanted = !Collections.disjoint(wanted, OF_ENTRIES);
+        boolean isWanted = !Collections.disjoint(wanted, ENTRY_CONSTANTS);
         if (isWanted && message != null && message.get("entries") instanceof List<?> entries) {
             for (Object each : entries) {
                 if (each instanceof Entry entry) {

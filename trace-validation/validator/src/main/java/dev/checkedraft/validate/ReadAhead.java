@@ -137,9 +137,9 @@ final class ReadAhead<T> implements Closeable {
 
     /** Waits for the next batch. Throws if the reading thread has died without delivering its last batch. */
     private Batch<T> take() throws InterruptedException {
-        Thread its = thread;
+        Thread readerThread = thread;
         while (true) {
-            boolean alive = its != null && its.isAlive();
+            boolean alive = readerThread != null && readerThread.isAlive();
             Batch<T> next = queue.poll(ALIVE_SECONDS, TimeUnit.SECONDS);
             if (next != null) {
                 return next;
@@ -158,16 +158,16 @@ final class ReadAhead<T> implements Closeable {
     /** Stops the thread, and returns once it no longer uses the reader. */
     @Override
     public void close() {
-        Thread its = thread;
-        if (its == null) {
+        Thread readerThread = thread;
+        if (readerThread == null) {
             return;
         }
-        its.interrupt();
+        readerThread.interrupt();
         boolean interrupted = false;
-        while (its.isAlive()) {
+        while (readerThread.isAlive()) {
             queue.clear();
             try {
-                its.join(100);
+                readerThread.join(100);
             } catch (InterruptedException e) {
                 interrupted = true;
             }

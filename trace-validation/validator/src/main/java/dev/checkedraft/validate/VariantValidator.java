@@ -53,7 +53,7 @@ public final class VariantValidator {
 
     private @Nullable Verdict decided;
     /** The verdict for the first property that could not be evaluated, or null. A later rejection overrides it. */
-    private Verdict.@Nullable Undecided doubt;
+    private Verdict.@Nullable Undecided uncheckedProperty;
 
     public VariantValidator(ValidatorOptions options) {
         this.options = options;
@@ -214,7 +214,7 @@ public final class VariantValidator {
                         step.commitIndex(),
                         step.matchIndex(),
                         logChange(step)));
-        return note(rejection, reader.where(), "Init", "", replay);
+        return recordResult(rejection, reader.where(), "Init", "", replay);
     }
 
     private void refuse(boolean isUsed, String feature) {
@@ -248,7 +248,7 @@ public final class VariantValidator {
         VariantReplay.Rejection rejection = replay.feed(event);
         checked.replaceAll((field, count) -> count + (isChecked(field, event) ? 1 : 0));
         events += rejection == null || !rejection.property().isEmpty() ? 1 : 0;
-        return note(rejection, where, event.name(), Objects.requireNonNullElse(event.node(), ""), replay);
+        return recordResult(rejection, where, event.name(), Objects.requireNonNullElse(event.node(), ""), replay);
     }
 
     private boolean isChecked(String field, VariantReplay.Event event) {
@@ -262,28 +262,32 @@ public final class VariantValidator {
     }
 
     /** Records the result of a step, and returns whether the replay can go on. */
-    private boolean note(
+    private boolean recordResult(
             VariantReplay.@Nullable Rejection rejection,
             TraceLocation where,
             String event,
             String node,
             VariantReplay replay) {
         taken.putAll(replay.taken());
-        if (doubt == null && !replay.unchecked().isEmpty()) {
+        if (uncheckedProperty == null && !replay.unchecked().isEmpty()) {
             StringJoiner why = new StringJoiner("; ", "each event is a step of Next, but ", "");
             replay.unchecked().forEach((property, reason) -> why.add(property + " was not checked: " + reason));
-            doubt = new Verdict.Undecided(where, why.toString(), evidence(Math.max(0, events - 1)));
+            uncheckedProperty = new Verdict.Undecided(where, why.toString(), evidence(Math.max(0, events - 1)));
         }
         if (rejection != null) {
-            Evidence evidence =
-                    rejection.property().isEmpty() || doubt != null ? evidence() : evidence(Math.max(0, events - 1));
+            Evidence evidence = rejection.property().isEmpty() || uncheckedProperty != null
+                    ? evidence()
+                    : evidence(Math.max(0, events - 1));
             decided = new Verdict.Rejected(where, event, node, rejection, evidence);
         }
         return rejection == null;
     }
 
     private Evidence evidence() {
-        return evidence(doubt == null ? events : doubt.evidence().safe());
+        return evidence(
+                uncheckedProperty == null
+                        ? events
+                        : uncheckedProperty.evidence().safe());
     }
 
     private Evidence evidence(long safe) {
@@ -292,7 +296,7 @@ public final class VariantValidator {
 
     /** The verdict on the events so far. */
     public synchronized Verdict verdict() {
-        Verdict.Undecided open = doubt;
+        Verdict.Undecided open = uncheckedProperty;
         if (decided != null) {
             return decided;
         }

@@ -44,7 +44,7 @@ final class ForwardingMoves {
         }
         int follower = run.anyOther(leader);
         if (run.cluster.setup().options().contains(RunPart.NEW_DISKS) && rng.chance(0.4)) {
-            restartAfterStanding(follower, leader);
+            restartAfterCampaign(follower, leader);
             return;
         }
         switch (rng.below(5)) {
@@ -123,7 +123,7 @@ final class ForwardingMoves {
      * Isolates a follower, usually makes it campaign in a term that no other node sees, and restarts it. If the restart replaced
      * its disk, the leader usually keeps sending heartbeats until the follower has a term again.
      */
-    private void restartAfterStanding(int follower, int leader) {
+    private void restartAfterCampaign(int follower, int leader) {
         run.step(new Partition(List.of(follower)));
         if (rng.chance(0.7)) {
             run.startElection(follower);

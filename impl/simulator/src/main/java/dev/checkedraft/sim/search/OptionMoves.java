@@ -29,7 +29,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 final class OptionMoves {
     /** The fault-free ticks that key repair needs: nodes compare keys after 20 ticks under one leader, then repair. */
-    private static final int CALM_TICKS = 30;
+    private static final int KEY_REPAIR_TICKS = 30;
 
     private final RandomSchedules run;
     private final Rng rng;
@@ -60,7 +60,7 @@ final class OptionMoves {
             if (rng.chance(0.5)) {
                 overtakeSnapshot(leader);
             } else {
-                repeatSnapshot();
+                redeliverSnapshot();
             }
             return;
         }
@@ -248,7 +248,7 @@ final class OptionMoves {
     }
 
     /** Delivers any snapshot that was ever sent. Its recipient may have a newer snapshot or a newer term by now. */
-    private void repeatSnapshot() {
+    private void redeliverSnapshot() {
         List<Envelope<?>> sent = snapshotsSent();
         if (!sent.isEmpty()) {
             Envelope<?> snapshot = sent.get(rng.below(sent.size()));
@@ -294,7 +294,7 @@ final class OptionMoves {
         if (rng.chance(0.7)) {
             elect(1);
         }
-        run.rounds(CALM_TICKS);
+        run.rounds(KEY_REPAIR_TICKS);
     }
 
     /** Makes membership changes on both sides of a partition, or before and after a log compaction. */
