@@ -232,7 +232,7 @@ final class AnswerParser {
             }
         } else {
             throw new ProtocolException(
-                    path + " must have one of the fields write, sync, send, apply, read, state, handles, stop");
+                    path + " must have one of the fields write, sync, send, apply, skip, read, state, handles, stop");
         }
     }
 

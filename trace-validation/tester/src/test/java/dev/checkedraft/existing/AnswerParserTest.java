@@ -134,7 +134,7 @@ class AnswerParserTest {
         refused("{\"done\":[]," + STATE + "}", "unknown field done");
         refused(
                 "{\"did\":[{\"sned\":1}]," + STATE + "}",
-                "did[0] must have one of the fields write, sync, send, apply, read, state");
+                "did[0] must have one of the fields write, sync, send, apply, skip, read, state");
         refused("{\"did\":[{\"send\":1,\"to\":\"n4\"}]," + STATE + "}", "did[0].to must be one of n1, n2, n3");
         refused(
                 "{\"did\":[{\"send\":1,\"to\":\"n2\",\"is\":{\"type\":\"PreVote\",\"term\":1}}]," + STATE + "}",
