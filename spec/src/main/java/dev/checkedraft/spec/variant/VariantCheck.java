@@ -42,7 +42,8 @@ public final class VariantCheck {
     }
 
     /**
-     * Walks until a safety property is violated, or for {@code steps} steps, plus 50 percent if a lemma fails.
+     * Walks until a safety property is violated, or for {@code steps} steps. The limit is 1.5 times that if a lemma
+     * fails, and three times that if a restart loses persistent state.
      *
      * @param progress receives the number of steps so far
      * @throws IOException if the spec cannot be read or walked; the message is one line for the user

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.Value;
@@ -17,7 +18,7 @@ import tlc2.value.impl.Value;
  * a walk that gets part of the way saves its progress here, as in coverage-guided fuzzing.
  *
  * <p>The archive keeps one run for each {@linkplain Outline#shape shape} of the logs, each {@link Situation} of a message,
- * each kind of step, and each shape in which a lemma fails.
+ * each kind of step, each shape in which a lemma fails, and each shape in which a restart {@linkplain Losses loses} state.
  */
 final class Archive {
     /** The log lengths whose shapes are kept, each repeated by its share of the walks. Short logs have far fewer shapes. */
@@ -43,6 +44,8 @@ final class Archive {
      */
     private final Map<Property, Pool> failuresAfterLoss = new LinkedHashMap<>();
 
+    private final Losses losses = new Losses();
+    private final Map<Losses.Loss, Pool> restartsByLoss = new LinkedHashMap<>();
     private final List<Run> atRisk = new ArrayList<>();
 
     void add(Run run) {
@@ -95,9 +98,37 @@ final class Archive {
 
     void addFailure(Property lemma, Run run) {
         if (run.outline().longestLog() <= Collections.max(LENGTHS)) {
-            pool(run.hasLostWork ? failuresAfterLoss : failuresByLemma, lemma)
-                    .add(run.idle != null ? List.of(shape(run), run.outline().election()) : shape(run), run);
+            List<String> election =
+                    run.idle == null ? List.of() : run.outline().election(server -> server.role() + server.inUse());
+            pool(run.hasLostWork ? failuresAfterLoss : failuresByLemma, lemma).add(List.of(shape(run), election), run);
         }
+    }
+
+    /** Adds a run whose last step restarts a server, under each of its losses. Returns whether there are any. */
+    boolean addRestart(Run run, Value server) {
+        Set<Losses.Loss> lost = losses.of(run, server);
+        if (lost.isEmpty()) {
+            return false;
+        }
+        Outline.Server state = run.outline().server(server);
+        List<Object> key = List.of(
+                shape(run),
+                run.outline().election(Outline.Server::role),
+                state.log().size(),
+                state.isBehind(),
+                run.reportedLosses);
+        for (Losses.Loss loss : lost) {
+            pool(restartsByLoss, loss).add(key, run);
+            if (loss instanceof Losses.Reported reported) {
+                run.reportedLosses |= 1L << reported.variable();
+            }
+        }
+        return true;
+    }
+
+    /** Whether a restart has lost persistent state. */
+    boolean hasLosses() {
+        return !restartsByLoss.isEmpty();
     }
 
     private static List<Object> shape(Run run) {
@@ -113,6 +144,8 @@ final class Archive {
     Run pick(Random random) {
         if (!atRisk.isEmpty() && random.nextInt(3) == 0) {
             return atRisk.remove(atRisk.size() - 1);
+        } else if (hasLosses() && random.nextInt(3) == 0) {
+            return pickRare(restartsByLoss.values(), random);
         } else if (!failuresByLemma.isEmpty() && random.nextInt(4) == 0) {
             return pickRare(failuresByLemma.values(), random);
         } else if (!failuresAfterLoss.isEmpty() && random.nextInt(8) == 0) {

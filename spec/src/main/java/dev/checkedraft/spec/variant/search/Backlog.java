@@ -19,7 +19,8 @@ import tlc2.value.impl.Value;
  *   <li>The follower restarts without the entry.
  * </ol>
  *
- * <p>So each walk skips each follow-up at a rate of its own. The skipped work stays pending until the server's next input.
+ * <p>So each walk skips each follow-up at a rate of its own, and sometimes stops partway through a queue. The skipped work
+ * stays pending until the server's next input.
  */
 final class Backlog {
     /** A follow-up that is possible this many times after one input is cut off. */
@@ -68,9 +69,17 @@ final class Backlog {
                 taken.add(action);
                 if (Collections.frequency(taken, action) == MAX_REPEATS) {
                     due.remove(action);
+                } else if (random.nextDouble() < skipRates.get(followUps.indexOf(action)) / 2) {
+                    due.remove(action);
+                    taken.removeIf(action::equals); // this backlog cannot show whether the action is endless
                 }
                 return longer;
             }
+        }
+        if (actor != null) {
+            int bit = 1 << run.position(actor);
+            boolean hasPutOff = due.size() < followUps.size() && anyFollowUp(run, actor) != null;
+            run.postponers = hasPutOff ? run.postponers | bit : run.postponers & ~bit;
         }
         taken.stream().distinct().forEach(action -> action.countBacklog(!due.contains(action)));
         taken.clear();
@@ -105,8 +114,12 @@ final class Backlog {
         return true;
     }
 
-    private @Nullable Run anyFollowUp(Run run, Value actor) {
-        for (FollowUps.Action action : followUps) {
+    /** The run with a random follow-up of a server; null if the server has none to take. */
+    @Nullable
+    Run anyFollowUp(Run run, Value actor) {
+        List<FollowUps.Action> shuffled = new ArrayList<>(followUps);
+        Collections.shuffle(shuffled, random);
+        for (FollowUps.Action action : shuffled) {
             Run longer = stepper.step(run, action.by(actor));
             if (longer != null) {
                 return longer;

@@ -1,60 +1,65 @@
 package dev.checkedraft.spec.variant.search;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.Value;
 
 /**
- * Chooses when to restart a server in a variant with {@linkplain FollowUps follow-ups}. A mistake in what a server
- * persists shows only if it restarts soon after one particular kind of step, which a random restart rarely does. So this
- * class counts the restarts after each kind of step, and prefers the kinds that have had few.
+ * Decides where {@link Restarts} tries a restart. A mistake in what a server persists may show only if the server restarts
+ * between two particular writes, while the logs have a particular shape. So this class counts the restarts at each such
+ * point, and prefers the points that have had few.
  */
 final class CrashPoints {
-    /** After this many restarts at a crash point, half of its occurrences get another. */
-    private static final int FEW_RESTARTS = 4;
+    /** Longer logs have too many shapes, and add little. */
+    private static final int LONGEST_LOG = 4;
 
-    /** A kind of input, and the follow-ups that the server took after it. */
-    private record CrashPoint(List<Object> input, Set<Disjunct> followUps) {}
+    /**
+     * A class of moments at which a server can restart.
+     *
+     * @param input the {@linkplain Run#kind kind} of the last step that was not a follow-up
+     * @param followUps the number of follow-ups since that input
+     * @param last the action of the last step
+     * @param shape the {@linkplain Outline#shape shape} of all logs
+     * @param entries the length of the server's log
+     * @param inUse the server's variables in use, as in {@link Outline.Server}
+     */
+    private record CrashPoint(
+            List<Object> input,
+            int followUps,
+            Disjunct last,
+            String shape,
+            int entries,
+            long inUse,
+            boolean isBehind) {}
 
     private final Map<CrashPoint, Integer> restarts = new HashMap<>();
 
-    /**
-     * A server to restart; usually null. The candidates are the server of the last action that received no message, and
-     * the servers that have handled a message since. So an election or a commit can finish before the restart.
-     */
-    @Nullable
-    Value choose(Run run, Random random) {
-        CrashPoint rarest = null;
-        Value server = null;
-        Set<Disjunct> followUps = new HashSet<>();
-        for (Run at = run; at != null && at.length > 0; at = at.parent) {
-            if (at.isFollowUp) {
-                followUps.add(at.disjunct);
-                continue;
-            }
-            CrashPoint point = new CrashPoint(at.kind(), Set.copyOf(followUps));
-            followUps.clear();
-            if (rarest == null || count(point) < count(rarest)) {
-                rarest = point;
-                server = at.actor();
-            }
-            if (at.disjunct.receiver() == null) {
-                break;
-            }
+    /** Decides whether to restart a server at the end of a run, and counts that restart. */
+    boolean choose(Run run, Value server, Random random) {
+        Outline outline = run.outline();
+        if (outline.longestLog() > LONGEST_LOG) {
+            return false;
         }
-        if (rarest == null || random.nextInt(FEW_RESTARTS + count(rarest)) >= FEW_RESTARTS) {
-            return null;
+        Run input = run;
+        while (input.isFollowUp && input.parent != null) {
+            input = input.parent;
         }
-        restarts.merge(rarest, 1, Integer::sum);
-        return server;
-    }
-
-    private int count(CrashPoint point) {
-        return restarts.getOrDefault(point, 0);
+        Outline.Server state = outline.server(server);
+        CrashPoint point = new CrashPoint(
+                input.kind(),
+                run.length - input.length,
+                run.disjunct,
+                outline.shape(),
+                state.log().size(),
+                state.inUse(),
+                state.isBehind());
+        int count = restarts.getOrDefault(point, 0);
+        if (random.nextInt(1 + count * count) > 0) {
+            return false;
+        }
+        restarts.put(point, count + 1);
+        return true;
     }
 }

@@ -49,13 +49,17 @@ final class Episodes {
                 usesPaperRules ? majority : (int) Draws.oneOf(random, majority, Math.max(1, majority - 1), anySize));
     }
 
-    /** The servers of an election in which a restarted server votes, beginning with the candidate. */
+    /** The servers of an episode that tests a restarted server, beginning with its rival: a future candidate, or a leader. */
     List<Value> rivalry(Run run, Value restarted) {
         Outline outline = run.outline();
         Outline.Server voter = outline.server(restarted);
         Collections.shuffle(servers, random);
         moveToFront(servers, outline, server -> server.term() < voter.term());
-        moveToFront(servers, outline, server -> !server.leads());
+        if (random.nextBoolean()) {
+            moveToFront(servers, outline, Outline.Server::isBehind);
+        }
+        boolean prefersLeader = random.nextInt(3) == 0;
+        moveToFront(servers, outline, server -> server.leads() == prefersLeader);
         servers.removeIf(server -> Move.hasSame(List.of(restarted), server));
         servers.add(Math.min(1, servers.size()), restarted);
         return first(servers.size() / 2 + 1);

@@ -43,12 +43,23 @@ final class Findings {
 
     /** Checks the last step of a run, and returns the properties that fail. A lemma that has failed before is always checked. */
     List<Property> check(Run run, boolean isThorough) {
+        noteErrors(run);
+        return failing(run, property -> property.isDue(run, isThorough || violated.containsKey(property)));
+    }
+
+    /** Checks the last step of a run without the lemmas, and returns whether the run can be extended. */
+    boolean checkSafety(Run run) {
+        noteErrors(run);
+        failing(run, property -> property.isDue(run, false));
+        return run.canContinue();
+    }
+
+    private void noteErrors(Run run) {
         if (run.error != null) {
             invalid = invalid == null ? run : invalid;
             invalidSteps++;
         }
         checkHistory(run);
-        return failing(run, property -> property.isDue(run, isThorough || violated.containsKey(property)));
     }
 
     /** Notes if the history variables cannot record the last step of a run. */

@@ -14,7 +14,7 @@ import tlc2.value.impl.Value;
  * <ol>
  *   <li>Finish the last server's pending work, from its {@link Backlog}.
  *   <li>Deliver the newest message.
- *   <li>Restart a server at a crash point ({@link Restarts}), or deliver an old message ({@link LateMessages}).
+ *   <li>Deliver an old message ({@link LateMessages}).
  *   <li>Take a random action.
  * </ol>
  *
@@ -24,9 +24,13 @@ import tlc2.value.impl.Value;
 final class Guide {
     private static final int ATTEMPTS = 16;
 
+    /** The number of actions for which a restarted server and its rival stay in one episode. */
+    private static final int RIVALRY_ACTIONS = 3;
+
+    final Restarts restarts;
+
     private final Stepper stepper;
     private final Backlog backlog;
-    private final Restarts restarts;
     private final LateMessages lateMessages;
     private final Episodes episodes;
     private final Random random;
@@ -53,6 +57,9 @@ final class Guide {
     /** The servers of this episode, beginning with the one that acts. */
     private List<Value> connected = List.of();
 
+    /** The number of further actions before this episode may end. */
+    private int reservedActions;
+
     /** The remaining election timeouts of a restarted server's rival. */
     private final List<Move> campaign = new ArrayList<>();
 
@@ -70,7 +77,7 @@ final class Guide {
             List<Value> servers,
             Random random) {
         backlog = new Backlog(stepper, followUps, random);
-        restarts = new Restarts(stepper, followUps, archive.crashPoints, random);
+        restarts = new Restarts(stepper, followUps, backlog, archive, random);
         lateMessages = archive.lateMessages;
         lateRate = Draws.oneOf(random, 0, 0.1, 0.4);
         this.stepper = stepper;
@@ -114,7 +121,7 @@ final class Guide {
         if (!isFirstStep || random.nextBoolean()) {
             inFlight.addAll(sent);
         }
-        planCampaign(run);
+        planRivalry(run);
         Run longer = backlog.extend(run);
         if (longer == null && !campaign.isEmpty()) {
             longer = stepper.step(run, campaign.remove(campaign.size() - 1));
@@ -128,9 +135,6 @@ final class Guide {
         if (longer == null && !broadcast.isEmpty()) {
             longer = stepper.step(run, broadcast.remove(broadcast.size() - 1));
         }
-        if (longer == null) {
-            longer = restarts.extend(run);
-        }
         if (longer == null && random.nextDouble() < (isFirstStep ? 0.5 : lateRate)) {
             longer = lateMessages.deliver(run, message -> deliver(run, message), backlog::hasLastingEffect, random);
             if (longer != null && (!longer.sent.isEmpty() || longer.idle != null)) {
@@ -143,12 +147,15 @@ final class Guide {
         return longer != null ? longer : act(run);
     }
 
-    /** After a restart, often starts an episode in which a rival asks for the restarted server's vote. */
-    private void planCampaign(Run run) {
+    /** After a restart, often starts an episode in which a rival asks for the restarted server's vote, or leads it. */
+    private void planRivalry(Run run) {
         Value restarted = restarts.restarted(run);
-        if (restarted != null && campaign.isEmpty() && random.nextBoolean()) {
+        if (restarted != null && campaign.isEmpty() && random.nextDouble() < (isFirstStep ? 0.75 : 0.5)) {
             connected = episodes.rivalry(run, restarted);
-            campaign.addAll(restarts.campaign(run, connected.get(0), restarted));
+            reservedActions = RIVALRY_ACTIONS;
+            if (!run.outline().server(connected.get(0)).leads()) {
+                campaign.addAll(restarts.campaign(run, connected.get(0), restarted));
+            }
         }
     }
 
@@ -173,7 +180,9 @@ final class Guide {
     }
 
     private @Nullable Run act(Run run) {
-        if (episodeEndRate > 0 && (connected.isEmpty() || random.nextDouble() < episodeEndRate)) {
+        if (reservedActions > 0) {
+            reservedActions--;
+        } else if (episodeEndRate > 0 && (connected.isEmpty() || random.nextDouble() < episodeEndRate)) {
             connected = episodes.next(run);
         }
         List<Disjunct> untried = new ArrayList<>(weighted);

@@ -3,6 +3,7 @@ package dev.checkedraft.spec.variant.search;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
@@ -61,9 +62,12 @@ final class Outline {
     final int commits;
     private final List<Value> names;
     private final List<Server> servers = new ArrayList<>();
+    private final int postponers;
+    private @Nullable String shape;
 
     Outline(Run run, UniqueString committed) {
         names = run.setting.servers;
+        postponers = run.postponers;
         List<Value> history = values(run.state.lookup(committed));
         commits = history.size();
         int committedTerm = commits == 0 ? 0 : number(field(field(history.get(commits - 1), "entry"), "term"));
@@ -127,27 +131,39 @@ final class Outline {
         return servers.stream().anyMatch(server -> server.isBehind && canWin(server));
     }
 
-    /** The leaders, the number of committed entries and the order of the terms in the logs, whatever the servers' names. */
+    /**
+     * The number of committed entries, the order of the terms in each log, and which servers lead or have put off a
+     * follow-up. The servers' names do not matter.
+     */
     String shape() {
+        if (shape == null) {
+            shape = computeShape();
+        }
+        return shape;
+    }
+
+    private String computeShape() {
         List<Integer> terms = servers.stream()
                 .flatMap(server -> server.log.stream())
                 .distinct()
                 .sorted()
                 .toList();
         List<String> logs = new ArrayList<>();
-        for (Server server : servers) {
+        for (int k = 0; k < servers.size(); k++) {
+            Server server = servers.get(k);
             logs.add((server.leads() ? "L" : "")
+                    + ((postponers & (1 << k)) != 0 ? "P" : "")
                     + server.log.stream().map(terms::indexOf).toList());
         }
         Collections.sort(logs);
         return commits + " of " + logs;
     }
 
-    /** The role and the variables in use of each server that has the highest term, whatever the servers' names. */
-    List<String> election() {
+    /** Describes each server that has the highest term, in an order that does not depend on the servers' names. */
+    List<String> election(Function<Server, String> description) {
         int highest = servers.stream().mapToInt(Server::term).max().orElse(0);
         return servers.stream()
-                .map(server -> server.term == highest ? server.role + server.inUse : "")
+                .map(server -> server.term == highest ? description.apply(server) : "")
                 .sorted()
                 .toList();
     }
@@ -169,14 +185,20 @@ final class Outline {
         long bits = 0;
         List<UniqueString> variables = run.step.spec.ownVariables;
         for (int k = 0; idle != null && k < variables.size(); k++) {
-            if (idle.lookup(variables.get(k)) instanceof FcnRcdValue initial
-                    && run.state.lookup(variables.get(k)) instanceof FcnRcdValue now
-                    && position < Math.min(initial.values.length, now.values.length)
-                    && !Values.same(initial.values[position], now.values[position])) {
+            Value initial = valueAt(idle, variables.get(k), position);
+            Value now = valueAt(run.state, variables.get(k), position);
+            if (initial != null && now != null && !Values.same(initial, now)) {
                 bits |= 1L << k;
             }
         }
         return bits;
+    }
+
+    /** A variable's value for the server at a position; null if the variable has no value for each server. */
+    static @Nullable Value valueAt(TLCState state, UniqueString variable, int position) {
+        return state.lookup(variable) instanceof FcnRcdValue function && position < function.values.length
+                ? function.values[position]
+                : null;
     }
 
     private static @Nullable Value ofServer(Run run, UniqueString variable, int position) {

@@ -7,8 +7,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.Value;
 
 /**
- * Tests what the servers of a variant with {@linkplain FollowUps follow-ups} remember, within one walk. It restarts a server
- * at a {@linkplain CrashPoints crash point}, and then has a rival ask for that server's vote:
+ * Tests what the servers of a variant with {@linkplain FollowUps follow-ups} remember, within one walk. At each
+ * {@linkplain CrashPoints crash point}, it tries a restart as a side branch, which the walk itself does not follow. The
+ * {@link Archive} keeps the branches that lose state. A later walk continues one, and has a rival ask for the restarted
+ * server's vote:
  *
  * <ul>
  *   <li>If the restart lost a vote, the rival can win the same term again.
@@ -21,27 +23,66 @@ final class Restarts {
     /** The most election timeouts with which a rival catches up. */
     private static final int MAX_TIMEOUTS = 4;
 
+    /** The most follow-ups that are tried right after a restart, such as the steps of replaying a stored commit index. */
+    private static final int RECOVERY_STEPS = 3;
+
     private final Stepper stepper;
-    private final CrashPoints crashPoints;
+    private final Backlog backlog;
+    private final Archive archive;
     private final Random random;
     private final List<FollowUps.Action> restarts;
     private final List<FollowUps.Action> timeouts;
 
-    Restarts(Stepper stepper, FollowUps actions, CrashPoints crashPoints, Random random) {
+    Restarts(Stepper stepper, FollowUps actions, Backlog backlog, Archive archive, Random random) {
         this.stepper = stepper;
-        this.crashPoints = crashPoints;
+        this.backlog = backlog;
+        this.archive = archive;
         this.random = random;
         restarts = actions.known().isEmpty() ? List.of() : actions.restarts();
         timeouts = actions.timeouts();
     }
 
-    /** The run with a restart at one of its recent crash points; usually null. */
-    @Nullable
-    Run extend(Run run) {
-        Value victim = restarts.isEmpty() || restarted(run) != null ? null : crashPoints.choose(run, random);
-        return victim == null
-                ? null
-                : stepper.step(run, Draws.any(restarts, random).by(victim));
+    /**
+     * Tries restarts at the end of a run: of the server that acted, and of any server after an election or a commit. If
+     * the last step is itself a restart, only archives the run.
+     */
+    void branchOff(Run run, Findings findings) {
+        Value actor = restarts.isEmpty() ? null : run.actor();
+        if (actor == null) {
+            return;
+        } else if (restarted(run) != null) {
+            archive.addRestart(run, actor);
+            return;
+        }
+        Outline before = run.outlineBefore();
+        boolean isElected =
+                run.outline().server(actor).leads() && !before.server(actor).leads();
+        boolean reliesOnOthers = isElected || run.outline().commits > before.commits;
+        for (Value server : reliesOnOthers ? run.setting.servers : List.of(actor)) {
+            if (archive.crashPoints.choose(run, server, random)) {
+                tryRestart(run, server, findings);
+            }
+        }
+    }
+
+    private void tryRestart(Run run, Value server, Findings findings) {
+        Run restart = stepper.step(run, Draws.any(restarts, random).by(server));
+        if (restart == null || !findings.checkSafety(restart)) {
+            return;
+        }
+        if (archive.addRestart(restart, server)) {
+            restart.hasLostWork |= backlog.interruptsWork(restart);
+        }
+        if (restart.outline().isAtRisk()) {
+            archive.add(restart);
+        }
+        Run recovery = restart;
+        for (int k = 0; k < RECOVERY_STEPS; k++) {
+            recovery = backlog.anyFollowUp(recovery, server);
+            if (recovery == null || !findings.checkSafety(recovery)) {
+                return;
+            }
+        }
     }
 
     /** The server that the last step restarted; null after any other step. */

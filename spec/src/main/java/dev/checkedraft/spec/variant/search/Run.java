@@ -23,6 +23,12 @@ final class Run {
     /** Whether a server of this run has restarted while it had a follow-up to take. */
     boolean hasLostWork;
 
+    /** A bit for each {@linkplain #position position} of a server that has put off a follow-up. {@link Backlog} sets it. */
+    int postponers;
+
+    /** A bit for each variable of which a restart in this run has lost a {@linkplain Losses.Reported reported} value. */
+    long reportedLosses;
+
     /** The initial state if the variant has follow-ups, so that {@link Outline} can tell which variables are in use. */
     @Nullable
     TLCState idle;
@@ -61,6 +67,8 @@ final class Run {
         length = parent == null ? 0 : parent.length + 1;
         inputs = parent == null ? 0 : parent.inputs + 1;
         hasLostWork = parent != null && parent.hasLostWork;
+        postponers = parent == null ? 0 : parent.postponers;
+        reportedLosses = parent == null ? 0 : parent.reportedLosses;
         idle = parent == null ? null : parent.idle;
     }
 
@@ -79,6 +87,17 @@ final class Run {
             }
         }
         return null;
+    }
+
+    /** A server's position among the servers of this run; -1 for any other value. */
+    @SuppressWarnings("ReferenceEquality") // equals fails for values of different types
+    int position(@Nullable Value server) {
+        for (int k = 0; k < setting.servers.size(); k++) {
+            if (setting.servers.get(k) == server) {
+                return k;
+            }
+        }
+        return -1;
     }
 
     /** The last step's actions and the variables that it changed. Steps of one kind tend to have the same consequences. */

@@ -25,6 +25,9 @@ final class Walks {
     /** The number of inputs in a normal walk. */
     private static final int LENGTH = 25;
 
+    /** The number of inputs in a walk that begins with a restart. One election usually shows whether the restart did harm. */
+    private static final int LENGTH_AFTER_RESTART = 10;
+
     /** The proof's lemmas compare all pairs of messages, so they are checked only at the end of a short run. */
     private static final int LONGEST_FOR_PROOF = 70;
 
@@ -114,8 +117,14 @@ final class Walks {
         }
     }
 
-    /** A failed lemma makes a violation likely, so the search then gets 50 percent more steps and time. */
+    /**
+     * Extends a limit on steps or time. A failed lemma makes a violation likely. A variant whose restarts lose state has
+     * many more cases, and needs about three steps for each input.
+     */
     private long allowed(long usual) {
+        if (archives.values().stream().anyMatch(Archive::hasLosses)) {
+            return 3 * usual;
+        }
         return findings.violated.isEmpty() ? usual : usual + usual / 2;
     }
 
@@ -143,7 +152,8 @@ final class Walks {
         // Most violations need only short logs, so a walk ends once a log has grown a little. A few long walks reach
         // the rest.
         boolean isLong = random.nextInt(64) == 0;
-        int length = isLong ? 6 * LENGTH : LENGTH;
+        int usualLength = guide.restarts.restarted(from) == null ? LENGTH : LENGTH_AFTER_RESTART;
+        int length = isLong ? 6 * LENGTH : usualLength;
         int growth = isLong ? length : (int) Draws.oneOf(random, 0, 0, 1, 1, 2, length);
         int mostEntries = Math.max(2, from.outline().longestLog() + growth);
         int end = inputs + length;
@@ -160,6 +170,7 @@ final class Walks {
                 if (longer.canContinue()) {
                     run = longer;
                     followUps.watch(run);
+                    guide.restarts.branchOff(run, findings);
                     archive.add(run);
                     failed.forEach(lemma -> archive.addFailure(lemma, longer));
                     if (run.setting.servers.size() > 1) {

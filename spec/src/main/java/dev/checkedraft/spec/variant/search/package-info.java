@@ -14,7 +14,8 @@
  *       {@code Archive}, which keeps one run for each rarely reached class of states. {@code Guide} chooses the steps of a
  *       walk. These classes only steer, so a mistake in them can miss a violation but cannot invent one.
  *   <li><b>Disks and outboxes.</b> {@code FollowUps} learns which actions finish the work of an earlier step,
- *       {@code Backlog} takes those actions, and {@code Restarts} tests what a server remembers.
+ *       and {@code Backlog} takes those actions. {@code Restarts} tries a restart at each of the {@code CrashPoints}, and
+ *       {@code Losses} classifies what the server forgets.
  *   <li><b>{@code check bounded}.</b> {@code BoundedModel} writes a TLC model, and {@code BoundedCheck} runs it.
  *   <li><b>{@code validate}.</b> {@code NextReplay} keeps a {@code Frontier} of the states that explain a trace, and
  *       {@code EventStep} finds the steps that match an event.
