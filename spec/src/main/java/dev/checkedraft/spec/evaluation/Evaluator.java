@@ -65,7 +65,7 @@ public interface Evaluator {
 
         /** The types that the loaded code exchanges with its caller. They come from the parent loader, not copies. */
         private final Set<String> shared = Stream.of(
-                        Evaluator.class, State.class, Step.class, Premise.class, FailingPart.class)
+                        Evaluator.class, State.class, Step.class, Premise.class, FailingPart.class, AssumedValues.class)
                 .map(Class::getName)
                 .collect(Collectors.toCollection(HashSet::new));
 

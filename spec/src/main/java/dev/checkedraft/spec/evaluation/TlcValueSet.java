@@ -44,7 +44,6 @@ public final class TlcValueSet {
 
     private final Tool tool;
     private final SymbolNode constant;
-    private final Context context;
 
     /** The assumptions that hold for a set if they hold for each of its elements, such as {@code Value \subseteq Nat}. */
     private final List<SemanticNode> elementAssumptions = new ArrayList<>();
@@ -64,14 +63,12 @@ public final class TlcValueSet {
      * Starts with no values from the trace.
      *
      * @param assumptions the conjuncts of the spec's assumptions
-     * @param context overrides other constants
      * @throws NotEvaluated if no set satisfies the assumptions
      */
     @SuppressWarnings("nullness:method.invocation") // all fields are set first
-    public TlcValueSet(Tool tool, SymbolNode constant, List<SemanticNode> assumptions, Context context) {
+    public TlcValueSet(Tool tool, SymbolNode constant, List<SemanticNode> assumptions) {
         this.tool = tool;
         this.constant = constant;
-        this.context = context;
         for (SemanticNode assumption : assumptions) {
             if (mentionsValue(assumption)) {
                 (isAboutElements(assumption) ? elementAssumptions : wholeSetAssumptions).add(assumption);
@@ -272,7 +269,7 @@ public final class TlcValueSet {
         try {
             return tool.eval(
                     formula,
-                    context.cons(constant, set),
+                    Context.Empty.cons(constant, set),
                     TLCState.Empty,
                     TLCState.Empty,
                     EvalControl.Clear,

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -29,6 +30,10 @@ import tla2sany.semantic.ModuleNode;
 public final class SpecText {
 
     private static final Pattern IMPORT = Pattern.compile("\\b(?:EXTENDS|INSTANCE)\\s+(\\w+(?:\\s*,\\s*\\w+)*)");
+
+    private static final Pattern EXTENDS = Pattern.compile("\\bEXTENDS\\s+(\\w+(?:\\s*,\\s*\\w+)*)");
+
+    private static final Pattern ASSUME = Pattern.compile("\\b(ASSUME|ASSUMPTION|AXIOM)\\b");
 
     private static final Pattern THEOREM = Pattern.compile("\\b(THEOREM|LEMMA|PROPOSITION|COROLLARY)\\b");
 
@@ -79,12 +84,16 @@ public final class SpecText {
 
     /** A module and all that it extends or instantiates, directly or not, except for the standard modules. */
     public Set<String> modulesOf(String module) {
+        return reachable(module, next -> imports.computeIfAbsent(next, name -> namesAfter(IMPORT, name)));
+    }
+
+    private Set<String> reachable(String module, Function<String, List<String>> importsOf) {
         Set<String> modules = new TreeSet<>();
         Deque<String> pending = new ArrayDeque<>(List.of(module));
         while (!pending.isEmpty()) {
             String next = pending.remove();
             if (!read(next + ".tla").isEmpty() && modules.add(next)) {
-                pending.addAll(imports.computeIfAbsent(next, this::importsOf));
+                pending.addAll(importsOf.apply(next));
             }
         }
         return modules;
@@ -106,8 +115,15 @@ public final class SpecText {
                         .noneMatch(root -> modulesOf(root).contains(module));
     }
 
-    private List<String> importsOf(String module) {
-        return IMPORT.matcher(TlaText.code(read(module + ".tla")))
+    /** Whether a module has an ASSUME that does not apply to the spec, because the spec only instantiates that module. */
+    public boolean hasStrayAssumption(String module) {
+        return modulesOf("RaftProperties").contains(module)
+                && !reachable("RaftProperties", next -> namesAfter(EXTENDS, next)).contains(module)
+                && ASSUME.matcher(TlaText.code(read(module + ".tla"))).find();
+    }
+
+    private List<String> namesAfter(Pattern keyword, String module) {
+        return keyword.matcher(TlaText.code(read(module + ".tla")))
                 .results()
                 .flatMap(match -> Stream.of(String.valueOf(match.group(1)).split("\\s*,\\s*")))
                 .toList();

@@ -91,6 +91,18 @@ class ValidateVariantTest {
     }
 
     @Test
+    void noAssumptionIsSilentlySkipped() throws IOException, InterruptedException {
+        Path spec = SpecFiles.extract().root();
+        Path properties = spec.resolve("RaftProperties.tla");
+        Files.writeString(spec.resolve("Mine.tla"), "---- MODULE Mine ----\nEXTENDS Raft\nASSUME Server = {}\n====\n");
+        trace(ELECTION);
+        EditedSpecs.edit(properties, "EXTENDS Raft", "EXTENDS Raft M == INSTANCE Mine");
+        validate(spec, "trace", 0, "ignore the ASSUME in Mine.tla");
+        EditedSpecs.edit(properties, " M == INSTANCE Mine", ", Mine");
+        validate(spec, "trace", 3, "the ASSUME at Mine.tla:3");
+    }
+
+    @Test
     void noTheoremIsSkipped() throws IOException, InterruptedException {
         Path spec = SpecFiles.extract().root();
         Path properties = spec.resolve("RaftProperties.tla");

@@ -105,7 +105,6 @@ public final class TraceValidator {
         this.spec = spec;
         cluster = spec.cluster();
         unknownValues = new UnknownValues(header);
-        clientValues = new TraceValues(spec, header);
         this.likely = likely;
         this.lacksServers = lacksServers;
         if (!header.initial().isEmpty()) {
@@ -113,6 +112,7 @@ public final class TraceValidator {
         }
         rules = header.initial().isEmpty() ? null : new TraceRules(header, name, false, lacksServers);
         edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
+        clientValues = new TraceValues(spec, header, edited.checkAssumptions(spec));
         doubt = reportsTheorems ? edited.doubt() : null;
         replay = new Replay(header, options, spec, edited, likely);
         boolean reportsDisks = header.observes().contains(TraceEvent.STORED);

@@ -65,7 +65,7 @@ public final class VariantValidator {
         return stop instanceof TraceFormatException unreadable
                 ? spec.isVariant() || (VariantReader.hasVariantSyntax(unreadable) && spec.mayReplayNext())
                 : (stop instanceof Unreplayable || stop.getCause() instanceof Unreplayable || isOfModule)
-                        && spec.isEdited();
+                        && (spec.isEdited() || spec.hasNewAssumptions(true));
     }
 
     /** How many bytes of a piped trace to buffer, so that this class can replay the trace from its start. */

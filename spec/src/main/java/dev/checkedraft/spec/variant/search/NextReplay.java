@@ -21,7 +21,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
-import tlc2.util.Context;
 import tlc2.value.impl.SubsetValue;
 import tlc2.value.impl.Value;
 import util.UniqueString;
@@ -145,7 +144,7 @@ final class NextReplay implements VariantReplay {
         setting.valueOf("Nil").ifPresent(nil -> values.alias(JsonValues.NULL, nil));
         setting.valueOf("NoOp").ifPresent(noOp -> values.alias("", noOp));
         if (openValues != null) {
-            values.clientValues.open(new TlcValueSet(spec.tool, openValues, constants.assumptions, Context.Empty));
+            values.clientValues.open(new TlcValueSet(spec.tool, openValues, constants.assumptions));
         }
         TracedCluster cluster = new TracedCluster(spec, values, setting, receivers, isIndexed, header.observes());
         TraceProperties properties = new TraceProperties(parts, cluster, isSafe, openValues);

@@ -37,9 +37,9 @@ public final class PropertyMonitor {
         this.properties = properties;
         needsMessages =
                 properties.formulas().anyMatch(one -> UsedVariables.of(one).contains("messages"));
-        State constants = properties.evaluator().newState();
-        variables = new ReplayedVariables(constants, spec, properties.literals(), initial);
-        state = initialState(constants);
+        ReplayedConstants constants = new ReplayedConstants(properties, spec);
+        variables = new ReplayedVariables(constants, spec.cluster(), initial);
+        state = initialState(constants.state);
     }
 
     /** Starts in a trace's first state; null if there is nothing to evaluate. */

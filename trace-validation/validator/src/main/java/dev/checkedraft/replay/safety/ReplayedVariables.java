@@ -4,7 +4,6 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.PackedMessage;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.spec.evaluation.State;
@@ -14,8 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
@@ -24,48 +21,33 @@ import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.Value;
 
 /**
- * Copies the states of a replay to the evaluator of the {@link EditedProperties}, which has its own copy of TLC. Servers
- * and entry values become model values, unless the spec mentions them as string literals. The constants {@code Value} and
- * {@code Configurations} collect the entry values and configurations seen so far.
+ * Copies the states of a replay to the evaluator of the {@link EditedProperties}, which has its own copy of TLC. Each
+ * variable's value is passed in a constant, whose name starts with {@link EditedProperties#NEXT}.
  */
 final class ReplayedVariables {
 
-    private static final TlaValue NIL = new TlaValue.Atom("Nil");
-    private static final TlaValue NO_OP = new TlaValue.Atom("NoOp");
-    private static final TlaValue EMPTY = new TlaValue.Set(Set.of());
-
+    private final ReplayedConstants names;
     private final State constants;
     private final TlcValues cluster;
-    private final Set<String> literals;
     private TLCState copied;
     private boolean hasNewConstants;
 
     @SuppressWarnings("nullness:method.invocation") // all fields are set first
-    ReplayedVariables(State constants, SpecEvaluator spec, Set<String> literals, TLCState initial) {
-        this.literals = literals;
-        this.constants = constants;
-        cluster = spec.cluster();
+    ReplayedVariables(ReplayedConstants names, TlcValues cluster, TLCState initial) {
+        this.names = names;
+        this.cluster = cluster;
+        constants = names.state;
         copied = initial;
-        constants.set("Server", servers(cluster.servers()));
-        constants.set("Nil", NIL);
-        constants.set("NoOp", NO_OP);
-        // Without a spare value, a property that quantifies over Value would hold vacuously, or fail for lack of a
-        // witness.
-        constants.set("Value", new TlaValue.Set(Set.of(new TlaValue.Atom("another value"))));
-        if (!spec.isFixed()) {
-            constants.set("Initial", configuration(spec.membership().voters()));
-            constants.set("Configurations", EMPTY);
-        }
-        constants.set(EditedProperties.NEXT + "messages", EMPTY);
+        constants.set(EditedProperties.NEXT + "messages", ReplayedConstants.EMPTY);
         for (String variable : StateField.NAMES) {
             constants.set(EditedProperties.NEXT + variable, byServer(variable, Variables.value(initial, variable)));
         }
+        names.update();
     }
 
     /** Copies what has changed since the last state, and adds the messages. */
     @SuppressWarnings("ReferenceEquality") // an unchanged value is usually the same object
     void update(TLCState state, List<PackedMessage> sent) {
-        hasNewConstants = false;
         for (String variable : StateField.NAMES) {
             for (Value server : cluster.names()) {
                 Value old = Variables.valueAt(copied, variable, server);
@@ -83,6 +65,7 @@ final class ReplayedVariables {
             constants.add(EditedProperties.NEXT + "messages", message(cluster.message(message)));
         }
         copied = state;
+        hasNewConstants = names.update();
     }
 
     /** Whether the last update added a value or a configuration. */
@@ -117,10 +100,10 @@ final class ReplayedVariables {
             case "log", "entries" -> new TlaValue.Tuple(entries(value));
             case "matchIndex" -> byServer(field, value);
             case "votesGranted", "votesRefused" ->
-                servers(LogValue.elements(value).all().stream()
+                names.servers(LogValue.elements(value).all().stream()
                         .map(Variables::text)
                         .toList());
-            default -> Variables.text(value).isEmpty() ? NIL : server(value);
+            default -> Variables.text(value).isEmpty() ? ReplayedConstants.NIL : server(value);
         };
     }
 
@@ -135,32 +118,17 @@ final class ReplayedVariables {
 
     private TlaValue value(Entry entry) {
         Voters voters = entry.voters();
-        if (voters == null && entry.value().equals(Entry.NO_OP)) {
-            return NO_OP;
+        if (voters != null) {
+            return names.addConfiguration(voters);
         }
-        // The quotation marks keep a value distinct from a server of that name.
-        TlaValue value = voters == null ? name(entry.value(), '"' + entry.value() + '"') : configuration(voters);
-        hasNewConstants |= constants.add(voters == null ? "Value" : "Configurations", value);
-        return value;
-    }
-
-    private TlaValue configuration(Voters voters) {
-        return new TlaValue.Set(voters.sets().stream().map(this::servers).collect(Collectors.toSet()));
-    }
-
-    private TlaValue servers(List<String> names) {
-        return new TlaValue.Set(names.stream().map(this::server).collect(Collectors.toSet()));
+        return switch (entry.value()) {
+            case Entry.NO_OP -> ReplayedConstants.NO_OP;
+            case Entries.OMITTED -> names.addOmittedValue();
+            default -> names.addValue(entry.value());
+        };
     }
 
     private TlaValue server(Value name) {
-        return server(Variables.text(name));
-    }
-
-    private TlaValue server(String name) {
-        return name(name, name.equals("Nil") || name.equals("NoOp") ? "server " + name : name);
-    }
-
-    private TlaValue name(String text, String modelValue) {
-        return literals.contains(text) ? new TlaValue.Str(text) : new TlaValue.Atom(modelValue);
+        return names.server(Variables.text(name));
     }
 }

@@ -14,7 +14,8 @@ public final class IgnoredEdits {
     /**
      * Checks for edits in a shadowed copy of a module: one that is never read, because a file with the same name comes
      * first. This happens when an editor replaces a symbolic link in {@code models} with a file. An unedited copy is
-     * harmless: some tools copy the files that links point to. Also warns about theorems in modules that nothing imports.
+     * harmless: some tools copy the files that links point to. Also warns about theorems in modules that nothing imports,
+     * and about assumptions in modules that are only instantiated.
      *
      * @param origin the user's folder, for messages
      * @throws IOException if a shadowed copy is edited. A copy that may be shadowed on purpose only gets a warning
@@ -28,6 +29,10 @@ public final class IgnoredEdits {
             if (used.equals(path) && spec.hasStrayTheorem(name.replace(".tla", ""))) {
                 SpecLoader.warn(origin + ": `check` and `validate` ignore the THEOREM in " + name
                         + ": move it to RaftProperties.tla");
+            }
+            if (used.equals(path) && spec.hasStrayAssumption(name.replace(".tla", ""))) {
+                SpecLoader.warn(origin + ": like TLC, `check` and `validate` ignore the ASSUME in " + name
+                        + ", which is only an INSTANCE: restate it in Raft.tla");
             }
             String text = SpecLoader.plainText(file);
             if (text.equals(spec.read(name)) || isBuiltIn(text, name) || standsForLink(text)) {

@@ -5,16 +5,9 @@ import static dev.checkedraft.core.Action.CHANGE_VOTERS;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.eval.CompiledAction;
 import dev.checkedraft.spec.evaluation.TlcChoices;
-import dev.checkedraft.spec.evaluation.TlcConversion;
-import dev.checkedraft.spec.evaluation.TlcValueSet;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.Subformulas;
-import dev.checkedraft.spec.proof.syntax.UsedVariables;
-import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.StateField;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -27,11 +20,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.SymbolNode;
 import tla2sany.st.Location;
 import tlc2.tool.EvalControl;
 import tlc2.tool.StateVec;
@@ -41,7 +31,6 @@ import tlc2.tool.impl.ReplayTool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Value;
-import util.UniqueString;
 
 /**
  * {@code RaftTrace.tla} as TLC parses it. It evaluates actions that are not compiled, and explains why a step does not
@@ -136,43 +125,6 @@ final class ParsedSpec {
             throw EditedSteps.failure("Init", e);
         }
         return states.get(0);
-    }
-
-    /** @throws NotEvaluated if an ASSUME is false for this cluster. {@link #newValueSet} covers those about Value. */
-    void checkAssumptions() {
-        for (SemanticNode assumption : assumptions()) {
-            String name = "the ASSUME at " + Nodes.place(assumption);
-            boolean holds;
-            try {
-                holds = !Collections.disjoint(UsedVariables.of(assumption), TraceConstants.OPEN)
-                        || tool.isValid((ExprNode) assumption);
-            } catch (RuntimeException e) {
-                throw EditedSteps.failure(name, e);
-            }
-            if (!holds) {
-                throw new NotEvaluated(name + " does not hold for these servers, so the spec says nothing about them");
-            }
-        }
-    }
-
-    private List<SemanticNode> assumptions() {
-        return Stream.of(tool.getAssumptions()).flatMap(Subformulas::conjuncts).toList();
-    }
-
-    /** A new check of one trace's values against the assumptions about Value; null if there are none. */
-    @Nullable
-    TlcValueSet newValueSet() {
-        List<SemanticNode> assumptions = assumptions().stream()
-                .filter(one ->
-                        TlcValueSet.mentionsValue(one) && !UsedVariables.of(one).contains("Configurations"))
-                .toList();
-        // In this replay, NoOp is the same string as Nil.
-        Context context = Context.Empty.cons(constant("NoOp"), TlcConversion.of(new TlaValue.Atom("NoOp")));
-        return assumptions.isEmpty() ? null : new TlcValueSet(tool, constant("Value"), assumptions, context);
-    }
-
-    private SymbolNode constant(String name) {
-        return tool.getRootModule().getContext().getSymbol(UniqueString.uniqueStringOf(name));
     }
 
     /**

@@ -5,7 +5,6 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import java.util.Collections;
 import java.util.Map;
-import java.util.Set;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDeclNode;
@@ -24,9 +23,6 @@ final class TraceConstants {
 
     static final Map<String, Value> SETS =
             Map.of("Value", new UserValue(new OpenSet(false)), "Configurations", new UserValue(new OpenSet(true)));
-
-    /** The constants that only stand in for the spec's. NoOp is even equal to Nil. */
-    static final Set<String> OPEN = Set.of("Value", "Configurations", "NoOp");
 
     private TraceConstants() {}
 

@@ -3,19 +3,17 @@ package dev.checkedraft.replay.tlc;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.spec.evaluation.TlcValueSet;
 import dev.checkedraft.spec.proof.syntax.Subformulas;
-import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.SemanticNode;
-import tlc2.value.impl.StringValue;
 
 /**
  * Watches the client values of one trace, and stops the compiled replay at a value to which an edited spec gives a
@@ -24,24 +22,16 @@ import tlc2.value.impl.StringValue;
  */
 public final class TraceValues {
     private final Set<String> literals;
-    private final @Nullable TlcValueSet assumed;
+    private final @Nullable Consumer<String> assumed;
 
-    /** The servers whose names are no strings in an assumption. A value with such a name does not equal that server. */
-    private final Set<String> unnamedServers;
-
-    /** @throws Unreplayable if no set of strings satisfies the assumptions, or an initial log has such a value */
+    /**
+     * @param assumed checks a value against the spec's assumptions; null if no assumption mentions Value
+     * @throws Unreplayable if an initial log has a value that the compiled replay would misjudge
+     */
     @SuppressWarnings("nullness:method.invocation") // all fields are set first
-    public TraceValues(SpecEvaluator spec, TraceHeader header) {
+    public TraceValues(SpecEvaluator spec, TraceHeader header, @Nullable Consumer<String> assumed) {
+        this.assumed = assumed;
         literals = spec.literals();
-        try {
-            assumed = spec.newValueSet();
-        } catch (NotEvaluated e) {
-            throw Unreplayable.ofValue(e.reason());
-        }
-        unnamedServers = new HashSet<>(header.servers());
-        if (assumed != null) {
-            unnamedServers.removeAll(Subformulas.strings(Stream.of(spec.tool().getAssumptions())));
-        }
         if (!literals.isEmpty() || assumed != null) {
             header.initial().values().forEach(this::checkLog);
         }
@@ -82,24 +72,20 @@ public final class TraceValues {
 
     private void checkEntries(List<?> entries) {
         for (Object each : entries) {
-            if (each instanceof Entry entry) {
+            if (each instanceof Entry entry
+                    && (!entry.value().equals(Entries.OMITTED) || literals.contains(Entries.OMITTED))) {
                 check(entry.value());
             }
         }
     }
 
     private void check(String value) {
-        if (value.equals(Entry.NO_OP) || (value.equals(Entries.OMITTED) && !literals.contains(value))) {
+        if (value.equals(Entry.NO_OP)) {
             return;
         } else if (literals.contains(value)) {
             throw Unreplayable.ofValue("the value \"" + value + "\" is also a string in the spec");
-        }
-        try {
-            if (assumed != null) {
-                assumed.add(unnamedServers.contains(value) ? Entries.text(value) : new StringValue(value));
-            }
-        } catch (NotEvaluated e) {
-            throw Unreplayable.ofValue(e.reason());
+        } else if (assumed != null) {
+            assumed.accept(value);
         }
     }
 }

@@ -19,14 +19,14 @@ public final class Unreplayable extends NotEvaluated {
         super(reason, cause);
     }
 
-    /** The exception for a value of the trace to which the spec gives a meaning. */
-    static Unreplayable ofValue(String reason) {
+    /** The exception for a value or server of the trace to which the spec's literals or assumptions give a meaning. */
+    public static Unreplayable ofValue(String reason) {
         Unreplayable stop = new Unreplayable(reason);
         stop.isAboutValue = true;
         return stop;
     }
 
-    /** Whether the cause is a value of the trace, and not the edit as such. */
+    /** Whether the cause is a value or server of the trace, and not the edit as such. */
     public boolean isAboutValue() {
         return isAboutValue;
     }
