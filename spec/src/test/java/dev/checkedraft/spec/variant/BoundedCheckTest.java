@@ -48,7 +48,7 @@ class BoundedCheckTest {
             tiny instance-theorem unusual-theorems;              NO_VIOLATION; Abstract!Spec
             three-servers unusual-theorems refusals-count;       VIOLATED;  ElectionSafety is violated
             tiny local-helper;                                   VIOLATED;  AllEarly is violated
-            tiny false-unusual-theorem;                          UNDECIDED; NoCommits was not checked: a step within the bounds violates it
+            tiny false-unusual-theorem;                          VIOLATED;  NoCommits is violated
             tiny other-role-names;                               NO_VIOLATION; No violation
             tiny term1 bootstrap-entry only-bootstrap-committed; UNDECIDED; no cluster of several servers ever committed
             """)

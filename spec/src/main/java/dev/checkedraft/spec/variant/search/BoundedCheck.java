@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class BoundedCheck {
     private static final int SAMPLE = 1000;
 
     private static final String NO_RUN =
-            "a step within the bounds violates it, but TLC gives no run for a property of this form: check the model hunt";
+            "a step within the bounds violates it, but TLC found no run to that step: check the model hunt";
 
     private final Walks walks;
     private final LoadedSpec spec;
@@ -126,17 +127,31 @@ final class BoundedCheck {
         while (!isOver()) {
             List<Property> properties = openProperties();
             BoundedModel model = new BoundedModel(walks, folder);
-            CheckResult result = runTlc(model.write(setting, maxTerm, maxLog, properties, states));
+            CheckResult result = runTlc(model.write(setting, maxTerm, maxLog, properties, Map.of(), states));
             boolean isFinished = result.outcome() instanceof CheckOutcome.Ok;
             if (!isFinished) {
-                replay(result, setting);
+                // If TLC has failed, a step from the end of its run has no value.
+                replay(result, setting, result.outcome() instanceof CheckOutcome.Failure);
                 if (isOver() || !openProperties().equals(properties)) {
                     continue;
                 }
                 findings.unchecked.putIfAbsent("the rest of the state space", whyUnfinished(result));
             }
             List<String> found = readStates(states, isFinished);
-            checkSteps(found, setting, model.leftOut);
+            for (Map.Entry<Property, String> violation :
+                    checkSteps(found, setting, model.leftOut).entrySet()) {
+                if (!isOver()) {
+                    // TLC cannot check this property, but can give a run to the state before the violation.
+                    Map<String, TlaValue> target = Counterexample.Printed.variables(violation.getValue());
+                    Model toTarget =
+                            new BoundedModel(walks, folder).write(setting, maxTerm, maxLog, List.of(), target, states);
+                    replay(runTlc(toTarget), setting, true);
+                    Files.deleteIfExists(states);
+                }
+                if (!findings.violated.containsKey(violation.getKey())) {
+                    findings.unchecked.putIfAbsent(violation.getKey().name, NO_RUN);
+                }
+            }
             if (!coversElection(found, setting, firstTerm, firstCommits) && isFinished) {
                 findings.unchecked.put(
                         Report.setting(setting), "no leader is elected within the bounds: check the model hunt");
@@ -184,8 +199,12 @@ final class BoundedCheck {
         return "TLC stopped at a run that breaks no property on the variant's own network: check the model hunt";
     }
 
-    /** Checks the run at which TLC stopped, and all steps from its end, since one of them may have had no value. */
-    private void replay(CheckResult result, Constants.Setting setting) {
+    /**
+     * Checks the run at which TLC stopped.
+     *
+     * @param checksNextSteps whether to check every step from the end of the run as well
+     */
+    private void replay(CheckResult result, Constants.Setting setting, boolean checksNextSteps) {
         Counterexample found = result.runToError() != null ? result.runToError() : result.counterexample();
         Run run = null;
         for (Counterexample.Step step : found == null ? List.<Counterexample.Step>of() : found.steps()) {
@@ -204,7 +223,7 @@ final class BoundedCheck {
                 }
             }
         }
-        if (run != null && result.outcome() instanceof CheckOutcome.Failure) {
+        if (run != null && checksNextSteps) {
             successors(run, setting).forEach(next -> findings.check(next, true));
         }
     }
@@ -264,21 +283,25 @@ final class BoundedCheck {
     /**
      * Checks what TLC cannot, on every step from its states: the properties that the model leaves out, and that an edited
      * HistoryNext allows the step. TLC silently drops a step that HistoryNext does not allow.
+     *
+     * @return for each left-out property that a step violates, the state before that step
      */
-    private void checkSteps(List<String> states, Constants.Setting setting, List<Property> leftOut) {
+    private Map<Property, String> checkSteps(List<String> states, Constants.Setting setting, List<Property> leftOut) {
+        Map<Property, String> violations = new LinkedHashMap<>();
         if (stepper.hasOriginalHistory && leftOut.isEmpty()) {
-            return;
+            return violations;
         }
         for (String text : states) {
             for (Run step : successors(startingAt(text, setting), setting)) {
                 findings.checkHistory(step);
                 for (Property property : leftOut) {
-                    if (findings.violates(step, property)) {
-                        findings.unchecked.putIfAbsent(property.name, NO_RUN);
+                    if (!violations.containsKey(property) && findings.violates(step, property)) {
+                        violations.put(property, text);
                     }
                 }
             }
         }
+        return violations;
     }
 
     /** Whether a state has a leader of a later term. Also notes the commits and actions that {@link Report} asks for. */

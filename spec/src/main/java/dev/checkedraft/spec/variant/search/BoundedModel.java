@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
@@ -57,11 +58,28 @@ final class BoundedModel {
         sources = new SourceText(SpecFiles.in(folder).folders());
     }
 
-    /** @param states the file in which TLC lists all states within the bounds */
-    Model write(Constants.Setting setting, int maxTerm, int maxLog, List<Property> properties, Path states)
+    /**
+     * @param target the variables of a state at which TLC stops, to give a run to that state; empty for none
+     * @param states the file in which TLC lists all states within the bounds
+     */
+    Model write(
+            Constants.Setting setting,
+            int maxTerm,
+            int maxLog,
+            List<Property> properties,
+            Map<String, TlaValue> target,
+            Path states)
             throws IOException {
-        addConstants(setting);
+        addConstants(setting, target);
         addBehaviors();
+        if (!target.isEmpty()) {
+            define(
+                    "NotTarget_",
+                    target.keySet().stream()
+                            .map(name -> name + " # Target_" + name)
+                            .collect(Collectors.joining(" \\/ ")));
+            config.append("INVARIANT NotTarget_\n");
+        }
         define("MaxTerm_", String.valueOf(maxTerm));
         define("MaxLog_", String.valueOf(maxLog));
         config.append("CONSTRAINT Within_ " + (spec.find(CONSTRAINT).isPresent() ? CONSTRAINT : "") + "\n");
@@ -76,7 +94,7 @@ final class BoundedModel {
         if (spec.find("Send").map(this::line).orElse("").equals("messages' = messages \\cup new")) {
             config.append("CONSTANT Send <- KeepOne_\n");
         }
-        if (isSymmetric(setting, properties)) {
+        if (target.isEmpty() && isSymmetric(setting, properties)) {
             config.append("SYMMETRY Symmetry_\n");
         }
         writeModule("BoundedVariant", "EXTENDS RaftProperties, BoundedConstants\n" + definitions);
@@ -92,7 +110,7 @@ final class BoundedModel {
     }
 
     /** The values are in a module of their own, since the variant may define names that the standard modules have. */
-    private void addConstants(Constants.Setting setting) throws IOException {
+    private void addConstants(Constants.Setting setting, Map<String, TlaValue> target) throws IOException {
         Literals literals = new Literals();
         StringBuilder values = new StringBuilder("Permutations_(set_) == Permutations(set_)\n");
         for (String name : walks.constants.symbols()) {
@@ -104,6 +122,7 @@ final class BoundedModel {
                 config.append("CONSTANT " + name + " = " + name + "\n");
             }
         }
+        target.forEach((name, value) -> values.append("Target_" + name + " == " + literals.of(value) + "\n"));
         config.append(literals.assignments());
         writeModule(
                 "BoundedConstants", "LOCAL INSTANCE Integers\nLOCAL INSTANCE TLC\n" + literals.declarations() + values);
