@@ -4,13 +4,16 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -31,64 +34,77 @@ import tlc2.value.impl.Value;
  * Keeps the verdict on a trace independent of which candidate a CHOOSE picks. TLA+ leaves that open. TLC picks the name
  * (a string or model value) that it saw first, which may have been in an earlier trace.
  *
- * <p>{@link #choose} orders names by their text instead, and {@link #steps} evaluates an action again with other
- * candidates. So a CHOOSE is harmless if the order does not matter, as in a recursive sum over the servers. Among
- * numbers, TLC always picks the smallest candidate, and this class leaves the choice to TLC.
+ * <p>{@link #choose} orders names by their text instead, and {@link #steps} evaluates an action with every combination of
+ * picks. There is a verdict only if all results agree. Among numbers, TLC always picks the smallest candidate, and this
+ * class leaves the choice to TLC.
  */
 public final class TlcChoices {
-    /** The maximum number of candidates to try in turn for a CHOOSE: enough for all subsets of seven servers. */
-    private static final int MAX_POSITIONS = 128;
+    /** The most combinations of picks to try in one step: enough for all orders of seven servers. */
+    private static final int MAX_COMBINATIONS = 10_000;
 
-    /** The number of random combinations of picks to try too, if an action is disabled or several CHOOSEs are open. */
-    private static final int RANDOM_COMBINATIONS = 100;
+    private static final ThreadLocal<@Nullable Picks> PICKS = new ThreadLocal<>();
 
-    private static final ThreadLocal<@Nullable Trial> TRIAL = new ThreadLocal<>();
-
-    /** The CHOOSE expressions of the formula that may have several names as candidates. */
+    /** The CHOOSE expressions of the formulas whose pick among several names may matter. */
     private final List<SemanticNode> sites;
 
-    /** The state of the repeated evaluation of one action. Its {@code number} selects each CHOOSE's candidate. */
-    private static final class Trial {
+    /** The current combination of picks, in a depth-first search of all combinations. */
+    private static final class Picks {
         final List<SemanticNode> sites;
-        /** The CHOOSE expressions that had several candidates in any evaluation so far. */
+
+        /** The sites that had several candidates, in any evaluation so far. */
         final Set<SemanticNode> open = new HashSet<>();
 
-        int number;
-        int mostCandidates;
-        /**
-         * Whether picks are now random, with {@code number} as the seed, rather than the candidate at that position.
-         */
-        boolean isRandom;
+        /** The position to pick from each list of candidates. CHOOSE is a function, so equal lists give the same pick. */
+        private final Map<List<String>, Integer> positions = new HashMap<>();
 
-        Trial(List<SemanticNode> sites) {
+        /** The keys of {@link #positions}, in the order in which the evaluation reaches them. */
+        private final Deque<List<String>> order = new ArrayDeque<>();
+
+        Picks(List<SemanticNode> sites) {
             this.sites = sites;
         }
 
-        int positions() {
-            return Math.min(mostCandidates, MAX_POSITIONS);
+        Value pick(SemanticNode site, List<Candidate> candidates) {
+            if (candidates.size() == 1) {
+                return candidates.get(0).value;
+            }
+            open.add(site);
+            List<String> texts = candidates.stream().map(Candidate::text).toList();
+            Integer position = positions.putIfAbsent(texts, 0);
+            if (position == null) {
+                order.addLast(texts);
+            }
+            return candidates.get(position == null ? 0 : position).value;
         }
 
-        Value pick(SemanticNode site, List<Candidate> candidates) {
-            if (candidates.size() > 1) {
-                open.add(site);
-                mostCandidates = Math.max(mostCandidates, candidates.size());
+        /** Moves to the next combination; false if there is none. */
+        boolean advance() {
+            while (!order.isEmpty()) {
+                List<String> last = order.getLast();
+                if (positions.merge(last, 1, Integer::sum) < last.size()) {
+                    return true;
+                }
+                positions.remove(order.removeLast());
             }
-            // CHOOSE is a function, so equal sets of candidates must give the same pick.
-            int position = !isRandom
-                    ? number % candidates.size()
-                    : new SplittableRandom(candidates.stream()
-                                    .mapToLong(one -> one.text.hashCode())
-                                    .reduce(number, (seed, hash) -> seed * 1_000_003 + hash))
-                            .nextInt(candidates.size());
-            return candidates.get(position).value;
+            return false;
+        }
+
+        String places() {
+            return open.stream().map(Nodes::place).distinct().sorted().collect(Collectors.joining(" or "));
         }
     }
 
     private record Candidate(Value value, String text) {}
 
-    /** Finds the CHOOSE expressions in a formula, and in the definitions that it uses. */
-    public TlcChoices(SemanticNode formula) {
-        sites = Subformulas.of(formula).stream().filter(TlcChoices::mayPickName).toList();
+    /** Finds the CHOOSE expressions in these formulas, and in the definitions that they use. */
+    public TlcChoices(SemanticNode... formulas) {
+        List<SemanticNode> nodes = Stream.of(formulas)
+                .flatMap(formula -> Subformulas.of(formula).stream())
+                .toList();
+        sites = nodes.stream()
+                .filter(node ->
+                        mayPickName(node) && nodes.stream().noneMatch(call -> RecursiveSum.isOrderedBy(call, node)))
+                .toList();
     }
 
     public List<SemanticNode> sites() {
@@ -111,42 +127,40 @@ public final class TlcChoices {
     }
 
     /**
-     * Evaluates the steps of an action, repeatedly, with its CHOOSE expressions picking different candidates each time.
+     * Evaluates the steps of an action, once for each combination of picks of its CHOOSE expressions.
      *
-     * @throws NotEvaluated if the results differ
+     * @throws NotEvaluated if the results differ, or there are too many combinations
      */
     public <T extends Collection<?>> T steps(Supplier<T> evaluation) {
         if (sites.isEmpty()) {
             return evaluation.get();
         }
-        Trial trial = new Trial(sites);
-        TRIAL.set(trial);
+        Picks outer = PICKS.get();
+        Picks picks = new Picks(sites);
+        PICKS.set(picks);
         try {
             T first = evaluation.get();
-            int combinations = first.isEmpty() || trial.open.size() > 1 ? RANDOM_COMBINATIONS : 0;
-            while (!trial.open.isEmpty() && ++trial.number < trial.positions() + combinations) {
-                trial.isRandom = trial.number >= trial.positions();
+            for (int tried = 1; picks.advance(); tried++) {
+                if (tried == MAX_COMBINATIONS) {
+                    throw new NotEvaluated("the CHOOSE at " + picks.places() + " has too many combinations of"
+                            + " candidates to try: write a condition that only one candidate meets");
+                }
                 T other = evaluation.get();
                 if (!first.containsAll(other) || !other.containsAll(first)) {
-                    throw new NotEvaluated("the result depends on which candidate the CHOOSE at "
-                            + trial.open.stream()
-                                    .map(Nodes::place)
-                                    .distinct()
-                                    .sorted()
-                                    .collect(Collectors.joining(" or "))
+                    throw new NotEvaluated("the result depends on which candidate the CHOOSE at " + picks.places()
                             + " picks, which TLA+ leaves open: write \\E instead, or a condition that only one meets");
                 }
             }
             return first;
         } finally {
-            TRIAL.remove();
+            PICKS.set(outer);
         }
     }
 
     /**
-     * Evaluates a property with different candidates of its CHOOSE expressions.
+     * Evaluates a property once for each combination of picks of its CHOOSE expressions.
      *
-     * @throws NotEvaluated if the results differ
+     * @throws NotEvaluated as {@link #steps} does
      */
     public boolean holds(BooleanSupplier evaluation) {
         return !steps(() -> evaluation.getAsBoolean() ? List.of(true) : List.of())
@@ -169,18 +183,18 @@ public final class TlcChoices {
                     .sorted(Comparator.comparing(Candidate::text))
                     .toList();
         }
-        Trial trial = TRIAL.get();
+        Picks picks = PICKS.get();
         List<Candidate> candidates = new ArrayList<>();
         for (Candidate element : elements) {
             if (evaluator.apply(node.getArgs()[0], bind(node, element.value, context)) instanceof BoolValue truth
                     && truth.val) {
-                if (!hasNames || trial == null || !trial.sites.contains(node)) {
+                if (!hasNames || picks == null || !picks.sites.contains(node)) {
                     return element.value;
                 }
                 candidates.add(element);
             }
         }
-        return trial == null || candidates.isEmpty() ? null : trial.pick(node, candidates);
+        return picks == null || candidates.isEmpty() ? null : picks.pick(node, candidates);
     }
 
     private static Context bind(OpApplNode choose, Value element, Context context) {

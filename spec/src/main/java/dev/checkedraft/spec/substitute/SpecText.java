@@ -118,7 +118,8 @@ public final class SpecText {
     /** Whether a module has an ASSUME that does not apply to the spec, because the spec only instantiates that module. */
     public boolean hasStrayAssumption(String module) {
         return modulesOf("RaftProperties").contains(module)
-                && !reachable("RaftProperties", next -> namesAfter(EXTENDS, next)).contains(module)
+                && !reachable("RaftProperties", next -> namesAfter(EXTENDS, next))
+                        .contains(module)
                 && ASSUME.matcher(TlaText.code(read(module + ".tla"))).find();
     }
 

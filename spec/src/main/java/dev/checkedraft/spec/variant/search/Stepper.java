@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
+import dev.checkedraft.spec.evaluation.TlcChoices;
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.substitute.NotEvaluated;
@@ -53,6 +54,9 @@ final class Stepper {
     final Behaviors history;
     private final List<Property> constraints;
 
+    /** The CHOOSE expressions of an edited HistoryInit and HistoryNext. */
+    private final TlcChoices historyChoices;
+
     /** @param unchecked receives the behaviors of Spec and HistorySpec that the runs may leave out */
     Stepper(LoadedSpec spec, VariantText text, Random random, Map<String, String> unchecked) {
         this.spec = spec;
@@ -99,6 +103,9 @@ final class Stepper {
                 .forEach(reason -> {
                     throw new IllegalArgumentException(reason);
                 });
+        historyChoices = new TlcChoices(Stream.concat(history.init().stream(), history.next().stream())
+                .filter(part -> !hasOriginalHistory)
+                .toArray(SemanticNode[]::new));
     }
 
     /** A random initial state; null if none is found. TLC must be using the setting. */
@@ -202,7 +209,9 @@ final class Stepper {
     void recordOnlyHistory(Run run) {
         TLCState recorded = run.before();
         try {
-            recorded = keepsHistory(run) ? recorded : onlyHistory(run);
+            recorded = keepsHistory(run)
+                    ? recorded
+                    : historyChoices.steps(() -> List.of(onlyHistory(run))).get(0);
         } catch (NotEvaluated e) {
             if (run.length == 0) {
                 throw e;

@@ -40,6 +40,9 @@ public final class PropertyMonitor {
         ReplayedConstants constants = new ReplayedConstants(properties, spec);
         variables = new ReplayedVariables(constants, spec.cluster(), initial);
         state = initialState(constants.state);
+        if (properties.isHistoryEdited) {
+            constants.state.checkChoices(EditedProperties.INIT);
+        }
     }
 
     /** Starts in a trace's first state; null if there is nothing to evaluate. */
@@ -128,6 +131,9 @@ public final class PropertyMonitor {
         if (next.isEmpty() || next.stream().skip(1).anyMatch(other -> differ(other, next.get(0)))) {
             throw new NotEvaluated("HistoryNext does not determine the history variables in this step,"
                     + " so the properties were not checked: run `raft check hunt` to see why");
+        } else if (properties.isHistoryEdited && outsideSpec == null) {
+            // Outside the spec, no property is reported as violated, and even the original CHOOSE may matter.
+            state.checkChoices(EditedProperties.STEP);
         }
         return next.get(0);
     }

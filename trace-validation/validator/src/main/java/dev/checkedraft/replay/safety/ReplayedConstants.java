@@ -92,7 +92,9 @@ final class ReplayedConstants {
 
     private TlaValue value(String text) {
         // The quotation marks keep a value distinct from a server of that name.
-        return hasStringValues || literals.contains(text) ? new TlaValue.Str(text) : new TlaValue.Atom('"' + text + '"');
+        return hasStringValues || literals.contains(text)
+                ? new TlaValue.Str(text)
+                : new TlaValue.Atom('"' + text + '"');
     }
 
     /** Converts a configuration, and adds it to Configurations. */
