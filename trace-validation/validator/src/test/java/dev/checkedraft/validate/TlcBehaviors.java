@@ -23,16 +23,18 @@ final class TlcBehaviors {
 
     /** Each behavior is a list of records, which have the keys of an event, and {@code holds} for the claim. */
     static List<List<TlaValue>> of(VariantStyle style, Path folder) throws IOException, InterruptedException {
-        Files.writeString(
-                folder.resolve("Raft.tla"),
-                style.raft().replace("\nSend(new) ==", "\nVARIABLE sent\nSend(new) == sent' = new /\\"));
+        for (Map.Entry<String, String> module : style.modules().entrySet()) {
+            Files.writeString(
+                    folder.resolve(module.getKey()),
+                    module.getValue().replace("\nSend(new) ==", "\nVARIABLE sent\nSend(new) == sent' = new /\\"));
+        }
         Files.writeString(folder.resolve("Tree.tla"), """
                 ---- MODULE Tree ----
-                EXTENDS Raft, TLC
+                EXTENDS RaftProperties, TLC
                 VARIABLE events
                 Note(event) == events' = Append(events, event @@ [sent |-> sent', holds |-> [%s]_vars])
-                TreeInit == Init /\\ events = << >> /\\ sent = {}
-                TreeNext == Len(events) < %s /\\ (%s)
+                TreeInit == Init /\\ HistoryInit /\\ events = << >> /\\ sent = {}
+                TreeNext == Len(events) < %s /\\ (%s) /\\ HistoryNext
                 ====
                 """.formatted(
                         style.value("claim", "TRUE"),

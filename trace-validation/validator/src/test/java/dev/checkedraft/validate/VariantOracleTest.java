@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares {@code validate --strict} with TLC, for each variant in {@code variant-styles.txt}. Every behavior that TLC
@@ -52,7 +53,7 @@ class VariantOracleTest {
     @MethodSource("dev.checkedraft.validate.VariantStyle#all")
     void theVerdictAgreesWithTlc(VariantStyle style, @TempDir Path folder) throws Exception {
         List<List<TlaValue>> behaviors = TlcBehaviors.of(style, folder);
-        UnaryOperator<String> validator = isolated(style.raft());
+        UnaryOperator<String> validator = isolated(style.modules());
         Map<String, Integer> verdicts = new TreeMap<>();
         for (Notation notation : Notation.values()) {
             Map<List<String>, Set<TlaValue>> claims = new LinkedHashMap<>();
@@ -119,31 +120,6 @@ class VariantOracleTest {
         }
     }
 
-    /** In alphabetical order, the first 11 of the 16 majorities contain n1. Without n1, the new term is 2. */
-    @Test
-    void everyCandidateOfAChooseIsTried() throws ReflectiveOperationException {
-        UnaryOperator<String> validator = validator("replace LET term == currentTerm[i] + 1 ==> LET term =="
-                + " currentTerm[i] + IF i \\in (CHOOSE Q \\in SUBSET Server : IsMajority(Q)) THEN 1 ELSE 2");
-        String trace = """
-                {'format':'checked-raft-trace','version':1,'servers':['n5','n4','n3','n2','n1']}
-                {'event':'StartElection','node':'n1','state':{'currentTerm':%d}}
-                """;
-        assertVerdict("undecided after 0", validator, trace.formatted(2));
-        assertVerdict("undecided after 0", validator, trace.formatted(1));
-    }
-
-    /** The new term is 2 only if one CHOOSE picks its last candidate, and the other its first. */
-    @Test
-    void twoChoicesAreTriedIndependently() throws ReflectiveOperationException {
-        UnaryOperator<String> validator = validator("replace LET term == currentTerm[i] + 1 ==> LET term =="
-                + " currentTerm[i] + IF (CHOOSE a \\in {\"n1\", \"n2\"} : TRUE) = (CHOOSE b \\in {\"n2\", \"n3\"} : TRUE)"
-                + " THEN 2 ELSE 1");
-        assertVerdict("undecided after 0", validator, """
-                {'format':'checked-raft-trace','version':1,'servers':['n2','n1','n3']}
-                {'event':'StartElection','node':'n1','state':{'currentTerm':2}}
-                """);
-    }
-
     /** A value and a server are different model values, even if a trace gives them the same name. */
     @Test
     void aValueWithTheNameOfAServerIsNoServer() throws ReflectiveOperationException {
@@ -157,9 +133,113 @@ class VariantOracleTest {
         assertVerdict("diverged after 1", validator, trace.formatted("n2", ""));
     }
 
+    /** Only the compiled replay supports {@code omits}, so it must evaluate these assumptions itself. */
+    @Test
+    void assumptionsThatHoldKeepTheCompiledReplay() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator(
+                "property history == << ==> ASSUME Value \\subseteq STRING /\\ \"x\" \\notin Value history == <<",
+                "add ASSUME Server \\subseteq STRING /\\ NoOp \\notin Value /\\ Cardinality(Value) <= 2",
+                "claim \\A i \\in Server : \\A k \\in 2..Len(log'[i]) : log'[i][k].value \\in STRING \\cap Value");
+        String trace = """
+                {'format':'checked-raft-trace','version':1,'servers':['n1'],'omits':['SendAppendEntries']}
+                {'event':'StartElection','node':'n1'}
+                {'event':'Propose','node':'n1','value':'a'}
+                {'event':'Propose','node':'n1','value':'%s'}
+                """;
+        assertVerdict("accepted 3", validator, trace.formatted("b"));
+        assertVerdict("undecided after 0", validator, trace.formatted("x"));
+    }
+
+    /** The header gives only the length of a log. The unknown value of its entry violates no assumption. */
+    @Test
+    void anAssumptionDoesNotExcludeAnUnknownValue() throws ReflectiveOperationException {
+        UnaryOperator<String> validator =
+                validator("add ASSUME Value = {\"a\", \"b\"}", "claim \\A i \\in Server : log'[i] \\in Seq(Entry)");
+        assertVerdict("accepted 2", validator, """
+                {'format':'checked-raft-trace','version':2,'servers':['n1'],\
+                'initial':{'n1':{'currentTerm':1,'log':{'length':1,'lastTerm':1}}}}
+                {'event':'StartElection','node':'n1'}
+                {'event':'Propose','node':'n1','value':'a'}
+                """);
+    }
+
+    @Test
+    void anAssumptionAboutServersCountsInEitherModule() throws ReflectiveOperationException {
+        String assumption = "ASSUME Cardinality(Server) > 1";
+        for (String edit :
+                List.of("add " + assumption, "property history == << ==> " + assumption + " history == <<")) {
+            UnaryOperator<String> validator = validator(edit);
+            String trace = """
+                    {'format':'checked-raft-trace','version':1,'servers':[%s]}
+                    {'event':'StartElection','node':'n1'}
+                    """;
+            assertVerdict("undecided after 0", validator, trace.formatted("'n1'"));
+            assertVerdict("accepted 1", validator, trace.formatted("'n1','n2'"));
+        }
+    }
+
+    /** The term is 2 for only one of 256 candidates, or for only one combination of several picks. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(CHOOSE Q \\in SUBSET Server : TRUE) = {\"n8\"}",
+                "(CHOOSE a \\in {\"n1\", \"n2\"} : TRUE) = (CHOOSE b \\in {\"n2\", \"n3\"} : TRUE)",
+                "\\A j \\in Server : (CHOOSE k \\in {j, \"none\"} : TRUE) = IF j = \"n3\" THEN j ELSE \"none\""
+            })
+    void aRareChoiceIsNoDivergence(String condition) throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator("replace LET term == currentTerm[i] + 1 ==> LET term =="
+                + " currentTerm[i] + IF " + condition + " THEN 2 ELSE 1");
+        assertVerdict("undecided after 0", validator, electionAmongEight(1));
+        assertVerdict("undecided after 0", validator, electionAmongEight(2));
+    }
+
+    /** Eight servers have 40,320 orders. That is too many to try, but the order of a plain sum cannot matter. */
+    @Test
+    void tooManyChoicesGiveNoVerdictExceptInASum() throws ReflectiveOperationException {
+        String sum = "replace Max(a, b) == ==> RECURSIVE Sum(_, _) Sum(f, S) == IF S = {} THEN 0 ELSE"
+                + " LET j == CHOOSE j \\in S : TRUE IN %s Max(a, b) ==";
+        String guard = "replace IN /\\ role[i] # Leader ==> IN /\\ role[i] # Leader /\\ Sum(currentTerm, Server) = 0";
+        UnaryOperator<String> plain = validator(sum.formatted("f[j] + Sum(f, S \\ {j})"), guard);
+        assertVerdict("accepted 1", plain, electionAmongEight(1));
+        assertVerdict("diverged after 0", plain, electionAmongEight(2));
+        UnaryOperator<String> weighted = validator(sum.formatted("f[j] * Cardinality(S) + Sum(f, S \\ {j})"), guard);
+        assertVerdict("undecided after 0", weighted, electionAmongEight(2));
+    }
+
+    private static String electionAmongEight(int term) {
+        return """
+                {'format':'checked-raft-trace','version':1,'servers':['n1','n2','n3','n4','n5','n6','n7','n8']}
+                {'event':'StartElection','node':'n1','state':{'currentTerm':%d}}
+                """.formatted(term);
+    }
+
+    /** The new theorem holds if the CHOOSE picks one server, and fails if it picks the other. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "elected' = elected \\cup ==> elected' = {<<1, CHOOSE j \\in Server : TRUE>>} \\cup elected \\cup",
+                "elected = {} ==> elected = {<<1, CHOOSE j \\in Server : TRUE>>}"
+            })
+    void aHistoryThatDependsOnAChooseHasNoVerdict(String edit) throws ReflectiveOperationException {
+        // Changing Next selects the replay against Next.
+        for (String next : List.of("", "next Restart(i)")) {
+            UnaryOperator<String> validator = validator(
+                    next,
+                    "property " + edit,
+                    "property /\\ RefinesReplicatedLog ==> /\\ [](\\A e \\in elected : role[e[2]] = Follower)");
+            for (String node : List.of("n1", "n2")) {
+                String verdict = validator.apply("""
+                        {"format":"checked-raft-trace","version":1,"servers":["n1","n2"]}
+                        {"event":"StartElection","node":"%s"}
+                        """.formatted(node));
+                assertTrue(verdict.contains("depends on which candidate the CHOOSE"), verdict);
+            }
+        }
+    }
+
     /** A validator for a variant that is given as lines of {@code variant-styles.txt}. */
     private static UnaryOperator<String> validator(String... lines) throws ReflectiveOperationException {
-        return isolated(new VariantStyle("", List.of(lines)).raft());
+        return isolated(new VariantStyle("", List.of(lines)).modules());
     }
 
     /** In the trace, ' stands for ". */
@@ -257,19 +337,19 @@ class VariantOracleTest {
 
     /** The compiled replay can load only one spec in each class loader. */
     @SuppressWarnings("unchecked") // the class is Validator
-    private static UnaryOperator<String> isolated(String raft) throws ReflectiveOperationException {
+    private static UnaryOperator<String> isolated(Map<String, String> modules) throws ReflectiveOperationException {
         return (UnaryOperator<String>) new Evaluator.Loader("dev.checkedraft.")
                 .loadClass(Validator.class.getName())
-                .getConstructor(String.class)
-                .newInstance(raft);
+                .getConstructor(Map.class)
+                .newInstance(modules);
     }
 
     /** Returns the verdict on a trace in one line, followed by the details. */
     public static final class Validator implements UnaryOperator<String> {
         private final ValidatorOptions options;
 
-        public Validator(String raft) {
-            options = ValidatorOptions.DEFAULT.raftOnly().withSpec(TraceSpec.BUILT_IN.with("Raft", raft));
+        public Validator(Map<String, String> modules) {
+            options = ValidatorOptions.DEFAULT.raftOnly().withSpec(TraceSpec.of(modules));
         }
 
         @Override

@@ -54,13 +54,27 @@ record VariantStyle(String title, List<String> lines) {
         return constants;
     }
 
-    /** The text of the variant's Raft.tla. */
-    String raft() {
-        String raft = SpecEvaluator.raft();
-        for (String edit : values("replace")) {
+    /** The text of the variant's modules, by file name. */
+    Map<String, String> modules() {
+        return Map.of(
+                "Raft.tla", raft(),
+                "RaftProperties.tla", edited("RaftProperties", "property"),
+                "ReplicatedLog.tla", String.join("\n", SpecEvaluator.source("ReplicatedLog")),
+                "Helper.tla", "---- MODULE Helper ----\n" + String.join("\n", values("helper")) + "\n====");
+    }
+
+    /** The text of a built-in module, after the replacements that have this key. */
+    private String edited(String module, String key) {
+        String text = String.join("\n", SpecEvaluator.source(module));
+        for (String edit : values(key)) {
             String[] sides = edit.split(" ==> ", 2);
-            raft = replace(raft, sides[0], sides[1]);
+            text = replace(text, sides[0], sides[1]);
         }
+        return text;
+    }
+
+    private String raft() {
+        String raft = edited("Raft", "replace");
         raft = replace(raft, "\nReceive(m) ==", "\n" + String.join("\n", values("add")) + "\nReceive(m) ==");
         if (has("extra")) {
             raft = replace(raft, "VARIABLE messages", "VARIABLES messages, extra");
