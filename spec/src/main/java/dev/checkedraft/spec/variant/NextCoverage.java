@@ -31,7 +31,8 @@ final class NextCoverage {
             Map<String, SemanticNode> both = new LinkedHashMap<>(parts);
             both.putAll(other.parts);
             if (both.values().stream().map(Nodes::operator).anyMatch("Restart"::equals)) {
-                // Lost bounds restarts, but it would disable most other actions.
+                // A model may guard Restart with Lost, as a bound. On any other action, that guard counts as a
+                // difference from Next.
                 both.values().removeIf(part -> Nodes.operator(part).equals("Lost"));
             }
             return new Alternative(both);

@@ -154,12 +154,12 @@ public final class PropertiesModule {
         return new SourceText(SpecFiles.in(original).folders());
     }
 
-    /** What the copy calls a name of the original. */
+    /** Translates a name in the user's RaftProperties.tla to its name in the copy, where it may have been renamed. */
     public String nameOf(String written) {
         return renamed.getOrDefault(written, written);
     }
 
-    /** What the original calls a name of the copy. */
+    /** The inverse of {@link #nameOf}: translates a name in the copy to the name that the user wrote. */
     public String writtenName(String name) {
         for (String old : renamed.keySet()) {
             if (nameOf(old).equals(name)) {

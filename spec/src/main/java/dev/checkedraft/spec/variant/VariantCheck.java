@@ -26,7 +26,7 @@ public final class VariantCheck {
 
     private VariantCheck() {}
 
-    /** The search, which runs in a class loader of its own. */
+    /** The interface to the package {@code search}. Each spec gets its own class loader, since TLC keeps global state. */
     public interface Search {
         /**
          * Takes the random walks of {@code check hunt}.
@@ -91,7 +91,7 @@ public final class VariantCheck {
      * @throws IOException if the spec cannot be read; the message is one line for the user
      */
     public static VariantReplay replay(Substitutes spec) throws IOException {
-        // Explanations quote these files, so they are kept.
+        // This folder is not deleted here, because the explanation of a rejected event quotes its files.
         Path original = Cleanup.temporaryDirectory("variant");
         spec.spec().write(WalkedSpec.RAFT.properties(), original);
         Path folder = SpecFiles.in(original).copy().root();

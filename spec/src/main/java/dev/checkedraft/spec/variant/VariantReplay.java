@@ -34,10 +34,10 @@ public interface VariantReplay {
     /**
      * Why an event is rejected.
      *
-     * @param property the property that the step violates; empty if the event is no step
+     * @param property the property that the step violates; empty if the event is not a step of Next
      * @param why the reason on one line
      * @param details further lines
-     * @param fields the same for a report in JSON
+     * @param fields the reason and details as fields of a JSON report
      */
     record Rejection(String property, String why, List<String> details, Map<String, Object> fields) {}
 
@@ -45,7 +45,7 @@ public interface VariantReplay {
     record LogEntry(int term, String text) {}
 
     /**
-     * A server after a step that changed no other.
+     * The state of a server after a step that changed no other server, for the incremental safety check.
      *
      * @param server its position in the header
      * @param kept the number of its log entries that are unchanged, after which {@code appended} follow

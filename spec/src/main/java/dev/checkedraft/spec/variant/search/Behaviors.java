@@ -15,7 +15,7 @@ import tla2sany.semantic.SubstInNode;
  *
  * @param init the conjuncts about the initial state
  * @param next the conjuncts of the first {@code [][A]_v}
- * @param subscript the names that its {@code v} lists
+ * @param subscript the names that the subscript {@code v} of that formula lists
  * @param constraints any other temporal conjuncts
  */
 record Behaviors(
@@ -57,7 +57,10 @@ record Behaviors(
         }
     }
 
-    /** What this conjoins with Init and Next; empty if it has another form. */
+    /**
+     * This formula without its conjuncts Init and Next, such as the history's part of HistorySpec; empty if the formula
+     * lacks either of them, or has further temporal conjuncts.
+     */
     Optional<Behaviors> besidesInitAndNext() {
         Behaviors rest = new Behaviors(without(init, "Init"), without(next, "Next"), subscript, constraints);
         boolean hasBoth = rest.init.size() < init.size() && rest.next.size() < next.size();

@@ -37,7 +37,7 @@ import util.UniqueString;
  * run as it does a walk's. If it finishes, its states show whether the search covered an election, a commit and each action.
  */
 final class BoundedCheck {
-    /** The terms and entries count from the initial state. */
+    /** The size of one search. The terms and log entries are in addition to those of the initial state. */
     private record Bounds(int servers, int terms, int entries) {}
 
     private static final List<Bounds> BOUNDS = List.of(new Bounds(2, 2, 2), new Bounds(3, 1, 1));
@@ -208,7 +208,7 @@ final class BoundedCheck {
         Counterexample found = result.runToError() != null ? result.runToError() : result.counterexample();
         Run run = null;
         for (Counterexample.Step step : found == null ? List.<Counterexample.Step>of() : found.steps()) {
-            // A step that only loses messages has no counterpart.
+            // Skip TLC's steps that only lose messages, since the variant's own network has no such step.
             if (run == null || !matches(run, step.state())) {
                 run = successors(run, setting).stream()
                         .filter(next -> next.error != null || matches(next, step.state()))
@@ -240,7 +240,10 @@ final class BoundedCheck {
         });
     }
 
-    /** The run after each possible step, up to one that has no value. Without a run, the initial states. */
+    /**
+     * Extends a run by each possible step, and stops after the first step that cannot be evaluated. If {@code from} is
+     * null, returns the initial states.
+     */
     private List<Run> successors(@Nullable Run from, Constants.Setting setting) {
         TLCState before = from == null ? null : from.state;
         Enumerator steps = new Enumerator(spec, before, TLCState.Empty.createEmpty());

@@ -109,7 +109,10 @@ final class BoundedModel {
                 .withArguments(List.of("-dump", states.toString()));
     }
 
-    /** The values are in a module of their own, since the variant may define names that the standard modules have. */
+    /**
+     * Writes the values of the constants and of the target state. They need a module of their own, since they use the
+     * standard modules, whose names may clash with the variant's.
+     */
     private void addConstants(Constants.Setting setting, Map<String, TlaValue> target) throws IOException {
         Literals literals = new Literals();
         StringBuilder values = new StringBuilder("Permutations_(set_) == Permutations(set_)\n");
@@ -158,7 +161,7 @@ final class BoundedModel {
         SemanticNode formula = property.formula;
         boolean isTemporal = TlcFormulas.isTemporal(formula);
         if (Property.isConstant(formula) || (!isTemporal && !property.isAlways)) {
-            // The initial states have decided it.
+            // This formula is about the constants or the initial states, on which BoundedCheck has evaluated it.
             return;
         }
         boolean isNamed = spec.find(property.name).filter(formula::equals).isPresent();
@@ -227,7 +230,10 @@ final class BoundedModel {
                 && Nodes.uses(formula, List.of("$SquareAct"));
     }
 
-    /** Whether renaming the servers changes nothing. The shipped spec chooses only an index and a commit index. */
+    /**
+     * Whether TLC may use symmetry reduction for the servers. A CHOOSE could tell servers apart, so only the two of the
+     * shipped spec are allowed: of the greatest index, and of a server with the highest commit index.
+     */
     private boolean isSymmetric(Constants.Setting setting, List<Property> properties) {
         List<SemanticNode> formulas = new ArrayList<>(walks.stepper.history.next());
         formulas.add(spec.behaviors());

@@ -18,14 +18,17 @@ import tlc2.value.impl.Value;
 final class ClientValues extends UserObj {
     private static final long serialVersionUID = 1L;
 
-    /** No client proposes Nil or NoOp, unless the spec makes it a number. */
+    /** Recognizes Nil and NoOp, which no client can propose unless the spec defines them as numbers. */
     private final transient Predicate<Value> isNilOrNoOp;
 
-    /** The values that the header's constants drew before the assumptions could be evaluated. */
+    /** The values that occur in the header's constants. They join Value before its assumptions can be evaluated. */
     private final transient List<Value> early = new ArrayList<>();
 
     private transient @Nullable TlcValueSet shown;
-    /** Stands in for the assumptions until {@link #open} is called. */
+    /**
+     * Whether a value is in S, for {@code ASSUME Value \subseteq S}. This is the only check until {@link #open} is
+     * called.
+     */
     transient Predicate<Value> isInRange = value -> true;
 
     /** The values that the current call of {@link #draw} would add; null outside that call. */

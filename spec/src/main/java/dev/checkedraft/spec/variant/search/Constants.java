@@ -39,7 +39,8 @@ import tlc2.value.impl.Value;
 
 /**
  * Chooses values of the constants that satisfy all assumptions. {@code ASSUME C \in S}, {@code C \subseteq S} or
- * {@code C = e} says where to look. A constant without one is a model value, unless that violates an assumption.
+ * {@code C = e} gives the <em>range</em> of C. A constant without a range is a model value, unless that violates an
+ * assumption.
  */
 final class Constants {
     private static final int USUAL_SERVERS = 5;
@@ -77,7 +78,7 @@ final class Constants {
     final List<SemanticNode> assumptions = new ArrayList<>();
     private final List<OpDefNode> definitions;
 
-    /** Each constant after those that its range mentions. */
+    /** The constants, ordered so that each comes after the constants that its range mentions. */
     private final List<OpDeclNode> order = new ArrayList<>();
 
     private final Map<OpDeclNode, SemanticNode> ranges = new HashMap<>();
@@ -143,7 +144,10 @@ final class Constants {
         }
     }
 
-    /** An assumption that gives a constant's range without mentioning the open ones, preferably an equation. */
+    /**
+     * An assumption that gives a constant's range without mentioning any constant in {@code open}, preferably an
+     * equation.
+     */
     private Optional<SemanticNode> range(OpDeclNode constant, List<OpDeclNode> open) {
         List<String> names = open.stream().map(one -> one.getName().toString()).toList();
         return Stream.of("=", "\\in", "\\subseteq")
@@ -173,7 +177,7 @@ final class Constants {
      * Makes TLC use the constants of a trace.
      *
      * @param given returns the value for a constant's name and range, or null
-     * @param isValueOpen whether the trace shows Value only bit by bit, so that nothing that depends on it is evaluated
+     * @param isValueOpen whether Value grows with the trace, so that no formula that uses Value can be evaluated yet
      * @throws NotEvaluated if a constant with a range has no value, or an assumption is false
      */
     Setting fix(BiFunction<String, @Nullable Value, @Nullable Value> given, boolean isValueOpen) {
@@ -318,7 +322,7 @@ final class Constants {
                         !Set.of("/=", "\\notin").contains(Nodes.operator(one)) && Nodes.uses(one, List.of(name)));
     }
 
-    /** Whether it is {@code CHOOSE x : x \notin S}, which a model value satisfies. */
+    /** Whether a definition's body is {@code CHOOSE x : x \notin S}, which a model value satisfies. */
     private static boolean isOutsider(SemanticNode body) {
         return Nodes.operator(body).equals("$UnboundedChoose")
                 && Nodes.operator(Nodes.arguments(body)[0]).equals("\\notin");

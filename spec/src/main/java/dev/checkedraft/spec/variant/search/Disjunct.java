@@ -30,7 +30,7 @@ record Disjunct(
     static final Disjunct WHOLE = new Disjunct(new IdentityHashMap<>(), null, null);
 
     /**
-     * Splits this disjunct into the alternatives of one conjunct: the conjunct that has the most.
+     * Splits this disjunct into alternatives. If several conjuncts have alternatives, the conjunct with the most is split.
      *
      * @param networks the variables that may hold messages
      */

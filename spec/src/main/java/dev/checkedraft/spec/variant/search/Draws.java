@@ -99,7 +99,7 @@ final class Draws {
         try {
             return set.isFinite();
         } catch (RuntimeException e) {
-            // TLC cannot tell for {n \in Nat : P}.
+            // TLC cannot decide this for a set such as {n \in Nat : P}.
             return false;
         }
     }

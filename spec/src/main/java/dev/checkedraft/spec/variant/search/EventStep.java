@@ -204,7 +204,10 @@ final class EventStep extends Enumerator {
         return found;
     }
 
-    /** The elements of a set. If the bound name is the action's first argument, the only server among them is the node. */
+    /**
+     * The elements of a set to try for a bound name. If that name is the action's first argument, servers other than
+     * the event's node are left out.
+     */
     private List<Value> ofNode(SemanticNode site, Value set) {
         Value node = reported.route.passed().getOrDefault(site, -1) == 0 ? cluster.node(reported.event) : null;
         List<Value> found = new ArrayList<>(super.witnesses(site, set));
@@ -283,7 +286,10 @@ final class EventStep extends Enumerator {
         return isSolved;
     }
 
-    /** An action may send, and then require that this has not changed {@code messages}. */
+    /**
+     * Evaluates UNCHANGED. If an action sends and then requires {@code UNCHANGED messages}, each message must have been
+     * sent before. With indexed messages, only the index can tell that.
+     */
     @Override
     boolean isUnchanged(SemanticNode node, Context context) {
         boolean hasSent = cluster.isIndexed && MessageUses.isSet(node) && target.containsKey(MessageUses.MESSAGES);

@@ -38,7 +38,10 @@ final class IncrementalCheck {
         servers = List.copyOf(cluster.values.servers.values());
     }
 
-    /** Whether the properties certainly hold after the steps that explain an event. After false, do not call it again. */
+    /**
+     * Whether the properties certainly hold after the steps that explain an event. Once this method has returned false,
+     * do not call it again.
+     */
     boolean passes(List<Run> steps) {
         Run step = steps.get(0);
         if (!cluster.spec.ownVariables.containsAll(CHECKED)

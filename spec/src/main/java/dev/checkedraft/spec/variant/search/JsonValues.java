@@ -105,7 +105,7 @@ final class JsonValues {
         return Draws.setOf(servers.keySet().stream().map(reading).toList());
     }
 
-    /** Lets some JSON stand for a value of the spec. */
+    /** Lets a trace write a value of the spec in another way, such as null for a Nil that the spec defines as 0. */
     void alias(Object json, Value value) {
         Object scalar = scalar(value);
         if (scalar != null && !scalar.equals(json)) {
@@ -113,7 +113,10 @@ final class JsonValues {
         }
     }
 
-    /** The same JSON for all ways to write a number, Boolean, string or model value. */
+    /**
+     * Resolves an {@linkplain #alias alias}, so that all ways to write a number, Boolean, string or model value are
+     * equal.
+     */
     Object canonical(Object json) {
         return aliases.isEmpty() ? json : Objects.requireNonNullElse(scalar(aliases.get(json)), json);
     }
@@ -260,7 +263,10 @@ final class JsonValues {
                         value -> clientValues.draw(value, set));
     }
 
-    /** The first meaning of some JSON that fits; null if none does. */
+    /**
+     * Converts JSON by each reading in turn, and returns the first value that {@code fits} accepts; null if there is
+     * none.
+     */
     private @Nullable Value reading(Object json, List<Reading> readings, Predicate<Value> fits) {
         for (Reading reading : readings) {
             for (boolean hasSets : isScalar(json) ? List.of(true) : List.of(true, false)) {

@@ -27,7 +27,10 @@ final class MessageUses {
 
     private MessageUses() {}
 
-    /** The first part of the spec or its properties that uses {@code messages} other than to send or to receive one. */
+    /**
+     * The first part of the spec or its properties that uses {@code messages} other than to send messages or to receive
+     * a single one.
+     */
     static Optional<SemanticNode> other(Stepper stepper, List<Property> properties) {
         MessageUses uses = new MessageUses();
         stepper.raft.next().forEach(conjunct -> uses.visit(conjunct, true));

@@ -41,7 +41,7 @@ final class NeverTaken {
         return names;
     }
 
-    /** Adds the actions and arms that a step of a formula can consist of. */
+    /** Collects the actions that a formula calls, and the CASE arms of Receive. */
     private void addActions(SemanticNode node, boolean isInReceive) {
         boolean isArm = Nodes.operator(node).equals("$Pair");
         if (!Disjunct.isAction(node) || (isArm && !hasEffect(node, action -> false))) {

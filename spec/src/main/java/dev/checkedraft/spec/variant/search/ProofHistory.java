@@ -7,7 +7,7 @@ import java.util.Random;
 final class ProofHistory {
     private ProofHistory() {}
 
-    /** Completes all states of a run. Throws if the variable has no value. */
+    /** Assigns the proof's history variable in every state of a run. Throws if TLC cannot evaluate that variable. */
     static void record(Run run, LoadedSpec spec) {
         for (Run at : run.prefixes()) {
             if (!at.state.allAssigned()) {

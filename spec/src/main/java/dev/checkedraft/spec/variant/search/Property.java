@@ -25,7 +25,10 @@ final class Property {
     final SemanticNode formula;
     final boolean isLemma;
 
-    /** Whether it is a lemma of the proof that only a model lists, and so is evaluated at the end of some runs. */
+    /**
+     * Whether this is a lemma of the proof that a model lists, but no theorem states. Such a lemma is slow, and is
+     * evaluated only at the end of some runs.
+     */
     final boolean isSampled;
 
     /** Whether the formula is under {@code []}. */
@@ -37,7 +40,7 @@ final class Property {
 
     /**
      * @param isAlways whether the formula is under {@code []}
-     * @param isListed whether it comes from a model's configuration
+     * @param isListed whether the property comes from a model's configuration
      */
     Property(LoadedSpec spec, String name, SemanticNode formula, boolean isAlways, boolean isListed) {
         this.spec = spec;
@@ -50,7 +53,7 @@ final class Property {
         reads = spec.reads(formula);
     }
 
-    /** Its conjuncts, as properties with the same name. */
+    /** The conjuncts of this property, each as a property with the same name. */
     List<Property> conjuncts() {
         return Nodes.conjuncts(formula).stream()
                 .map(part -> new Property(spec, name, part, isAlways, isSampled))
@@ -65,7 +68,7 @@ final class Property {
         return reads.stream().anyMatch(k -> !spec.ownVariables.contains(spec.variables.get(k)));
     }
 
-    /** Whether it holds at the end of a run, given that it held before. Throws if it has no value. */
+    /** Whether this property holds at the end of a run, given that it held before. Throws if TLC cannot evaluate it. */
     boolean holds(Run run) {
         if (isOfProof) {
             ProofHistory.record(run, spec);
@@ -74,9 +77,9 @@ final class Property {
     }
 
     /**
-     * Whether to evaluate it after the last step.
+     * Whether this property needs evaluating after the last step of a run.
      *
-     * @param isThorough false to skip lemmas, and steps that change nothing that it mentions
+     * @param isThorough false to skip lemmas, and steps that change none of the property's variables
      */
     boolean isDue(Run run, boolean isThorough) {
         if (isOfProof) {

@@ -21,7 +21,7 @@ import util.UniqueString;
 
 /** Turns a run into a counterexample whose steps have the names of the user's actions. */
 final class RunText {
-    /** A definition that says what happens to all of these is an action, and any other is a helper. */
+    /** A definition that assigns all of these variables counts as an action. Any other definition is a helper. */
     private static final List<String> ESSENTIAL = List.of("currentTerm", "log", "role");
 
     private RunText() {}

@@ -171,7 +171,8 @@ abstract class Solver {
     boolean any(OpApplNode node, Context context, BooleanSupplier rest) {
         SemanticNode[] parts = node.getArgs();
         if (!mayAssign((LevelNode) parts[0], context) && assigned.size() >= spec.ownVariables.size()) {
-            // A condition on a finished step, whose first disjunct may guard the others.
+            // All variables are assigned, so this is a plain condition. TLC evaluates it from left to right, since a
+            // later disjunct may be undefined if the first is true.
             return guard(node, context) && rest.getAsBoolean();
         }
         return choose(node, disjuncts(node), k -> solve(parts[((IntValue) k).val], context, rest));
@@ -321,7 +322,7 @@ abstract class Solver {
     }
 
     boolean isUnchanged(SemanticNode node, Context context) {
-        // That flag keeps TLC from using values that it has cached for the current state.
+        // EvalControl.Enabled keeps TLC from using values that it has cached for the current state.
         return value(node, context).equals(spec.tool.eval(node, context, next, TLCState.Empty, EvalControl.Enabled));
     }
 
@@ -338,7 +339,7 @@ abstract class Solver {
         return false;
     }
 
-    /** Evaluates a condition without which the current alternative fails. */
+    /** Evaluates a condition that the current alternative must satisfy. */
     boolean guard(SemanticNode node, Context context) {
         return holds(node, context);
     }

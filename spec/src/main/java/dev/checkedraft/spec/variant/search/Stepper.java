@@ -39,10 +39,10 @@ final class Stepper {
     /** The actions that were part of a step, even of one that changed nothing. */
     final Set<String> takenActions = new HashSet<>();
 
-    /** The same for the arms of a CASE. */
+    /** The CASE arms that were part of a step. */
     final Set<SemanticNode> takenArms = new HashSet<>();
 
-    /** The same for disjuncts, each with the number of choices in its last step. */
+    /** The disjuncts of Next that were taken, each with the number of choices in its last step. */
     final IdentityHashMap<Disjunct, Integer> takenDisjuncts = new IdentityHashMap<>();
 
     /** The variables that may hold messages: those that are initially empty. */
@@ -57,7 +57,7 @@ final class Stepper {
     /** The CHOOSE expressions of an edited HistoryInit and HistoryNext. */
     private final TlcChoices historyChoices;
 
-    /** @param unchecked receives the behaviors of Spec and HistorySpec that the runs may leave out */
+    /** @param unchecked receives each kind of step that Spec or HistorySpec allows, but that this class never takes */
     Stepper(LoadedSpec spec, VariantText text, Random random, Map<String, String> unchecked) {
         this.spec = spec;
         this.random = random;
@@ -144,7 +144,7 @@ final class Stepper {
         return extend(from, from.setting, move, false);
     }
 
-    /** The run with a step that is known to be possible, even if it changes nothing. */
+    /** Extends a run by replaying the choices of a step that is known to be possible, even if the step changes nothing. */
     Run repeat(@Nullable Run from, Constants.Setting setting, List<Solver.Choice> choices) {
         Run run = extend(from, setting, new Move(Disjunct.WHOLE, null, List.of(), choices), true);
         if (run == null) {
@@ -205,7 +205,10 @@ final class Stepper {
         return new Run(parent, setting, solution.target.copy(), Disjunct.WHOLE, solution);
     }
 
-    /** Completes a {@link #lastStep} with its history, which must be the only one that it can have, and notes its changes. */
+    /**
+     * Assigns the history variables of a {@link #lastStep}, and notes which variables the step changes. If HistoryNext
+     * does not determine those variables, the run gets a {@code historyError}.
+     */
     void recordOnlyHistory(Run run) {
         TLCState recorded = run.before();
         try {
@@ -227,7 +230,10 @@ final class Stepper {
         }
     }
 
-    /** Once the original HistoryNext has recorded a state, it changes nothing until a role, term or commit index does. */
+    /**
+     * Whether a step certainly leaves the history variables unchanged. The original HistoryNext changes them only when
+     * a role, term or commit index changes.
+     */
     private boolean keepsHistory(Run run) {
         return hasOriginalHistory
                 && run.length > 0
@@ -308,7 +314,10 @@ final class Stepper {
         }
     }
 
-    /** Adds the new records in a set or bag, and returns whether it has changed. It avoids sorting a set that only grows. */
+    /**
+     * Adds the new messages of a set or bag to {@code sent}, and returns whether the set or bag has changed. A set that
+     * only grows is not sorted.
+     */
     @SuppressWarnings("ReferenceEquality") // as above
     private static boolean noteSent(Value old, Value now, List<Envelope> sent) {
         List<Value> before = contents(old);

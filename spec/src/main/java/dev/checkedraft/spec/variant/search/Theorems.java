@@ -123,7 +123,7 @@ final class Theorems {
             } else if (!spec.hasMembership()
                     || !Nodes.operator(conjunct).equals("=>")
                     || !Nodes.operator(Nodes.arguments(conjunct)[1]).equals("HistorySpec")) {
-                // That leaves out HistoryMissesNoRun, which is about Raft.tla.
+                // With membership changes, the condition skips HistoryMissesNoRun, a theorem about Raft.tla.
                 addConclusion(
                         conjunct,
                         property.kind() == TheoremProperty.Kind.EVERY_STATE && !TlcFormulas.isTemporal(conjunct),
@@ -147,7 +147,10 @@ final class Theorems {
         }
     }
 
-    /** Unfolds {@code Inv == TypeOK} and {@code Inv == TypeOK /\ LogMatching}, whose failure need not be one of safety. */
+    /**
+     * Adds a named property. A definition that includes lemmas, such as {@code Inv == TypeOK /\ LogMatching}, is split
+     * into its conjuncts, so that a failing lemma is not reported as a safety violation.
+     */
     private void addDefinition(String name, SemanticNode body, boolean isAlways, boolean isListed) {
         List<String> lemmas = LoadedSpec.isOfProof(body) ? ShippedNames.PROOF_LEMMAS : ShippedNames.LEMMAS;
         OpDefNode aliased = Nodes.ownDefinition(body);

@@ -76,7 +76,10 @@ final class TracedCluster {
         return messages.contains(key) || state.sent().contains(key);
     }
 
-    /** The value of {@code messages} in a state, if the messages are indexed, with some more. It takes linear time. */
+    /**
+     * The value of {@code messages} in a state, if the messages are indexed, together with {@code more}. This takes
+     * linear time.
+     */
     Value allMessages(Candidate state, Value more) {
         List<Value> all = new ArrayList<>(messages.all());
         state.sent().forEach(message -> all.add(message.value()));

@@ -57,7 +57,8 @@ final class Values {
         }
         try {
             if (a instanceof SetEnumValue x && b instanceof SetEnumValue y && startsWith(y, x)) {
-                // That is how TLC extends a set. Comparing the two would sort them.
+                // TLC extends a set by appending, so only the appended elements need a check. equals would sort both
+                // sets.
                 return IntStream.range(x.elems.size(), y.elems.size()).allMatch(k -> x.member(y.elems.elementAt(k)));
             }
             return a.equals(b);
@@ -96,7 +97,7 @@ final class Values {
         return asTuple(value) instanceof TupleValue tuple ? tuple.elems : null;
     }
 
-    /** TLC would also take a string for a sequence of characters. */
+    /** A sequence as a tuple; null for any other value, including a string, which TLC treats as a sequence of characters. */
     static @Nullable Value asTuple(Value value) {
         return value instanceof StringValue ? null : value.toTuple();
     }

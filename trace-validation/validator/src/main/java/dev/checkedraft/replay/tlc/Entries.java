@@ -106,7 +106,10 @@ public final class Entries {
         return new RecordValue(NAMES, values, true);
     }
 
-    /** The TLC value for an entry's value. It equals no string of the spec but a no-op and the {@link #SPEC_STRINGS}. */
+    /**
+     * Converts an entry's value to a TLC string. The result differs from a string literal with the same text in the
+     * spec, unless the value is a no-op or one of the {@link #SPEC_STRINGS}.
+     */
     public static Value text(String value) {
         if (value.equals(Entry.NO_OP)) {
             return NO_OP;
@@ -218,7 +221,10 @@ public final class Entries {
         return length == 0 ? 0 : term(LogValue.element(entries, length));
     }
 
-    /** The form in which a message stores entries: a tuple, which is faster, unless they are a long log, which is shared. */
+    /**
+     * Converts entries to the form in which a message stores them. Up to {@link #MAX_COPIED} are copied to a tuple,
+     * which is faster to read. A longer sequence stays shared with the log.
+     */
     static Value packed(Value entries) {
         return entries instanceof LogValue && LogValue.length(entries) > MAX_COPIED ? entries : entries.toTuple();
     }

@@ -59,8 +59,8 @@ public final class IgnoredEdits {
     }
 
     /**
-     * Whether the file in use is a changed model in the top folder. The shadowed model may then be edited or from an
-     * earlier release, and no fingerprint tells these cases apart.
+     * Whether the file in use is a changed model in the top folder. Its shadowed copy in {@code models} then gets only
+     * a warning, since no fingerprint tells an edited model from that of an earlier release.
      */
     private static boolean overridesModel(SpecText spec, Path used) throws IOException {
         String path = used.toString();

@@ -126,11 +126,11 @@ public final class PackedMessage {
     public final @Nullable Value entries;
     /** The number of entries and the last one's term, if the entries themselves are unknown; otherwise null. */
     private final @Nullable LogSize size;
-    /** The location of the event that sent it; null in a pattern. */
+    /** The location of the event that sent this message; null in a pattern. */
     public @Nullable TraceLocation sentAt;
     /** Whether the same message was sent again after it was added to the message store. */
     public boolean sentAgain;
-    /** Whether its commit index is only an upper bound, because the trace does not report it. */
+    /** Whether the message's commit index is only an upper bound, because the trace does not report that index. */
     public boolean isCommitAssumed;
     /** The number of messages added to the store before this one. */
     public int ordinal;

@@ -33,7 +33,8 @@ import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Value;
 
 /**
- * {@code RaftTrace.tla} as TLC parses it. It evaluates actions that are not compiled, and explains why a step does not
+ * {@code RaftTrace.tla}, parsed by TLC. This class interprets the actions that could not be compiled, and explains why
+ * a step does not
  * agree with an event.
  */
 final class ParsedSpec {
@@ -46,7 +47,7 @@ final class ParsedSpec {
 
     private final ReplayTool tool;
 
-    /** The steps of RaftTrace.tla, which enumerate the arguments of an action, by event. */
+    /** For each event name, the definition in RaftTrace.tla that tries all arguments of its action, such as ProposeStep. */
     private final Map<String, tlc2.tool.Action> steps = new HashMap<>();
 
     private final Map<Action, OpDefNode> actions = new EnumMap<>(Action.class);
@@ -128,9 +129,9 @@ final class ParsedSpec {
     }
 
     /**
-     * Evaluates the steps of an action.
+     * Evaluates the steps of an action, with every combination of picks of its CHOOSE expressions.
      *
-     * @throws NotEvaluated if they depend on a CHOOSE
+     * @throws NotEvaluated if the steps may depend on those picks
      */
     List<TLCState> checkingChoices(Action action, Supplier<List<TLCState>> steps) {
         return choices.computeIfAbsent(action, first -> new TlcChoices(definition(action)))
@@ -155,7 +156,7 @@ final class ParsedSpec {
         return definition;
     }
 
-    /** The states after the step of RaftTrace.tla for an event. */
+    /** The states after an event's action, for all arguments that RaftTrace.tla enumerates. */
     List<TLCState> enumeratedSteps(String event, TLCState before, CostModel visits) {
         tlc2.tool.Action step = steps.get(event);
         if (step == null) {

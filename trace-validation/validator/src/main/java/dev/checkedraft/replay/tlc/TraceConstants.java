@@ -26,7 +26,10 @@ final class TraceConstants {
 
     private TraceConstants() {}
 
-    /** Replaces the empty sets of RaftTrace.cfg, and discards the values that TLC has computed from them, or with a CHOOSE. */
+    /**
+     * Replaces the empty sets of RaftTrace.cfg, and makes TLC evaluate again each constant definition that uses those
+     * sets or a CHOOSE among names. TLC has cached the values of such definitions while loading the spec.
+     */
     static void bind(ReplayTool tool) {
         for (OpDeclNode constant : tool.getRootModule().getConstantDecls()) {
             Value set = SETS.get(constant.getName().toString());

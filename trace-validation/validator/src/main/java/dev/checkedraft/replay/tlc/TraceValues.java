@@ -16,9 +16,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * Watches the client values of one trace, and stops the compiled replay at a value to which an edited spec gives a
- * meaning. That replay treats all values alike, so the replay against Next has to take over if an action has the value as
- * a new literal, or an assumption excludes it.
+ * Stops the compiled replay at a client value that it would misjudge, so that the replay against Next can take over.
+ * The compiled replay treats all values alike. That is wrong if an edited action mentions the value, as in {@code value
+ * # "shutdown"}, or if an ASSUME excludes the value. Each instance checks one trace.
  */
 public final class TraceValues {
     private final Set<String> literals;

@@ -3,7 +3,7 @@ package dev.checkedraft.replay.tlc;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 
 /**
- * Thrown if an edit of the spec breaks the assumptions of the ordinary replay. A replay against the edited spec's own Next
+ * Thrown if an edit of the spec goes beyond what the compiled replay supports. A replay against the edited spec's own Next
  * may still work.
  */
 public final class Unreplayable extends NotEvaluated {
@@ -26,7 +26,7 @@ public final class Unreplayable extends NotEvaluated {
         return stop;
     }
 
-    /** Whether the cause is a value or server of the trace, and not the edit as such. */
+    /** Whether the cause is a value or server of the trace, so that other traces may still work with the compiled replay. */
     public boolean isAboutValue() {
         return isAboutValue;
     }
