@@ -13,7 +13,7 @@ public final class RaftException extends RuntimeException {
     public enum Reason {
         /** The request may have taken effect, or may do so later. Retry a write only if it has a session. */
         UNKNOWN,
-        /** No leader is known, or the cluster is overloaded. Retry later. */
+        /** The request cannot be served now, for example because no leader is known or a node is overloaded. Retry later. */
         BUSY,
         /** The request was rejected by the state machine, exceeds a limit, or names an ineligible node. */
         INVALID,

@@ -52,7 +52,7 @@ final class Differences {
                 default -> variable(field);
             }
         }
-        // RaftTrace.tla compares only the messages that actions of Raft.tla send.
+        // RaftTrace.tla compares only the messages that actions of Raft.tla send, so compare the others here.
         if (event.action().isSend() && event.action().raft() == null) {
             sent();
         }

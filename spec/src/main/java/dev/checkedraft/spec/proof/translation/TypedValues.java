@@ -72,7 +72,7 @@ public final class TypedValues {
             return value instanceof Scalar || value instanceof Translation.Set ? hasType(value, kind) : Term.TRUE;
         }
         if (!(value instanceof Mapping mapping)) {
-            // The only other value that can equal a function is << >>, the empty function.
+            // The value is << >>, the empty function, which belongs only to a type of partial functions.
             return function.partial() ? Term.TRUE : Term.FALSE;
         }
         return all("x", function.argument(), x -> {

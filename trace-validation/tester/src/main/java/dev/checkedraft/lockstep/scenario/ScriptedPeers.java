@@ -36,7 +36,7 @@ final class ScriptedPeers {
     private final CaseRecorder recorder = new CaseRecorder();
     private final List<Field> pendingRequests = new ArrayList<>();
 
-    /** The terms of the entries in the Saves so far, by index. */
+    /** The terms of the entries that the server has persisted or the peers have sent, by index. */
     private final Map<Long, Long> entryTerms = new HashMap<>();
 
     private final List<String> voters;

@@ -92,7 +92,7 @@ final class ValueMapping {
         return token.equals(Tokens.EMPTY) ? token : "00e9ff".repeat(padding / 3) + "80".repeat(padding % 3) + token;
     }
 
-    /** Maps the term of a log position. The empty log's term stays 0, unless the index shift adds a snapshot. */
+    /** The boundary value for a test case's log term. The empty log's term stays 0, unless shifted indexes add a snapshot. */
     long logTerm(long term) {
         return indexes.apply(0) > 0 ? terms.apply(term) : terms.applyIfNonzero(term);
     }
