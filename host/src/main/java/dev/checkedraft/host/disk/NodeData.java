@@ -102,7 +102,10 @@ record NodeData(
             throws SQLException, StoreException {
         NodeIdentity owner = readOwner(db, file);
         checkVersion(db, file);
-        check("an undamaged database", "ok", Sqlite.text(db, "PRAGMA integrity_check"), file);
+        String integrity = Sqlite.text(db, "PRAGMA integrity_check");
+        if (!integrity.equals("ok")) {
+            throw mismatch("an undamaged database", integrity, file);
+        }
         StateMachineTable.Base base = StateMachineTable.base(db, file);
         LogChecksums log = base == null ? new LogChecksums(0, 0) : new LogChecksums(base.index(), base.logChecksum());
         List<LogEntry> entries = LogTable.read(db, log, file);
@@ -119,6 +122,7 @@ record NodeData(
         return new NodeData(owner, state, applied, digest, voters, row, log, BackupMark.isIn(db));
     }
 
+    /** Older formats do not store the initial voters. To read such data without a configuration, the node stands in. */
     private static NodeIdentity withSomeVoter(NodeIdentity owner) {
         return owner.members().isEmpty()
                 ? new NodeIdentity(owner.cluster(), owner.node(), List.of(owner.node()))
@@ -187,8 +191,12 @@ record NodeData(
 
     private static void check(String what, String expected, String found, Path file) throws StoreException {
         if (!expected.equals(found)) {
-            throw new StoreException(file + ": expected " + what + (expected.equals("ok") ? "" : " " + expected)
-                    + ", found " + found.lines().findFirst().orElse("nothing"));
+            throw mismatch(what + " " + expected, found, file);
         }
+    }
+
+    private static StoreException mismatch(String expected, String found, Path file) {
+        return new StoreException(file + ": expected " + expected + ", found "
+                + found.lines().findFirst().orElse("nothing"));
     }
 }
