@@ -54,7 +54,7 @@ final class Values {
                 || Term.applies(term, "and")
                 || Term.applies(term, "or")
                 || Term.hasQuantifier(term);
-        return isLarge && !isTrial && term.free().isEmpty() ? tla.named("java", term) : term;
+        return isLarge && !isTrial && term.free().isEmpty() ? tla.symbolFor("java", term) : term;
     }
 
     /**

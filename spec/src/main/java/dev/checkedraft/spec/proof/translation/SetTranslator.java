@@ -361,7 +361,7 @@ final class SetTranslator {
                     value,
                     element,
                     variables ->
-                            translator.named("such", has.apply(TypedValues.unflat(element, variables.iterator()))));
+                            translator.symbolFor("such", has.apply(TypedValues.unflat(element, variables.iterator()))));
         });
     }
 

@@ -93,7 +93,7 @@ public final class TranslatedSpec {
         Translator translator = translator();
         variables.keySet().forEach(translator.symbols::reserve);
         variables.forEach((name, kind) ->
-                translator.variable(Moment.BEFORE, name, translator.values.reified(kind, name, List.of())));
+                translator.setVariable(Moment.BEFORE, name, translator.values.reified(kind, name, List.of())));
         return translator;
     }
 
@@ -101,7 +101,7 @@ public final class TranslatedSpec {
     public Translator states() {
         Translator translator = state();
         variables.forEach((name, kind) ->
-                translator.variable(Moment.AFTER, name, translator.values.reified(kind, name + "'", List.of())));
+                translator.setVariable(Moment.AFTER, name, translator.values.reified(kind, name + "'", List.of())));
         return translator;
     }
 
@@ -113,7 +113,7 @@ public final class TranslatedSpec {
         Map<String, Term> arguments = new HashMap<>();
         List<Term> samples = new ArrayList<>();
         variables.forEach((name, kind) -> {
-            Translation value = translator.variable(name);
+            Translation value = translator.after(name);
             Kind of = kind;
             while (value instanceof Translation.Mapping function && of instanceof Kind.Fun type) {
                 value = function.at(sample(type.argument(), arguments, translator));

@@ -57,7 +57,7 @@ public class Translator {
     final Map<String, Translation> constantNames = new HashMap<>();
 
     /** Operators that get a symbol of their own, instead of being expanded where they are used. */
-    private final Set<String> named;
+    private final Set<String> namedOperators;
 
     /** A cache of translated named operators. A proof uses each of them hundreds of times. */
     private final Map<Use, Operator> operators = new HashMap<>();
@@ -74,12 +74,12 @@ public class Translator {
     public Translator(Kinds kinds, Map<String, Translation> constants, Set<String> named) {
         this.values = new TypedValues(symbols, kinds);
         this.constants = constants;
-        this.named = named;
+        this.namedOperators = named;
     }
 
     /** Defines a variable in the state before or after the step. */
-    public void variable(Moment moment, String name, Translation value) {
-        of(moment).put(name, value);
+    public void setVariable(Moment moment, String name, Translation value) {
+        variablesAt(moment).put(name, value);
         operators.clear();
     }
 
@@ -91,12 +91,12 @@ public class Translator {
     }
 
     /** The value of a variable after the step. */
-    public Translation variable(String name) {
-        return variable(Moment.AFTER, name);
+    public Translation after(String name) {
+        return valueAt(Moment.AFTER, name);
     }
 
-    private Translation variable(Moment moment, String name) {
-        Translation value = of(moment).get(name);
+    private Translation valueAt(Moment moment, String name) {
+        Translation value = variablesAt(moment).get(name);
         if (value == null) {
             throw new UntranslatableException(name + " is not a variable");
         }
@@ -105,10 +105,10 @@ public class Translator {
 
     /** The value of a variable before the step. */
     public Translation before(String name) {
-        return variable(Moment.BEFORE, name);
+        return valueAt(Moment.BEFORE, name);
     }
 
-    private Map<String, Translation> of(Moment moment) {
+    private Map<String, Translation> variablesAt(Moment moment) {
         return moment == Moment.BEFORE ? before : after;
     }
 
@@ -130,7 +130,7 @@ public class Translator {
 
     public Translation eval(SemanticNode node, Environment env) {
         try {
-            return plain(node, env);
+            return evalByNodeKind(node, env);
         } catch (UntranslatableException e) {
             throw e.at(Nodes.place(node));
         }
@@ -149,7 +149,7 @@ public class Translator {
         }
     }
 
-    private Translation plain(SemanticNode node, Environment env) {
+    private Translation evalByNodeKind(SemanticNode node, Environment env) {
         if (node instanceof NumeralNode numeral) {
             return Translation.integer(numeral.useVal() ? Term.number(numeral.val()) : Term.number(numeral.bigVal()));
         }
@@ -184,7 +184,7 @@ public class Translator {
 
     /** Whether an operator gets a symbol of its own. */
     boolean isNamed(String operator) {
-        return named.contains(operator);
+        return namedOperators.contains(operator);
     }
 
     /** Whether an expression is a constant of the spec, possibly under the name of an argument or a definition. */
@@ -215,13 +215,13 @@ public class Translator {
         }
         if (bound instanceof Lazy lazy) {
             return lazy.parameters.length == 0
-                    ? force(lazy, env.moment())
+                    ? evalCached(lazy, env.moment())
                     : eval(
                             lazy.node,
                             Environment.parameters(lazy.parameters, arguments, lazy.env.at(env.moment()), env));
         }
         if (operator.getKind() == ASTConstants.VariableDeclKind) {
-            Translation value = of(env.moment()).get(name);
+            Translation value = variablesAt(env.moment()).get(name);
             if (value == null) {
                 throw Nodes.unknown(node, "the variable " + name + ", whose type is unknown,");
             }
@@ -248,7 +248,9 @@ public class Translator {
                 return standard(name, node, env);
             }
             Environment inner = Environment.parameters(definition.getParams(), arguments, env, env);
-            return named.contains(name) ? named(name, definition, inner) : eval(definition.getBody(), inner);
+            return namedOperators.contains(name)
+                    ? applyNamed(name, definition, inner)
+                    : eval(definition.getBody(), inner);
         }
         throw Nodes.unknown(node, "the operator " + name);
     }
@@ -257,11 +259,12 @@ public class Translator {
      * Translates a lazy definition or argument, at most once per state. A LET definition whose value is a compound
      * ground term becomes an SMT constant with the definition's name.
      */
-    private Translation force(Lazy lazy, Moment moment) {
+    private Translation evalCached(Lazy lazy, Moment moment) {
         Translation known = lazy.known.get(moment);
         if (known == null) {
+            // Collect this definition's reads separately, so that every later use of the cached value reports them too.
             Set<String> earlier = takeRead();
-            known = forced(lazy, moment);
+            known = evalUncached(lazy, moment);
             lazy.known.put(moment, known);
             lazy.read.addAll(takeRead());
             read = earlier;
@@ -270,13 +273,13 @@ public class Translator {
         return known;
     }
 
-    private Translation forced(Lazy lazy, Moment moment) {
+    private Translation evalUncached(Lazy lazy, Moment moment) {
         Translation value = eval(lazy.node, lazy.env.at(moment));
         if (lazy.name != null
                 && value instanceof Scalar scalar
                 && scalar.term().free().isEmpty()) {
             if (scalar.term() instanceof Term.Apply apply && !apply.arguments().isEmpty()) {
-                value = new Scalar(named(lazy.name, scalar.term()), scalar.kind());
+                value = new Scalar(symbolFor(lazy.name, scalar.term()), scalar.kind());
             }
             constantNames.putIfAbsent(lazy.name, value);
         }
@@ -284,7 +287,7 @@ public class Translator {
     }
 
     /** Returns a symbol defined to equal this term. */
-    public Term named(String name, Term term) {
+    public Term symbolFor(String name, Term term) {
         List<Variable> free = List.copyOf(term.free());
         return symbols.named(name, free, term.sort(), term, symbol -> Term.equal(symbol, term));
     }
@@ -293,12 +296,12 @@ public class Translator {
      * Translates a use of a named operator to an application of its own SMT symbol. If the operator defines a set, the
      * symbol is a membership predicate, with the element as an extra argument.
      */
-    private Translation named(String name, OpDefNode definition, Environment env) {
+    private Translation applyNamed(String name, OpDefNode definition, Environment env) {
         List<Kind> kinds = new ArrayList<>();
         List<Term> arguments = new ArrayList<>();
         for (SymbolNode parameter : definition.getParams()) {
             Object argument = env.find(parameter);
-            Translation meaning = argument instanceof Lazy lazy ? force(lazy, env.moment()) : null;
+            Translation meaning = argument instanceof Lazy lazy ? evalCached(lazy, env.moment()) : null;
             if (meaning instanceof Translation.Set set) {
                 meaning = new Scalar(values.term(set, Kinds.SERVERS), Kinds.SERVERS);
             }
@@ -318,6 +321,7 @@ public class Translator {
         Use use = new Use(definition.getUid(), substitutions, kinds, env.moment(), isAssumption);
         Operator operator = operators.get(use);
         if (operator == null) {
+            // As in evalCached, the cached operator keeps its own reads.
             Set<String> earlier = takeRead();
             try {
                 operator = operator(name, definition, kinds, env);
@@ -465,7 +469,7 @@ public class Translator {
     private Translation choose(Term condition, Translation yes, Translation no) {
         boolean formulas = yes instanceof Scalar scalar && scalar.kind().equals(Kinds.BOOL);
         boolean names = !formulas && Term.hasQuantifier(condition);
-        return values.ite(names ? named("IF", condition) : condition, yes, no);
+        return values.ite(names ? symbolFor("IF", condition) : condition, yes, no);
     }
 
     /** Translates CASE. Its value is unconstrained if two guards hold, or if none holds and there is no OTHER. */
@@ -489,7 +493,7 @@ public class Translator {
     }
 
     private Translation given(Term condition, Translation value) {
-        return values.given(Term.hasQuantifier(condition) ? named("IF", condition) : condition, value);
+        return values.given(Term.hasQuantifier(condition) ? symbolFor("IF", condition) : condition, value);
     }
 
     /** Applies a function, sequence or tuple to an argument. */
@@ -549,10 +553,18 @@ public class Translator {
         }
         List<Term> terms = new ArrayList<>(List.of(first.term()));
         for (int k = 1; k < args.length; k++) {
-            Kind expected = name.equals("\\o") ? kind : name.equals("Append") ? kind.element() : Kinds.INT;
+            Kind expected = switch (name) {
+                case "\\o" -> kind;
+                case "Append" -> kind.element();
+                default -> Kinds.INT;
+            };
             terms.add(values.term(eval(args[k], env), expected));
         }
-        String function = name.equals("\\o") ? "concat" : name.equals("Append") ? "append" : "subSeq";
+        String function = switch (name) {
+            case "\\o" -> "concat";
+            case "Append" -> "append";
+            default -> "subSeq";
+        };
         return new Scalar(new Term.Apply(function + "." + kind.element().sort(), terms, kind.sort()), kind);
     }
 }

@@ -45,8 +45,8 @@ final class Comparison {
     Comparison(TranslatedSpec spec, List<String> names) {
         Translator translator = spec.translator();
         spec.variables().forEach((name, kind) -> {
-            translator.variable(Moment.BEFORE, name, translator.values.reified(kind, name, List.of()));
-            translator.variable(Moment.AFTER, name, translator.values.reified(kind, name + "'", List.of()));
+            translator.setVariable(Moment.BEFORE, name, translator.values.reified(kind, name, List.of()));
+            translator.setVariable(Moment.AFTER, name, translator.values.reified(kind, name + "'", List.of()));
         });
         model = new FiniteModel(translator.symbols, spec.variables());
         for (String name : names) {

@@ -101,7 +101,7 @@ final class FaultyTranslator extends Translator {
             case "CASE $Case" -> eval(((OpApplNode) args[args.length - 1]).getArgs()[1], env);
             case "CHOOSE $BoundedChoose" -> any(node, env);
             case "IF $IfThenElse" ->
-                values.ite(named("IF", formula(args[0], env)), eval(args[2], env), eval(args[1], env));
+                values.ite(symbolFor("IF", formula(args[0], env)), eval(args[2], env), eval(args[1], env));
             case "field $RcdSelect" -> {
                 String field = ((StringNode) args[1]).getRep().toString();
                 yield values.field(eval(args[0], env), field.equals("from") ? "to" : field);

@@ -39,7 +39,7 @@ final class TranslatedPath {
         kinds.forEach((variable, kind) -> {
             // What is not changed has one name for before and after.
             terms.add(translator.values.equal(
-                    translator.variable(variable), translator.values.reified(kind, variable + "'", List.of())));
+                    translator.after(variable), translator.values.reified(kind, variable + "'", List.of())));
             terms.addAll(symbols.definition(variable + "'"));
             terms.addAll(symbols.definition(variable + "'.domain"));
         });
