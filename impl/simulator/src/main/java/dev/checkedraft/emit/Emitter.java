@@ -221,13 +221,13 @@ public final class Emitter {
         if (unhandled != null && unhandled.kind() == TraceMessage.APPEND_ENTRIES) {
             lastAppend = unhandled;
         }
-        StateSnapshot snapshot = new StateSnapshot(node, last, log, EmittedState.normalize(fields));
+        ObservedChanges changes = new ObservedChanges(node, last, log, EmittedState.normalize(fields));
         List<TraceEvent> events = new ArrayList<>();
         List<PendingMessage> toSend = new ArrayList<>(
                 pending.stream().filter(sent -> sent.message.isResponse()).toList());
         MessageFields response = toSend.isEmpty() ? null : toSend.get(0).message;
         while (true) {
-            Step step = snapshot.next(unhandled, response, lastAppend);
+            Step step = changes.next(unhandled, response, lastAppend);
             Map<String, Object> next = step == null ? Map.of() : step.after();
             for (PendingMessage sent : List.copyOf(pending)) {
                 if (sent.message.maySendIn(last.fields()) && !sent.message.maySendIn(next)) {

@@ -3,7 +3,7 @@
  * are derived from these reports.
  *
  * <p>Start with {@code Emitter}. {@code EmittedState} and {@code ReportedLog} track what the trace already contains, and
- * {@code StateSnapshot} reconstructs the steps of a multi-threaded server.
+ * {@code ObservedChanges} reconstructs the steps of a multi-threaded server.
  *
  * <p>What API.md does not list is internal.
  */

@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Splits an observed state of a multi-threaded server into the steps that lead there from the last traced state, for
  * {@link Emitter#observed}. The steps of the server's old term come first, then the handling of a message, then the rest.
  */
-final class StateSnapshot {
+final class ObservedChanges {
     private static final String FOLLOWER = "Follower";
     private static final String CANDIDATE = "Candidate";
     private static final String LEADER = "Leader";
@@ -36,12 +36,7 @@ final class StateSnapshot {
     /** Whether the server started the election of its term since the last event. */
     private final boolean startedElection;
 
-    private Step step(TraceAction action, @Nullable MessageFields message, Map<String, Object> after, int logEnd) {
-        // If this step reaches the observed values of its fields, report the whole observed state with it.
-        return new Step(action, message, observed.entrySet().containsAll(after.entrySet()) ? observed : after, logEnd);
-    }
-
-    StateSnapshot(String node, EmittedState traced, ReportedLog log, Map<String, Object> observed) {
+    ObservedChanges(String node, EmittedState traced, ReportedLog log, Map<String, Object> observed) {
         this.node = node;
         this.traced = traced;
         this.log = log;
@@ -64,23 +59,31 @@ final class StateSnapshot {
     @Nullable
     Step next(@Nullable MessageFields message, @Nullable MessageFields response, @Nullable MessageFields lastAppend) {
         long tracedTerm = traced.term();
-        Step own = traced.role().equals(FOLLOWER) ? null : nextInTracedTerm(tracedTerm, message);
-        if (own != null) {
-            return own;
+        // First, the steps that a candidate or leader took before it left its traced term or handled the message.
+        Step earlierStep = traced.role().equals(FOLLOWER) ? null : nextInTracedTerm(tracedTerm, message);
+        if (earlierStep != null) {
+            return earlierStep;
         }
         boolean grants = response != null && response.grantsVote();
-        long next = message == null ? term : Math.min(response == null ? message.term() : response.term(), term);
-        boolean isByMessage = message != null && message.term() >= next && !(startedElection && next == term);
-        if (tracedTerm < next && !isByMessage && startedElection) {
+        // Second, the steps up to the term in which the message was handled or, without a message, the observed term.
+        long targetTerm = message == null ? term : Math.min(response == null ? message.term() : response.term(), term);
+        // Handling the message raises the term by itself, unless the server entered that term by campaigning.
+        boolean messageRaisesTerm =
+                message != null && message.term() >= targetTerm && !(startedElection && targetTerm == term);
+        if (tracedTerm < targetTerm && !messageRaisesTerm && startedElection) {
             return step(TraceAction.START_ELECTION, stateWith(tracedTerm + 1, Optional.of(node), CANDIDATE));
         }
-        if (tracedTerm < next && !isByMessage) {
-            Object vote = next == term && !grants ? observed.get(EmittedState.VOTE) : Optional.empty();
-            return step(TraceAction.HANDLE_REQUEST_VOTE, stateWith(next, vote, FOLLOWER));
+        if (tracedTerm < targetTerm && !messageRaisesTerm) {
+            // An untraced message, such as a PreVote, brought the newer term. A RequestVote of that term explains the
+            // change too, including a vote. If the response grants the vote, the message's own step reports that vote.
+            Object vote = targetTerm == term && !grants ? observed.get(EmittedState.VOTE) : Optional.empty();
+            return step(TraceAction.HANDLE_REQUEST_VOTE, stateWith(targetTerm, vote, FOLLOWER));
         }
+        // Third, the message itself.
         if (message != null) {
-            return stepFor(tracedTerm, Math.max(tracedTerm, next), message, grants);
+            return stepFor(tracedTerm, Math.max(tracedTerm, targetTerm), message, grants);
         }
+        // Last, the remaining differences: a lost role, a late effect of the last AppendEntries, or anything else.
         String role = EmittedState.role(observed);
         if (role.equals(FOLLOWER) && !traced.role().equals(FOLLOWER)) {
             return step(TraceAction.STEP_DOWN, stateWith(term, traced.vote(), FOLLOWER));
@@ -113,6 +116,7 @@ final class StateSnapshot {
         int proposed = log.endOfTerm(tracedTerm);
         Map<String, Object> after = stateWith(tracedTerm, traced.vote(), LEADER);
         if (traced.role().equals(CANDIDATE)) {
+            // The candidate won in a separate step if it leads or has proposed, and the message cannot be the cause.
             boolean mayDecideElection = kind == TraceMessage.APPEND_ENTRIES || isVoteIn(tracedTerm, message);
             boolean leads = !mayDecideElection && (leadsNow || proposed > log.tracedLength());
             return leads ? step(TraceAction.LEAD, null, after, log.endOfNoOp(tracedTerm)) : null;
@@ -120,6 +124,7 @@ final class StateSnapshot {
         if (proposed > log.tracedLength()) {
             return step(TraceAction.PROPOSE, null, after, proposed);
         }
+        // A changed matchIndex implies an untraced response. The message's own step covers the message's sender.
         String responder = kind == TraceMessage.APPEND_ENTRIES_RESPONSE && message != null ? message.from() : "";
         Map<String, Long> before = EmittedState.matches(traced.fields());
         Set<String> peers = new TreeSet<>(matches.keySet());
@@ -133,45 +138,60 @@ final class StateSnapshot {
                 return step(TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE, response, after, ReportedLog.NO_LOG_CHANGE);
             }
         }
-        // A deposed leader may have learned of later commits from its successor.
+        // The message's own step reports the new commit index if the message may have caused it: a leader commits on an
+        // AppendEntriesResponse, and a deposed leader may learn of later commits from its successor.
         boolean hearsNewLeader = message != null && message.isFromLeader();
-        if (observedCommit() != traced.commit() && (leadsNow ? responder.isEmpty() : !hearsNewLeader)) {
+        boolean messageMayCommit = leadsNow ? !responder.isEmpty() : hearsNewLeader;
+        if (observedCommit() != traced.commit() && !messageMayCommit) {
             after.put(EmittedState.COMMIT, observedCommit());
             return step(TraceAction.ADVANCE_COMMIT_INDEX, after);
         }
         return null;
     }
 
-    /** The step that handles this message, after which the server is in term {@code next}. */
-    private Step stepFor(long tracedTerm, long next, MessageFields message, boolean grants) {
+    /** The step that handles this message, after which the server is in term {@code termAfter}. */
+    private Step stepFor(long tracedTerm, long termAfter, MessageFields message, boolean grants) {
         TraceAction action = Emitter.handlerOf(message.kind());
-        Object old = next == tracedTerm ? traced.vote() : Optional.empty();
-        Object vote = grants
-                ? Optional.of(message.from())
-                : next == term && !startedElection ? observed.get(EmittedState.VOTE) : old;
-        boolean follows = next > tracedTerm
+        Object keptVote = termAfter == tracedTerm ? traced.vote() : Optional.empty();
+        Object vote;
+        if (grants) {
+            vote = Optional.of(message.from());
+        } else if (termAfter == term && !startedElection) {
+            vote = observed.get(EmittedState.VOTE);
+        } else {
+            vote = keptVote; // The observed vote belongs to a later term, or to the server's own election.
+        }
+        boolean follows = termAfter > tracedTerm
                 || (message.isFromLeader()
-                        && next == message.term()
+                        && termAfter == message.term()
                         && traced.role().equals(CANDIDATE));
         String role = traced.role();
         if (follows) {
             role = FOLLOWER;
-        } else if (isVoteIn(term, message) && next == term) {
+        } else if (isVoteIn(term, message) && termAfter == term) {
             role = role.equals(CANDIDATE) ? EmittedState.role(observed) : role;
         }
-        Map<String, Object> after = stateWith(next, vote, role);
+        Map<String, Object> after = stateWith(termAfter, vote, role);
         if (role.equals(LEADER) && !traced.role().equals(LEADER)) {
-            return step(action, message, after, log.endOfNoOp(next));
+            // The message won the election.
+            return step(action, message, after, log.endOfNoOp(termAfter));
         }
         if (message.isFromLeader() && !role.equals(LEADER)) {
+            // A leader's message accounts for the observed log and commit index.
             after.put(EmittedState.COMMIT, observedCommit());
             return step(action, message, after, log.length());
         }
-        if (role.equals(LEADER) && message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && next == term) {
+        if (role.equals(LEADER) && message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && termAfter == term) {
+            // An acknowledgement accounts for its sender's matchIndex and the commit index.
             updateMatchIndex(after, message.from());
             after.put(EmittedState.COMMIT, observedCommit());
         }
         return step(action, message, after, ReportedLog.NO_LOG_CHANGE);
+    }
+
+    private Step step(TraceAction action, @Nullable MessageFields message, Map<String, Object> after, int logEnd) {
+        // If this step reaches the observed values of its fields, report the whole observed state with it.
+        return new Step(action, message, observed.entrySet().containsAll(after.entrySet()) ? observed : after, logEnd);
     }
 
     private Step step(TraceAction action, Map<String, Object> after) {
