@@ -36,8 +36,16 @@ public record TheoremProperty(
     private static final Set<String> SPECS = Set.of("Spec", "HistorySpec", "MembersSpec", "Members!Spec");
 
     /** The shipped modules whose theorems are checked separately from those of the modules that extend them. */
-    private static final Pattern OWNERS = Pattern.compile(
-            "Raft|RaftMembership|(Raft|RaftMembership|AnyRaft|Cluster)Properties|AnyRaftMessages|Cluster(Facts|Premises)|(Raft|AnyRaft|Cluster|Reads|GuardedReads|Positions|Rejoin|SendingEarly)\\w*Induction");
+    private static final Pattern OWNERS = Pattern.compile(String.join(
+            "|",
+            // The specs that state a theorem themselves.
+            "Raft|RaftMembership",
+            // The safety properties of each spec.
+            "(Raft|RaftMembership|AnyRaft|Cluster)Properties",
+            // Further claims about a spec: message rules, lemmas for users' invariants, and the core proof's premises.
+            "AnyRaftMessages|Cluster(Facts|Premises)",
+            // The inductive invariants of the proofs, such as RaftSnapshotsInduction.
+            "(Raft|AnyRaft|Cluster|Reads|GuardedReads|Positions|Rejoin|SendingEarly)\\w*Induction"));
 
     /** Where the formula must hold. */
     public enum Kind {
@@ -62,10 +70,12 @@ public record TheoremProperty(
 
     /** The theorems of a module, and of the user's modules that it extends. Every command finds theorems here. */
     public static List<LevelNode> statements(ModuleNode module) {
-        return own(module, each -> Stream.of(each.getTheorems()).map(TheoremNode::getTheorem));
+        return withoutInherited(module, each -> Stream.of(each.getTheorems()).map(TheoremNode::getTheorem));
     }
 
-    private static <T extends SemanticNode> List<T> own(ModuleNode module, Function<ModuleNode, Stream<T>> nodes) {
+    /** The nodes of a module, without those that it inherits from a module that {@link #ownsTheorems owns its theorems}. */
+    private static <T extends SemanticNode> List<T> withoutInherited(
+            ModuleNode module, Function<ModuleNode, Stream<T>> nodes) {
         Set<T> found = new LinkedHashSet<>(nodes.apply(module).toList());
         for (Object extended : module.getExtendedModuleSet()) {
             if (extended instanceof ModuleNode other && ownsTheorems(other)) {
@@ -76,7 +86,7 @@ public record TheoremProperty(
     }
 
     /** The theorems that yield no property, because they are constant-level or action-level formulas. */
-    public static List<LevelNode> others(ModuleNode module) {
+    public static List<LevelNode> nonPropertyStatements(ModuleNode module) {
         return statements(module).stream()
                 .filter(statement -> !isTemporal(statement) && !isAboutStates(statement))
                 .toList();
@@ -99,7 +109,7 @@ public record TheoremProperty(
                 properties.add(new TheoremProperty(name, statement, Kind.UNSUPPORTED, statement, List.of()));
             }
         }
-        for (InstanceNode instance : own(module, TheoremProperty::instances)) {
+        for (InstanceNode instance : withoutInherited(module, TheoremProperty::instances)) {
             // An instantiated module's theorem may be about other constants or variables, so report it as unsupported.
             if (!ownsTheorems(instance.getModule())) {
                 statements(instance.getModule()).stream()
@@ -132,10 +142,17 @@ public record TheoremProperty(
                 .map(variable -> variable.getName().toString())
                 .toList());
         free.removeAll(UsedVariables.of(hypothesis));
-        return SPECS.contains(Nodes.operator(hypothesis))
-                && Nodes.operator(hypothesis).startsWith("Members")
-                        == module.getName().equals("RaftMembershipProperties")
-                && free.isEmpty();
+        return isCheckedSpec(Nodes.operator(hypothesis), module) && free.isEmpty();
+    }
+
+    /**
+     * Whether an operator is the behavior spec that is checked for a module. RaftMembershipProperties is checked with
+     * membership changes, so only {@code MembersSpec} and {@code Members!Spec} count there: the {@code Spec} that it
+     * inherits has fixed voters. In every other module, only {@code Spec} and {@code HistorySpec} count.
+     */
+    private static boolean isCheckedSpec(String operator, ModuleNode module) {
+        return SPECS.contains(operator)
+                && operator.startsWith("Members") == module.getName().equals("RaftMembershipProperties");
     }
 
     private static void addConjunct(String module, SemanticNode conjunct, List<TheoremProperty> properties) {

@@ -130,7 +130,7 @@ final class Theorems {
                         false);
             }
         }
-        TheoremProperty.others(module).forEach(statement -> addConclusion(statement, true, false));
+        TheoremProperty.nonPropertyStatements(module).forEach(statement -> addConclusion(statement, true, false));
     }
 
     private void addConclusion(SemanticNode conclusion, boolean isAlways, boolean isListed) {
