@@ -19,6 +19,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param clusterId the cluster ID's row, as it will be once the log is applied; null if there is none
  * @param restored the row that names the backup from which the cluster was restored; null if there is none
+ * @param hasClientData whether there is a row of the service or of a session, or the log has a command other than
+ *     {@link SetClusterId}
  */
 record BackupSummary(
         NodeData data,
@@ -60,12 +62,17 @@ record BackupSummary(
         return !hasClientData && restored == null && state.firstIndex() == 1;
     }
 
+    /** Whether this database's cluster was restored from exactly this backup: same name, cluster ID and last entry. */
     boolean isRestoredFrom(BackupSummary backup) {
         return hasNameOf(backup)
                 && restored != null
                 && restored.startsWith(Backup.nameOf(backup.state, backup.clusterId));
     }
 
+    /**
+     * Whether this database can belong to the same cluster as an earlier backup. Both must have the same cluster name
+     * and the same {@code restored} row, and their cluster IDs must be equal unless a missing ID has an explanation.
+     */
     boolean isOfClusterOf(BackupSummary earlier) {
         if (!hasNameOf(earlier) || !Objects.equals(restored, earlier.restored)) {
             return false;
@@ -75,9 +82,7 @@ record BackupSummary(
         }
         // The earlier backup has no ID. That fits if this cluster is an upgraded one, which got its ID after that
         // backup. A new cluster gets its ID before any client's entry.
-        long idIndex = clusterId == null
-                ? state.lastIndex() + 1
-                : Long.parseLong(clusterId.split(" ", 2)[1]);
+        long idIndex = clusterId == null ? state.lastIndex() + 1 : SetClusterId.indexIn(clusterId);
         return (hasClientData || restored != null) && idIndex > earlier.data.applied();
     }
 
@@ -90,7 +95,16 @@ record BackupSummary(
      * that: see Figure 8 of the Raft paper.
      */
     boolean covers(BackupSummary other) {
-        return !lacksCommitsOf(other) && (!lacksLastEntryOf(other) || other.lacksCommitsOf(this));
+        return !lacksCommitsOf(other) && coversUnappliedEntriesOf(other);
+    }
+
+    /**
+     * Whether this log has every entry that the other database has not applied, but that may be committed. That is so
+     * if this log has the other's last entry. It is also so if the other log lacks an entry that is applied here: the
+     * other log then leaves the committed log at or before that entry, so its differing entries were never committed.
+     */
+    private boolean coversUnappliedEntriesOf(BackupSummary other) {
+        return !lacksLastEntryOf(other) || other.lacksCommitsOf(this);
     }
 
     /**

@@ -25,5 +25,10 @@ public sealed interface Operation {
         public String row(long index) {
             return id + " " + index;
         }
+
+        /** The index of the entry that set the cluster ID, parsed from the text that {@link #row} returns. */
+        public static long indexIn(String row) {
+            return Long.parseLong(row.split(" ", 2)[1]);
+        }
     }
 }
