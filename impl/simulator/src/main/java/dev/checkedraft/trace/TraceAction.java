@@ -7,8 +7,9 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The actions that an event can report: those of {@code spec/Raft.tla}, which the core has too, and those that only
- * {@code spec/AnyRaft.tla} has, for other Raft implementations.
+ * The actions that an event can report. The actions of {@code spec/Raft.tla}, which the core has too, come first. The
+ * rest cover other Raft implementations ({@code spec/AnyRaft.tla}), membership changes ({@code spec/RaftMembership.tla}),
+ * reads ({@code spec/Reads.tla}) and lost disks ({@code spec/Rejoin.tla}).
  */
 public enum TraceAction {
     START_ELECTION(Action.START_ELECTION),
@@ -54,7 +55,9 @@ public enum TraceAction {
 
     private final String label;
     private final @Nullable Action raft;
+    /** The kind of message in the event's {@code msg} field, whether handled or sent: see {@link #told}. */
     private final @Nullable TraceMessage inMsg;
+
     private final @Nullable TraceMessage sends;
 
     TraceAction(Action raft) {
@@ -112,12 +115,19 @@ public enum TraceAction {
         return this == SEND_APPEND_ENTRIES || this == SEND_HEARTBEAT;
     }
 
-    /** The kind of message in {@code msg}; null if there is none or, for {@code Ignore}, if any kind is allowed. */
+    /**
+     * The kind of message in the event's {@code msg} field: the message that the server handled or, for a
+     * {@linkplain #isSend send action}, the message that it sent. Null if there is none or, for {@code Ignore}, if any
+     * kind is allowed.
+     */
     public @Nullable TraceMessage told() {
         return inMsg;
     }
 
-    /** The kind of message in {@code sent}; null if there is none. */
+    /**
+     * The kind of message in the event's {@code sent} field; null if there is none. Also null for a
+     * {@linkplain #isSend send action}, whose event has the sent message in {@code msg} instead.
+     */
     public @Nullable TraceMessage sends() {
         return sends;
     }
