@@ -33,15 +33,19 @@ import tla2sany.semantic.SymbolNode;
  *
  * <p>The types of the variables, with their strings and fields, are inferred from the spec's own actions. A definition is
  * checked again at each use, so it may be polymorphic.
+ *
+ * <p>A <i>scope</i>, a {@code Map<Integer, Object>}, maps the SANY node ID of each bound name to its binding. A binding
+ * is a {@link Type}, or a {@link Passed} if the name stands for an operator. A {@code List<Object>} holds the bindings
+ * of a call's arguments.
  */
 final class TypeCheck {
-    /** In a scope, the key for what {@code @} stands for. The other keys are the numbers of SANY's nodes. */
+    /** The scope key for the type of {@code @} in an EXCEPT. No name declares {@code @}, and no node ID is negative. */
     private static final int AT = -1;
 
     /** The limit on expressions visited, which takes about a second. Nested definitions can expand exponentially. */
     private static final int MOST_EXPRESSIONS = 3_000_000;
 
-    private static final String OWN_LINES = "give each recursive operator a separate RECURSIVE declaration";
+    private static final String RECURSIVE_ADVICE = "give each recursive operator a separate RECURSIVE declaration";
 
     private static final Set<String> PRIMING = Set.of("'", "UNCHANGED", "$SquareAct", "$AngleAct");
 
@@ -80,9 +84,10 @@ final class TypeCheck {
 
     private int expressions;
 
-    /** The number of {@code @} expressions visited so far. {@code primes} counts the operators that read the next state. */
+    /** The number of {@code @} expressions visited so far. An expression uses {@code @} if checking it raises this count. */
     private int ats;
 
+    /** The number of {@link #PRIMING} operators visited so far. Used like {@link #ats}, to detect next-state reads. */
     private int primes;
 
     /** Whether this formula has an {@code ENABLED}, within which a prime says nothing about the next state. */
@@ -125,32 +130,36 @@ final class TypeCheck {
         expect(formula.getBody(), Map.of(), Type.of(Kind.BOOLEAN));
         // SANY gives all operators of a RECURSIVE line the highest level among them.
         if (formula.getLevel() == LevelConstants.ActionLevel && hasEnabled) {
-            throw wrong(
+            throw errorAt(
                     formula.getBody(),
-                    "if this is an action property, write it as [][...]_vars; otherwise, " + OWN_LINES);
+                    "if this is an action property, write it as [][...]_vars; otherwise, " + RECURSIVE_ADVICE);
         } else if (formula.getLevel() == LevelConstants.ActionLevel && primes == primesBefore) {
-            throw wrong(
+            throw errorAt(
                     formula.getBody(),
                     "this state predicate uses an operator that shares a RECURSIVE declaration" + " with an action: "
-                            + OWN_LINES);
+                            + RECURSIVE_ADVICE);
         }
         for (Use nil : nils) {
             if (!isNilADefault && !nil.type.unify(Type.of(Kind.SERVER))) {
-                throw wrong(nil.place, "Nil is only valid as a vote, but " + nil.type + " is expected here");
+                throw errorAt(nil.place, "Nil is only valid as a vote, but " + nil.type + " is expected here");
             }
         }
     }
 
     private void checkString(Use use, boolean isOwn) {
         boolean isString = use.type.kind() == Kind.STRING;
-        if (isString ? use.type.isClosed() && !use.type.names().contains(use.string) : !isOwn) {
-            throw wrong(use.place, "\"" + use.string + "\" is not a possible value here: expected " + use.type);
+        boolean isUnknownString =
+                isString && use.type.isClosed() && !use.type.names().contains(use.string);
+        // Only a literal in the user's text may stand for a server or a value.
+        boolean isMisusedAsName = !isString && !isOwn;
+        if (isUnknownString || isMisusedAsName) {
+            throw errorAt(use.place, "\"" + use.string + "\" is not a possible value here: expected " + use.type);
         } else if (isString && use.string.chars().anyMatch(c -> c < ' ' || c > '~')) {
-            throw wrong(use.place, "only server names and values may contain characters outside printable ASCII");
+            throw errorAt(use.place, "only server names and values may contain characters outside printable ASCII");
         }
     }
 
-    private static IllegalArgumentException wrong(SemanticNode node, String what) {
+    private static IllegalArgumentException errorAt(SemanticNode node, String what) {
         return new IllegalArgumentException(Nodes.range(node) + ": " + what);
     }
 
@@ -158,9 +167,9 @@ final class TypeCheck {
      * Throws an error at the current expression of the user's text. Within the spec's actions, returns an unknown type
      * instead.
      */
-    private Type refuse(String what) {
+    private Type rejectUnlessInSpec(String what) {
         if (!isInSpec) {
-            throw wrong(place, what);
+            throw errorAt(place, what);
         }
         return Type.unknown();
     }
@@ -177,7 +186,7 @@ final class TypeCheck {
     private Type fit(SemanticNode node, Type type, Type expected) {
         if (!type.unify(expected) && !isInSpec) {
             SemanticNode at = isOwn(node) ? node : place;
-            throw wrong(
+            throw errorAt(
                     at,
                     (isOwn(node) ? "" : "within " + tree.text(at) + ", ") + tree.text(node) + " is " + type + ", but "
                             + expected + " is expected here");
@@ -197,14 +206,15 @@ final class TypeCheck {
         SemanticNode outer = place;
         place = isOwn(node) ? node : place;
         if (++expressions > MOST_EXPRESSIONS) {
-            throw wrong(place, "the formulas are too large after expanding definitions: use fewer nested definitions");
+            throw errorAt(
+                    place, "the formulas are too large after expanding definitions: use fewer nested definitions");
         }
-        Type type = plain(node, scope);
+        Type type = typeByNodeKind(node, scope);
         place = outer;
         return type;
     }
 
-    private Type plain(SemanticNode node, Map<Integer, Object> scope) {
+    private Type typeByNodeKind(SemanticNode node, Map<Integer, Object> scope) {
         if (node instanceof NumeralNode) {
             return Type.of(Kind.NUMBER);
         } else if (node instanceof StringNode string) {
@@ -225,7 +235,7 @@ final class TypeCheck {
         } else if (node instanceof OpApplNode application) {
             return application(application, scope);
         }
-        return refuse(tree.text(node) + " is not supported: see the formula language in docs/FORMULAS.md");
+        return rejectUnlessInSpec(tree.text(node) + " is not supported: see the formula language in docs/FORMULAS.md");
     }
 
     private Type string(StringNode node) {
@@ -269,7 +279,7 @@ final class TypeCheck {
         if (!(operator.operator instanceof OpDefNode definition)
                 || Nodes.isBuiltIn(definition)
                 || SpecTree.isStandard(definition)) {
-            return refuse("use LAMBDA to pass " + operator.operator.getName() + " as an argument");
+            return rejectUnlessInSpec("use LAMBDA to pass " + operator.operator.getName() + " as an argument");
         }
         Recursion running = recursions.get(definition.getUid());
         if (running != null) {
@@ -364,13 +374,13 @@ final class TypeCheck {
 
     private Type field(SemanticNode node, Type record, SemanticNode name) {
         if (!(name instanceof StringNode string)) {
-            return refuse("expected a field name, as in m.term");
+            return rejectUnlessInSpec("expected a field name, as in m.term");
         }
         Type field =
                 fit(node, record, Type.record(Map.of())).field(string.getRep().toString());
         return field != null
                 ? field
-                : refuse(tree.text(node) + " has no field " + string.getRep() + ": it is " + record);
+                : rejectUnlessInSpec(tree.text(node) + " has no field " + string.getRep() + ": it is " + record);
     }
 
     private Type applied(SemanticNode node, Type function, SemanticNode argument, Map<Integer, Object> scope) {
@@ -407,7 +417,7 @@ final class TypeCheck {
             Type old = function;
             for (SemanticNode step : Nodes.arguments(change[0])) {
                 if (step instanceof StringNode && !tree.text(step).startsWith("\"") && old.kind() == Kind.FUNCTION) {
-                    refuse("only a record has fields: write ![\"" + tree.text(step) + "\"]");
+                    rejectUnlessInSpec("only a record has fields: write ![\"" + tree.text(step) + "\"]");
                 }
                 old = applied(args[0], old, step, scope);
             }
@@ -418,7 +428,7 @@ final class TypeCheck {
             expect(change[1], inner, old);
             // TLC drops a prime on @, even through a parameter.
             if (ats > atsBefore && primes > primesBefore && isOwn(change[1])) {
-                throw wrong(change[1], "@ cannot be combined with a prime: replace it with the full expression");
+                throw errorAt(change[1], "@ cannot be combined with a prime: replace it with the full expression");
             }
         }
         return function;
@@ -446,7 +456,7 @@ final class TypeCheck {
                 yield function;
             }
             default ->
-                refuse(Nodes.notation(Nodes.operator(node))
+                rejectUnlessInSpec(Nodes.notation(Nodes.operator(node))
                         + " is not supported: see the formula language in docs/FORMULAS.md");
         };
     }
