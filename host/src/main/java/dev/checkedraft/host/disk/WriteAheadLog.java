@@ -29,7 +29,18 @@ final class WriteAheadLog {
     private static final int MAX_MISSED_RESETS = 1 << 20;
 
     private static final int SECTOR = 512;
-    private static final int CHECKSUM = 24;
+
+    // Offsets in the WAL header. The two 32-bit salts are usually read as one long, and so is the checksum.
+    private static final int MAGIC_AT = 0;
+    private static final int PAGE_SIZE_AT = 8;
+    private static final int SALTS_AT = 16;
+    private static final int CHECKSUM_AT = 24;
+
+    // Offsets in a frame header. The commit field is the database's size in a commit frame, and 0 in any other.
+    private static final int FRAME_PAGE_NUMBER_AT = 0;
+    private static final int FRAME_COMMIT_AT = 4;
+    private static final int FRAME_SALTS_AT = 8;
+    private static final int FRAME_CHECKSUM_AT = 16;
 
     /** The offset in a database file of the byte that is 2 in WAL mode. */
     private static final int WRITE_VERSION = 18;
@@ -52,9 +63,9 @@ final class WriteAheadLog {
     private WriteAheadLog(FileChannel file) throws IOException {
         this.file = file;
         header = DiskFiles.read(file, 0, HEADER);
-        ByteOrder stated = header.getInt(0) == LITTLE_ENDIAN ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN;
-        int page = header.getInt(8);
-        hasHeader = add(0, header.slice(0, CHECKSUM).order(stated)) == header.getLong(CHECKSUM)
+        ByteOrder stated = header.getInt(MAGIC_AT) == LITTLE_ENDIAN ? ByteOrder.LITTLE_ENDIAN : ByteOrder.BIG_ENDIAN;
+        int page = header.getInt(PAGE_SIZE_AT);
+        hasHeader = add(0, header.slice(0, CHECKSUM_AT).order(stated)) == header.getLong(CHECKSUM_AT)
                 && Integer.bitCount(page) == 1
                 && page >= Long.BYTES
                 && page <= MAX_PAGE;
@@ -89,8 +100,9 @@ final class WriteAheadLog {
         if (header.remaining() < HEADER) {
             return false;
         }
-        ByteBuffer last = DiskFiles.read(log, HEADER + (frames - 1L) * (FRAME_HEADER + header.getInt(8)), FRAME_HEADER);
-        return last.remaining() == FRAME_HEADER && last.getLong(8) == header.getLong(16);
+        ByteBuffer last = DiskFiles.read(
+                log, HEADER + (frames - 1L) * (FRAME_HEADER + header.getInt(PAGE_SIZE_AT)), FRAME_HEADER);
+        return last.remaining() == FRAME_HEADER && last.getLong(FRAME_SALTS_AT) == header.getLong(SALTS_AT);
     }
 
     /**
@@ -123,32 +135,47 @@ final class WriteAheadLog {
     }
 
     private long damage() throws IOException {
-        ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER + (hasHeader ? header.getInt(8) : PAGE));
-        long wrong = hasHeader ? -1 : 0;
-        // Whether the transaction of the wrong frame has ended before the current frame.
-        boolean hasEnded = !hasHeader;
-        long salts = header.getLong(16);
-        long checksumBefore = header.getLong(CHECKSUM);
+        ByteBuffer frame = ByteBuffer.allocate(FRAME_HEADER + (hasHeader ? header.getInt(PAGE_SIZE_AT) : PAGE));
+        long firstInvalid = hasHeader ? -1 : 0;
+        // Whether the transaction of the first invalid frame has ended before the current frame.
+        boolean isPastInvalidTransaction = !hasHeader;
+        long salts = header.getLong(SALTS_AT);
+        long checksumBefore = header.getLong(CHECKSUM_AT);
         for (long at = HEADER; read(frame, at); at += frame.capacity()) {
             if (hasHeader && isNewerThanHeader(frame, checksumBefore)) {
                 return 0;
             }
             // Without a valid header, trust each frame's own salts. The first frame shares a sector with the header, so
             // it cannot stand in for the header.
-            salts = hasHeader ? salts : frame.getLong(8);
-            boolean isCommit = frame.getInt(4) != 0;
+            if (!hasHeader) {
+                salts = frame.getLong(FRAME_SALTS_AT);
+            }
+            boolean isCommit = frame.getInt(FRAME_COMMIT_AT) != 0;
             boolean isIntact = isIntact(frame, salts, checksumBefore);
             // Intact frames without a commit may be left over from a longer transaction that was aborted earlier.
-            if (isIntact && isCommit && hasEnded) {
-                return wrong;
+            if (isIntact && isCommit && isPastInvalidTransaction) {
+                return firstInvalid;
             }
-            wrong = wrong < 0 && !isIntact ? at : wrong;
+            if (firstInvalid < 0 && !isIntact) {
+                firstInvalid = at;
+            }
             // A sector that a power failure kept from reaching the disk still has an old frame, perhaps a commit frame.
-            boolean isCurrent = frame.getLong(8) == salts && (isIntact || (at + 8) % SECTOR != 0);
-            hasEnded |= wrong >= 0 && isCommit && isCurrent;
-            checksumBefore = frame.getLong(16);
+            boolean isCurrent =
+                    frame.getLong(FRAME_SALTS_AT) == salts && (isIntact || hasCommitAndSaltsInOneSector(at));
+            if (firstInvalid >= 0 && isCommit && isCurrent) {
+                isPastInvalidTransaction = true;
+            }
+            checksumBefore = frame.getLong(FRAME_CHECKSUM_AT);
         }
         return -1;
+    }
+
+    /**
+     * Whether the frame at an offset has its commit field and its salts in the same sector. If not, a torn write can
+     * leave an old commit field next to current salts.
+     */
+    private static boolean hasCommitAndSaltsInOneSector(long at) {
+        return (at + FRAME_SALTS_AT) % SECTOR != 0;
     }
 
     /**
@@ -156,10 +183,10 @@ final class WriteAheadLog {
      * header before it writes a frame. A running node may just have done that, so the header is read again.
      */
     private boolean isNewerThanHeader(ByteBuffer frame, long checksumBefore) throws IOException {
-        int resets = frame.getInt(8) - header.getInt(16);
+        int resets = frame.getInt(FRAME_SALTS_AT) - header.getInt(SALTS_AT);
         return resets > 0
                 && resets <= MAX_MISSED_RESETS
-                && isIntact(frame, frame.getLong(8), checksumBefore)
+                && isIntact(frame, frame.getLong(FRAME_SALTS_AT), checksumBefore)
                 && DiskFiles.read(file, 0, HEADER).equals(header);
     }
 
@@ -175,12 +202,12 @@ final class WriteAheadLog {
      * salts are left over from before the WAL was last reset.
      */
     private boolean isIntact(ByteBuffer frame, long salts, long checksumBefore) {
-        if (frame.getInt(0) == 0 || frame.getLong(8) != salts) {
+        if (frame.getInt(FRAME_PAGE_NUMBER_AT) == 0 || frame.getLong(FRAME_SALTS_AT) != salts) {
             return false;
         }
-        long checksum = add(checksumBefore, frame.slice(0, 8).order(order));
+        long checksum = add(checksumBefore, frame.slice(0, FRAME_SALTS_AT).order(order));
         ByteBuffer page = frame.slice(FRAME_HEADER, frame.capacity() - FRAME_HEADER);
-        return add(checksum, page.order(order)) == frame.getLong(16);
+        return add(checksum, page.order(order)) == frame.getLong(FRAME_CHECKSUM_AT);
     }
 
     /** Continues a checksum, which consists of two 32-bit numbers. */
