@@ -174,7 +174,7 @@ public final class DistributedCheck {
         }
         try (TlcRun run = new TlcRun(served, config, options.withRecover(recover));
                 LocalWorkers workers = new LocalWorkers(model.name(), run.temporary, localWorkers, threads)) {
-            CheckResult result = run.result(server.start(run.command(SERVER, jvm, arguments)), workers, progress);
+            CheckResult result = run.result(server.start(run.prepare(SERVER, jvm, arguments)), workers, progress);
             return new Attempt(result, result.outcome() instanceof CheckOutcome.Failure && run.failedInShutdown());
         } finally {
             Cleanup.delete(served.root());

@@ -155,7 +155,7 @@ public final class ModelChecker {
     }
 
     private TlcOutput start(TlcRun run, List<String> arguments) throws IOException {
-        return launcher.start(run.command("tlc2.TLC", List.of(), arguments));
+        return launcher.start(run.prepare("tlc2.TLC", List.of(), arguments));
     }
 
     private static List<String> arguments(Model model, CheckOptions how) {

@@ -48,8 +48,11 @@ final class TlcRun implements AutoCloseable {
         String supervise(boolean serverIsReady) throws IOException, InterruptedException;
     }
 
-    /** Writes the TLC configuration file, and returns the command that checks it, with {@code arguments} last. */
-    TlcProcess.Command command(String mainClass, List<String> jvmArguments, List<String> arguments) throws IOException {
+    /**
+     * Writes the TLC configuration file and, if the run resumes a checkpoint, locks the checkpoint until {@link #close}.
+     * Returns the command that starts TLC, with {@code arguments} last.
+     */
+    TlcProcess.Command prepare(String mainClass, List<String> jvmArguments, List<String> arguments) throws IOException {
         List<String> jvm = new ArrayList<>();
         if (options.heap() != null) {
             jvm.add("-Xmx" + options.heap());
@@ -64,7 +67,6 @@ final class TlcRun implements AutoCloseable {
         Path recover = options.recover();
         if (recover != null) {
             lock = Checkpoint.lock(recover);
-
             all.addAll(List.of("-recover", recover.toAbsolutePath().toString()));
         }
         if (options.keepsCheckpoints()) {
@@ -84,35 +86,29 @@ final class TlcRun implements AutoCloseable {
             throws IOException, InterruptedException {
         ToolReader messages = new ToolReader(reader::message);
         List<String> errors = new ArrayList<>();
-        Duration timeout = options.timeout();
         long start = System.nanoTime();
         @Nullable String stopped = null;
         try (TlcOutput tlc = started) {
-            String owner =
+            // Only a new run that keeps its states needs a label. A resumed checkpoint has one, and is already locked.
+            String label =
                     options.metadir() == null || options.recover() != null ? null : Checkpoint.describe(files, config);
+            boolean isLabeled = false;
             while (!tlc.hasEnded()) {
                 TlcProcess.Line line = tlc.next(TICK_MILLIS);
                 double seconds = secondsSince(start);
-                if (line == null) {
-                    // No new line.
-                } else if (line.kind() == TlcProcess.Kind.OUTPUT) {
+                if (line != null && line.kind() == TlcProcess.Kind.OUTPUT) {
                     messages.line(line.text());
                     Path checkpoint = reader.checkpointDirectory();
-                    if (owner != null && checkpoint != null) {
-                        Checkpoint.label(checkpoint, owner);
+                    if (label != null && !isLabeled && checkpoint != null) {
+                        Checkpoint.label(checkpoint, label);
                         lock = Checkpoint.lock(checkpoint);
-                        owner = null;
+                        isLabeled = true;
                     }
-                } else if (line.text().startsWith(TlcMain.PROGRESS)) {
-                    reader.counted(line.text().substring(TlcMain.PROGRESS.length()));
-                    progress.accept(reader.progress(seconds));
-                } else if (errors.size() < MAX_ERROR_LINES) {
-                    errors.add(line.text());
+                } else if (line != null) {
+                    readErrorLine(line.text(), seconds, progress, errors);
                 }
                 if (stopped == null) {
-                    stopped = timeout != null && seconds > timeout.toMillis() / 1e3
-                            ? String.format("no verdict in %,d s", timeout.toSeconds())
-                            : workers.supervise(reader.isServerReady());
+                    stopped = reasonToStop(seconds, workers);
                     if (stopped != null) {
                         tlc.end();
                     }
@@ -122,6 +118,24 @@ final class TlcRun implements AutoCloseable {
             CheckResult result = reader.result(tlc.exitCode(), errors, stopped, secondsSince(start));
             return options.keepsCheckpoints() ? result : result.withoutCheckpoint();
         }
+    }
+
+    /** Handles a line of TLC's standard error, which is either a progress report or error text. */
+    private void readErrorLine(String text, double seconds, Consumer<TlcProgress> progress, List<String> errors) {
+        if (text.startsWith(TlcMain.PROGRESS)) {
+            reader.counted(text.substring(TlcMain.PROGRESS.length()));
+            progress.accept(reader.progress(seconds));
+        } else if (errors.size() < MAX_ERROR_LINES) {
+            errors.add(text);
+        }
+    }
+
+    /** Checks the timeout, then supervises the workers. Returns a reason to stop TLC, or null. */
+    private @Nullable String reasonToStop(double seconds, Workers workers) throws IOException, InterruptedException {
+        Duration timeout = options.timeout();
+        return timeout != null && seconds > timeout.toMillis() / 1e3
+                ? String.format("no verdict in %,d s", timeout.toSeconds())
+                : workers.supervise(reader.isServerReady());
     }
 
     boolean checksLiveness() {
