@@ -75,23 +75,23 @@ final class Applier {
 
     /** Applies commands and answers reads for one turn. Returns whether work may be left for the next turn. */
     boolean run() {
-        long begun = clock.getAsLong();
-        long now = begun;
-        while (hasNextCommand() && now - begun <= SLICE_NANOS) {
+        long commandsBegun = clock.getAsLong();
+        long now = commandsBegun;
+        while (prepareNextCommand() && now - commandsBegun <= SLICE_NANOS) {
             now = apply(backlog.take(), now);
         }
-        begun = now;
-        while (now - begun <= SLICE_NANOS && leader.answerRead(now)) {
+        long readsBegun = now;
+        while (now - readsBegun <= SLICE_NANOS && leader.answerRead(now)) {
             now = clock.getAsLong();
         }
-        return now - begun > SLICE_NANOS || hasNextCommand();
+        return now - readsBegun > SLICE_NANOS || prepareNextCommand();
     }
 
     /**
-     * Returns whether the next command can be applied now. It first skips entries without a command, and installs a
-     * repair that is due.
+     * Skips entries without a command, installs a repair that is due, and resets the pause if the reply queue has room.
+     * Returns whether the next command can be applied now.
      */
-    private boolean hasNextCommand() {
+    private boolean prepareNextCommand() {
         state.skipTo(Math.min(snapshots.applyLimit(), backlog.indexBeforeNextCommand()));
         digests.applied();
         if (snapshots.repairIfDue()) {
