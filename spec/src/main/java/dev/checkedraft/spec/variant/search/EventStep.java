@@ -81,7 +81,7 @@ final class EventStep extends Enumerator {
         try {
             Value value = value(body, context);
             if (Values.sequence(value) == null) {
-                definitions.putIfAbsent(name, values.shown(value));
+                definitions.putIfAbsent(name, values.toShortText(value));
             }
         } catch (RuntimeException | StackOverflowError e) {
             // The step may not need this definition.

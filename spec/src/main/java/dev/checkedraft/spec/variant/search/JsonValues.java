@@ -31,16 +31,22 @@ import tlc2.value.impl.Value;
 /**
  * Converts between the values of a spec and the JSON of one trace. A server or a client's value is a model value, as in a
  * model, unless the spec has a string literal with its text, or an assumption says that it is a number or a string.
+ *
+ * <p>JSON is represented as a tree of {@code Integer}, {@code Boolean}, {@code String}, {@code List} and {@code Map},
+ * with {@link #NULL} for null.
  */
 final class JsonValues {
     static final Object NULL = Optional.empty();
 
     private static final int MAX_SHOWN = 200;
 
-    /** How a string in a trace can be read. */
+    /** What the strings in a piece of JSON are taken to mean. */
     private enum Reading {
+        /** The server, string literal or model value with that name. An unknown name is a client's value. */
         BY_NAME,
+        /** A client's value, even if a server or model value has that name. The empty string is NoOp. */
         CLIENT_VALUE,
+        /** A TLA+ string. */
         STRING
     }
 
@@ -51,6 +57,8 @@ final class JsonValues {
 
     private final Set<String> strings;
     private final Set<String> symbols;
+
+    /** The JSON that a trace writes for each model value, such as a server's name, or null for Nil. */
     private final IdentityHashMap<Value, Object> written = new IdentityHashMap<>();
 
     /** The numbers and strings that a trace may write in another way: numbered servers by name, Nil as null, NoOp as "". */
@@ -78,18 +86,20 @@ final class JsonValues {
     }
 
     /**
-     * Decides what the header's names stand for, and returns the set of servers.
+     * Decides what the header's names stand for, and returns the set of servers. Uses the first conversion whose set
+     * the spec allows: the form that the header suggests, then numbers, strings, and model values with exactly these
+     * names. If the spec allows none, uses the header's form.
      *
      * @param range the sets that the spec allows for Server; null for any
      * @param areNumbers whether the header lists numbers instead of names
      */
     Value readServers(@Nullable Value range, boolean areNumbers) {
-        List<Function<String, Value>> readings = List.of(
+        List<Function<String, Value>> conversions = List.of(
                 areNumbers ? this::numbered : this::usualServer, this::numbered, StringValue::new, Constants::atom);
-        Function<String, Value> fitting = readings.stream()
-                .filter(reading -> range == null || Move.isIn(setOfServers(reading), range))
+        Function<String, Value> fitting = conversions.stream()
+                .filter(conversion -> range == null || Move.isIn(setOfServers(conversion), range))
                 .findFirst()
-                .orElse(readings.get(0));
+                .orElse(conversions.get(0));
         servers.replaceAll((name, usual) -> fitting.apply(name));
         servers.forEach(this::alias);
         return setOfServers(fitting);
@@ -101,8 +111,8 @@ final class JsonValues {
                 : usualServer(name);
     }
 
-    private Value setOfServers(Function<String, Value> reading) {
-        return Draws.setOf(servers.keySet().stream().map(reading).toList());
+    private Value setOfServers(Function<String, Value> conversion) {
+        return Draws.setOf(servers.keySet().stream().map(conversion).toList());
     }
 
     /** Lets a trace write a value of the spec in another way, such as null for a Nil that the spec defines as 0. */
@@ -188,7 +198,9 @@ final class JsonValues {
         } else if (scalar(value) == null && value.toFcnRcd() instanceof FcnRcdValue function) {
             Value[] domain = function.getDomainAsValues();
             for (int k = 0; k < domain.length; k++) {
-                members.put(scalar(domain[k]) instanceof String key ? key : text(json(domain[k])), function.values[k]);
+                members.put(
+                        scalar(domain[k]) instanceof String key ? key : jsonToText(toJson(domain[k])),
+                        function.values[k]);
             }
         } else {
             return null;
@@ -196,14 +208,14 @@ final class JsonValues {
         return members;
     }
 
-    Object json(Value value) {
+    Object toJson(Value value) {
         Object scalar = scalar(value);
         if (scalar != null) {
             return scalar;
         } else if (value instanceof Enumerable && Enumerator.canList(value)) {
-            return Values.elements(value).stream().map(this::json).toList();
+            return Values.elements(value).stream().map(this::toJson).toList();
         } else if (value.toTuple() instanceof TupleValue tuple) {
-            return Stream.of(tuple.elems).map(this::json).toList();
+            return Stream.of(tuple.elems).map(this::toJson).toList();
         }
         Map<String, Value> members = members(value);
         if (members == null) {
@@ -211,24 +223,24 @@ final class JsonValues {
         }
         Map<String, Object> object = new LinkedHashMap<>();
         Stream.of("type", "term", "from", "to").filter(members::containsKey).forEach(key -> object.put(key, NULL));
-        members.forEach((key, member) -> object.put(key, json(member)));
+        members.forEach((key, member) -> object.put(key, toJson(member)));
         return object;
     }
 
     /** A value of the spec or the trace as JSON on one line, shortened in the middle if it is long. */
-    String shown(Object value) {
-        String text = text(value instanceof Value ofSpec ? json(ofSpec) : value);
+    String toShortText(Object value) {
+        String text = jsonToText(value instanceof Value ofSpec ? toJson(ofSpec) : value);
         return text.length() <= MAX_SHOWN
                 ? text
                 : text.substring(0, MAX_SHOWN / 2) + " ... " + text.substring(text.length() - MAX_SHOWN / 2);
     }
 
-    private static String text(Object json) {
+    private static String jsonToText(Object json) {
         if (json instanceof List) {
-            return items(json).stream().map(JsonValues::text).collect(Collectors.joining(",", "[", "]"));
+            return items(json).stream().map(JsonValues::jsonToText).collect(Collectors.joining(",", "[", "]"));
         } else if (json instanceof Map) {
             StringJoiner object = new StringJoiner(",", "{", "}");
-            fields(json).forEach((key, member) -> object.add(text(key) + ":" + text(member)));
+            fields(json).forEach((key, member) -> object.add(jsonToText(key) + ":" + jsonToText(member)));
             return object.toString();
         } else if (json instanceof String string) {
             return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(string)) + '"';
@@ -247,17 +259,22 @@ final class JsonValues {
     }
 
     /** Converts JSON whose type the spec does not give. Arrays become sets. */
-    Value value(Object json) {
-        return value(json, Reading.BY_NAME, true);
+    Value toValue(Object json) {
+        return toValue(json, Reading.BY_NAME, true);
     }
 
-    /** Converts JSON to an element of a set, which may be infinite; null if no reading of the JSON is in the set. */
+    /**
+     * Converts JSON to an element of a set, which may be infinite; null if no reading of the JSON is in the set.
+     *
+     * <p>An element that the set already has is preferred. Only then may the JSON add new client values to Value. That
+     * second pass tries {@link Reading#CLIENT_VALUE} first, so that a client's value "n1" is not taken for the server n1.
+     */
     @Nullable
     Value elementOf(Value set, Object json) {
-        Value known = reading(json, List.of(Reading.values()), value -> Move.isIn(value, set));
+        Value known = firstFit(json, List.of(Reading.values()), value -> Move.isIn(value, set));
         return known != null
                 ? known
-                : reading(
+                : firstFit(
                         json,
                         List.of(Reading.CLIENT_VALUE, Reading.BY_NAME, Reading.STRING),
                         value -> clientValues.draw(value, set));
@@ -267,10 +284,10 @@ final class JsonValues {
      * Converts JSON by each reading in turn, and returns the first value that {@code fits} accepts; null if there is
      * none.
      */
-    private @Nullable Value reading(Object json, List<Reading> readings, Predicate<Value> fits) {
+    private @Nullable Value firstFit(Object json, List<Reading> readings, Predicate<Value> fits) {
         for (Reading reading : readings) {
-            for (boolean hasSets : isScalar(json) ? List.of(true) : List.of(true, false)) {
-                Value value = value(json, reading, hasSets);
+            for (boolean arraysAreSets : isScalar(json) ? List.of(true) : List.of(true, false)) {
+                Value value = toValue(json, reading, arraysAreSets);
                 if (fits.test(value)) {
                     return value;
                 }
@@ -279,29 +296,30 @@ final class JsonValues {
         return null;
     }
 
-    private Value value(Object json, Reading reading, boolean hasSets) {
+    /** Converts JSON by one reading. Arrays become sets if {@code arraysAreSets}, and sequences otherwise. */
+    private Value toValue(Object json, Reading reading, boolean arraysAreSets) {
         if (json instanceof Integer number) {
             return IntValue.gen(number);
         } else if (json instanceof Boolean flag) {
             return flag ? BoolValue.ValTrue : BoolValue.ValFalse;
         } else if (json instanceof String text) {
-            return string(text, reading);
+            return stringToValue(text, reading);
         } else if (json.equals(NULL)) {
             return aliases.getOrDefault(json, Constants.atom("Nil"));
         }
         Value[] parts = (json instanceof List ? items(json) : fields(json).values())
-                .stream().map(part -> value(part, reading, hasSets)).toArray(Value[]::new);
+                .stream().map(part -> toValue(part, reading, arraysAreSets)).toArray(Value[]::new);
         if (json instanceof List) {
-            return hasSets ? new SetEnumValue(parts, false) : new TupleValue(parts);
+            return arraysAreSets ? new SetEnumValue(parts, false) : new TupleValue(parts);
         }
-        Value function =
-                new FcnRcdValue(fields(json).keySet().stream().map(this::key).toArray(Value[]::new), parts, false);
-        return fields(json).keySet().stream().map(this::key).allMatch(StringValue.class::isInstance)
+        Value function = new FcnRcdValue(
+                fields(json).keySet().stream().map(this::keyToValue).toArray(Value[]::new), parts, false);
+        return fields(json).keySet().stream().map(this::keyToValue).allMatch(StringValue.class::isInstance)
                 ? function.toRcd()
                 : function;
     }
 
-    private Value key(String key) {
+    private Value keyToValue(String key) {
         Value server = servers.get(key);
         if (server != null) {
             return server;
@@ -309,7 +327,7 @@ final class JsonValues {
         return key.matches("-?\\d{1,9}") ? IntValue.gen(Integer.parseInt(key)) : new StringValue(key);
     }
 
-    private Value string(String text, Reading reading) {
+    private Value stringToValue(String text, Reading reading) {
         if (reading == Reading.STRING) {
             return new StringValue(text);
         } else if (reading == Reading.CLIENT_VALUE || !isKnown(text)) {

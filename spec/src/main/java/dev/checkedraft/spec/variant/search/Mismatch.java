@@ -128,12 +128,12 @@ final class Mismatch {
         if (wants(isInAction, site) && site instanceof FormalParamNode name) {
             Map<String, String> shown = new LinkedHashMap<>();
             if (value != null) {
-                shown.put(name.getName().toString(), values.shown(value));
+                shown.put(name.getName().toString(), values.toShortText(value));
             }
             if (set instanceof IntervalValue || set instanceof SetEnumValue) {
                 shown.put(
                         text(bound),
-                        set instanceof IntervalValue range ? range.low + ".." + range.high : values.shown(set));
+                        set instanceof IntervalValue range ? range.low + ".." + range.high : values.toShortText(set));
             }
             conjuncts.put(
                     site,
@@ -178,7 +178,7 @@ final class Mismatch {
                     value instanceof ModelValue || (value instanceof StringValue && cluster.isClientValue(value));
             return !values.isKnown(name) && (values.isServer(value) || !mayBeAnyName);
         }
-        Object expected = values.json(value);
+        Object expected = values.toJson(value);
         return !(value instanceof ModelValue)
                 && Stream.of(Integer.class, Boolean.class, List.class, Map.class)
                         .anyMatch(type -> type.isInstance(json) && !type.isInstance(expected));
@@ -188,8 +188,8 @@ final class Mismatch {
     Rejection rejection(OpDefNode action) {
         Map<String, Map<String, String>> differing = new LinkedHashMap<>();
         for (Difference one : differences) {
-            String spec = values.shown(one.spec());
-            String trace = values.shown(one.trace()) + (one.isImplied() ? " (not reported, so unchanged)" : "");
+            String spec = values.toShortText(one.spec());
+            String trace = values.toShortText(one.trace()) + (one.isImplied() ? " (not reported, so unchanged)" : "");
             if (isMalformed(one)) {
                 throw new VariantReplay.Malformed(
                         "expected a value such as " + spec + " in " + one.field() + ", found " + trace);
@@ -236,8 +236,8 @@ final class Mismatch {
         guards.forEach(guard -> lines.add("also:    in another alternative, " + guard.line()));
         Object handled = message != null ? message : event.msg();
         if (handled != null) {
-            lines.add(
-                    (stage == Stage.NO_MESSAGE && message != null ? "closest: " : "message: ") + values.shown(handled));
+            lines.add((stage == Stage.NO_MESSAGE && message != null ? "closest: " : "message: ")
+                    + values.toShortText(handled));
         }
         lines.add("before:  " + equations(state));
         return lines;
@@ -246,8 +246,8 @@ final class Mismatch {
     private String brief(Value value) {
         Value[] entries = Values.sequence(value);
         return entries == null || entries.length <= 2
-                ? values.shown(value)
-                : "[" + (entries.length - 1) + " more, " + values.shown(entries[entries.length - 1]) + "]";
+                ? values.toShortText(value)
+                : "[" + (entries.length - 1) + " more, " + values.toShortText(entries[entries.length - 1]) + "]";
     }
 
     private String text(SemanticNode node) {

@@ -176,7 +176,7 @@ final class NextReplay implements VariantReplay {
             set = values.clientValues.asSet();
         }
         Value element = set == null ? null : values.elementOf(set, json);
-        Value value = element != null ? element : values.value(json);
+        Value value = element != null ? element : values.toValue(json);
         values.addLiterals(value);
         return value;
     }
