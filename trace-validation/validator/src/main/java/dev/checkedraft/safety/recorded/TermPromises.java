@@ -17,6 +17,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * a quorum, but is never held against its sender.
  */
 final class TermPromises {
+    /** The key in {@link #campaignLogs} for whichever server became the term's leader. */
+    static final String ELECTED_LEADER = "";
+
+    /** The key in {@link #carried} and {@link #snapshots} that counts for every receiver. An unknown receiver has it too. */
+    static final String ALL_RECEIVERS = "";
+
     record Request(String candidate, Position last) {}
 
     record Ballot(String voter, String candidate) {}
@@ -68,17 +74,16 @@ final class TermPromises {
 
     final long term;
 
+    // -------------------------------------------------------------------------------------------------------- election
+
     final Map<Request, SourceLine> requests = new LinkedHashMap<>();
-    /**
-     * The end of the log with which each server may have campaigned in this term, according to reported states. The key
-     * "" stands for whichever server became leader.
-     */
-    final Map<String, Position> reportedLogs = new HashMap<>();
+    /** The end of the log with which each server may have campaigned in this term, according to reported states. */
+    final Map<String, Position> campaignLogs = new HashMap<>();
     /**
      * The last reported log of each candidate whose vote request advertises a longer one. The log may have grown
      * unreported.
      */
-    final Map<String, Position> lastLogs = new HashMap<>();
+    final Map<String, Position> possiblyStaleLogs = new HashMap<>();
 
     final Map<Ballot, SourceLine> votes = new LinkedHashMap<>();
     final Map<Ballot, SourceLine> possibleVotes = new LinkedHashMap<>();
@@ -101,6 +106,8 @@ final class TermPromises {
     @Nullable
     SourceLine firstLeading;
 
+    // ----------------------------------------------------------------------------------------------------- replication
+
     /** The end of the log with which the leader was elected; null unless a log or a message shows it. */
     @Nullable
     Mark base;
@@ -115,7 +122,7 @@ final class TermPromises {
     /** The last entries of the logs that the leader has reported, keyed by entry term. */
     final Map<Long, Span> held = new TreeMap<>();
 
-    /** For each receiver, the highest index that a message has carried to it. The key "" stands for all receivers. */
+    /** For each receiver, the highest index that a message has carried to it. */
     final Map<String, Long> carried = new HashMap<>();
     /** Like {@link #carried}, but only for messages that may be snapshots. */
     final Map<String, Long> snapshots = new HashMap<>();
@@ -132,6 +139,8 @@ final class TermPromises {
     final Set<String> unclear = new HashSet<>();
 
     final Map<String, Loss> losses = new TreeMap<>();
+
+    // ---------------------------------------------------------------------------------------------------------- commit
 
     /** The highest commit among the initial states that are in this term; null if there is none. */
     @Nullable
@@ -165,7 +174,7 @@ final class TermPromises {
 
     /** The highest index sent to a server, according to {@link #carried} or {@link #snapshots}. */
     static long sentTo(String server, Map<String, Long> byReceiver) {
-        return Math.max(byReceiver.getOrDefault(server, 0L), byReceiver.getOrDefault("", 0L));
+        return Math.max(byReceiver.getOrDefault(server, 0L), byReceiver.getOrDefault(ALL_RECEIVERS, 0L));
     }
 
     void vote(Ballot ballot, SourceLine source) {
@@ -209,7 +218,7 @@ final class TermPromises {
     }
 
     /** Records a new commit together with the acknowledgements so far, since later ones cannot justify it. */
-    void commitFirst(Commit commit, long stored) {
+    void addNewCommit(Commit commit, long stored) {
         Map<String, Long> acknowledged = new TreeMap<>();
         possibleAcknowledgements.forEach((server, mark) -> acknowledged.put(server, mark.position.index()));
         long holders = acknowledged.values().stream()
