@@ -110,7 +110,8 @@ final class UnsentMessages {
     private boolean wasSentDuringTrace(ReportedMessage message, Map<String, Long> firstTerms) {
         ReportedState sender = initial.get(message.from());
         if (sender != null && message.refuses() && message.term() <= sender.currentTerm()) {
-            // The rejection may predate the trace: it has its sender's term, and may answer a request of any earlier term.
+            // The rejection may predate the trace: it has its sender's term, and may answer a request of any earlier
+            // term.
             return false;
         } else if (sender != null && extendsInitialLeaderLog(message, sender)) {
             return true;
