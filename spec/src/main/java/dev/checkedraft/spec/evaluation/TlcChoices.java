@@ -139,13 +139,13 @@ public final class TlcChoices {
         Picks picks = new Picks(sites);
         PICKS.set(picks);
         try {
-            T first = evaluation.get();
+            T first = evaluateFully(evaluation);
             for (int tried = 1; picks.advance(); tried++) {
                 if (tried == MAX_COMBINATIONS) {
                     throw new NotEvaluated("the CHOOSE at " + picks.places() + " has too many combinations of"
                             + " candidates to try: write a condition that only one candidate meets");
                 }
-                T other = evaluation.get();
+                T other = evaluateFully(evaluation);
                 if (!first.containsAll(other) || !other.containsAll(first)) {
                     throw new NotEvaluated("the result depends on which candidate the CHOOSE at " + picks.places()
                             + " picks, which TLA+ leaves open: write \\E instead, or a condition that only one meets");
@@ -155,6 +155,21 @@ public final class TlcChoices {
         } finally {
             PICKS.set(outer);
         }
+    }
+
+    /**
+     * Runs an evaluation, including the parts that TLC postpones. TLC evaluates the condition in {@code {Q \in SUBSET S :
+     * P}} only when the set is used, which would be too late for a CHOOSE in P. Comparing a result with itself uses all of it.
+     */
+    @SuppressWarnings({"SelfEquals", "ReturnValueIgnored"}) // only the side effect is needed
+    private static <T extends Collection<?>> T evaluateFully(Supplier<T> evaluation) {
+        T results = evaluation.get();
+        for (Object result : results) {
+            if (result != null) {
+                result.equals(result);
+            }
+        }
+        return results;
     }
 
     /**

@@ -218,6 +218,8 @@ class VariantOracleTest {
     @ValueSource(
             strings = {
                 "elected' = elected \\cup ==> elected' = {<<1, CHOOSE j \\in Server : TRUE>>} \\cup elected \\cup",
+                "elected' = elected \\cup ==> elected' = {e \\in {1} \\X Server : e[2] = CHOOSE j \\in Server : TRUE}"
+                        + " \\cup elected \\cup",
                 "elected = {} ==> elected = {<<1, CHOOSE j \\in Server : TRUE>>}"
             })
     void aHistoryThatDependsOnAChooseHasNoVerdict(String edit) throws ReflectiveOperationException {
