@@ -164,6 +164,14 @@ class VariantOracleTest {
     }
 
     @Test
+    void anAxiomForAProverIsSkipped() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator("property history == << ==> AXIOM \\A S : IsFiniteSet(S) =>"
+                + " Cardinality(S) \\in Nat history == <<");
+        assertVerdict("accepted 1", validator, electionAmongEight(1));
+        assertVerdict("diverged after 0", validator, electionAmongEight(2));
+    }
+
+    @Test
     void anAssumptionAboutServersCountsInEitherModule() throws ReflectiveOperationException {
         String assumption = "ASSUME Cardinality(Server) > 1";
         for (String edit :
