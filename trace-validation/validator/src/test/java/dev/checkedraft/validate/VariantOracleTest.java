@@ -171,6 +171,22 @@ class VariantOracleTest {
         assertVerdict("diverged after 0", validator, electionAmongEight(2));
     }
 
+    /** The new property compares each value in a log with the configurations, which TLC cannot do for a string. */
+    @ParameterizedTest
+    @ValueSource(strings = {"STRING", "{\"a\"}"})
+    void assumedStringsCanShareALogWithConfigurations(String values) throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator(
+                "add ASSUME Value \\subseteq " + values,
+                "property RefinesReplicatedLog == Abstract!Spec ==> RefinesReplicatedLog == [](\\A i \\in Server :"
+                        + " \\A k \\in DOMAIN log[i] : log[i][k].value # {{}})");
+        assertVerdict("accepted 2", validator, """
+                {'format':'checked-raft-trace','version':3,'servers':['n1','n2'],\
+                'voters':[['n1']],'votersTakeEffect':'appended'}
+                {'event':'StartElection','node':'n1'}
+                {'event':'Propose','node':'n1','value':'a'}
+                """);
+    }
+
     @Test
     void anAssumptionAboutServersCountsInEitherModule() throws ReflectiveOperationException {
         String assumption = "ASSUME Cardinality(Server) > 1";

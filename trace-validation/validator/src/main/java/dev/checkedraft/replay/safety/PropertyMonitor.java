@@ -37,7 +37,10 @@ public final class PropertyMonitor {
         this.properties = properties;
         needsMessages =
                 properties.formulas().anyMatch(one -> UsedVariables.of(one).contains("messages"));
-        ReplayedConstants constants = new ReplayedConstants(properties, spec);
+        // TLC cannot compare a string with a configuration. So if voters change, values are model values where
+        // possible.
+        ReplayedConstants constants =
+                new ReplayedConstants(properties, spec, spec.isFixed() || properties.dependsOnValueSet());
         variables = new ReplayedVariables(constants, spec.cluster(), initial);
         state = initialState(constants.state);
         if (properties.isHistoryEdited) {

@@ -27,6 +27,7 @@ final class ReplayedConstants {
     final State state;
 
     private final Set<String> literals;
+    private final Set<String> valueLiterals;
     private final boolean hasStringServers;
     private final boolean hasStringValues;
 
@@ -39,13 +40,17 @@ final class ReplayedConstants {
     /** Whether a value or configuration was added since the last {@link #update}. */
     private boolean hasGrown = true;
 
-    /** @throws Unreplayable if an assumption does not hold */
+    /**
+     * @param appliesAssumptions false to ignore what the assumptions say about the values
+     * @throws Unreplayable if an assumption does not hold
+     */
     @SuppressWarnings("nullness:method.invocation") // the methods do not read `assumed`
-    ReplayedConstants(EditedProperties properties, SpecEvaluator spec) {
+    ReplayedConstants(EditedProperties properties, SpecEvaluator spec, boolean appliesAssumptions) {
         state = properties.evaluator().newState();
         literals = properties.literals();
         hasStringServers = properties.hasStrings("Server");
-        hasStringValues = properties.hasStrings("Value");
+        valueLiterals = appliesAssumptions ? literals : properties.propertyLiterals();
+        hasStringValues = appliesAssumptions && properties.hasStrings("Value");
         state.set("Server", servers(spec.cluster().servers()));
         state.set("Nil", NIL);
         state.set("NoOp", NO_OP);
@@ -57,7 +62,7 @@ final class ReplayedConstants {
             state.set("Configurations", EMPTY);
         }
         try {
-            assumed = properties.hasNewAssumptions ? state.assume() : null;
+            assumed = appliesAssumptions && properties.hasNewAssumptions ? state.assume() : null;
         } catch (NotEvaluated e) {
             throw Unreplayable.ofValue(e.reason());
         }
@@ -92,7 +97,7 @@ final class ReplayedConstants {
 
     private TlaValue value(String text) {
         // The quotation marks keep a value distinct from a server of that name.
-        return hasStringValues || literals.contains(text)
+        return hasStringValues || valueLiterals.contains(text)
                 ? new TlaValue.Str(text)
                 : new TlaValue.Atom('"' + text + '"');
     }
