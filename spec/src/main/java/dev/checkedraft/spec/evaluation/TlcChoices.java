@@ -13,7 +13,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -35,19 +37,26 @@ import tlc2.value.impl.Value;
  * (a string or model value) that it saw first, which may have been in an earlier trace.
  *
  * <p>{@link #choose} orders names by their text instead, and {@link #steps} evaluates an action with every combination of
- * picks. There is a verdict only if all results agree. Among numbers, TLC always picks the smallest candidate, and this
- * class leaves the choice to TLC.
+ * picks. There is a verdict only if all results agree. If there are too many combinations, as when nine servers are
+ * sorted, it tries a random sample of them and prints a warning. Among numbers, TLC always picks the smallest candidate,
+ * and this class leaves the choice to TLC.
  */
 public final class TlcChoices {
     /** The most combinations of picks to try in one step: enough for all orders of seven servers. */
     private static final int MAX_COMBINATIONS = 10_000;
+
+    /** The number of random combinations to try in a step that has more than {@link #MAX_COMBINATIONS}. */
+    private static final int SAMPLES = 200;
+
+    /** The places of the CHOOSE expressions whose sampling has been reported. */
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private static final ThreadLocal<@Nullable Picks> PICKS = new ThreadLocal<>();
 
     /** The CHOOSE expressions of the formulas whose pick among several names may matter. */
     private final List<SemanticNode> sites;
 
-    /** The current combination of picks, in a depth-first search of all combinations. */
+    /** The current combination of picks, in a depth-first search of all combinations or in a random sample. */
     private static final class Picks {
         final List<SemanticNode> sites;
 
@@ -60,6 +69,12 @@ public final class TlcChoices {
         /** The keys of {@link #positions}, in the order in which the evaluation reaches them. */
         private final Deque<List<String>> order = new ArrayDeque<>();
 
+        /** Draws the picks once there are too many combinations. Its seed is fixed, so that verdicts are reproducible. */
+        private @Nullable Random sampler;
+
+        /** The number of combinations tried since the search, or the sampling, began. */
+        private int tried;
+
         Picks(List<SemanticNode> sites) {
             this.sites = sites;
         }
@@ -70,15 +85,27 @@ public final class TlcChoices {
             }
             open.add(site);
             List<String> texts = candidates.stream().map(Candidate::text).toList();
-            Integer position = positions.putIfAbsent(texts, 0);
+            Integer position = positions.get(texts);
             if (position == null) {
+                position = sampler == null ? 0 : sampler.nextInt(texts.size());
+                positions.put(texts, position);
                 order.addLast(texts);
             }
-            return candidates.get(position == null ? 0 : position).value;
+            return candidates.get(position).value;
         }
 
         /** Moves to the next combination; false if there is none. */
         boolean advance() {
+            tried++;
+            if (sampler == null && (tried == MAX_COMBINATIONS || estimatedCombinations() > MAX_COMBINATIONS)) {
+                sampler = new Random(0);
+                tried = 0;
+            }
+            if (sampler != null) {
+                positions.clear();
+                order.clear();
+                return tried < SAMPLES;
+            }
             while (!order.isEmpty()) {
                 List<String> last = order.getLast();
                 if (positions.merge(last, 1, Integer::sum) < last.size()) {
@@ -87,6 +114,11 @@ public final class TlcChoices {
                 positions.remove(order.removeLast());
             }
             return false;
+        }
+
+        /** The number of combinations, if every evaluation meets lists of the same sizes as the last one did. */
+        private double estimatedCombinations() {
+            return order.stream().mapToDouble(List::size).reduce(1, (a, b) -> a * b);
         }
 
         String places() {
@@ -129,7 +161,7 @@ public final class TlcChoices {
     /**
      * Evaluates the steps of an action, once for each combination of picks of its CHOOSE expressions.
      *
-     * @throws NotEvaluated if the results differ, or there are too many combinations
+     * @throws NotEvaluated if the results differ
      */
     public <T extends Collection<?>> T steps(Supplier<T> evaluation) {
         if (sites.isEmpty()) {
@@ -140,16 +172,17 @@ public final class TlcChoices {
         PICKS.set(picks);
         try {
             T first = evaluateFully(evaluation);
-            for (int tried = 1; picks.advance(); tried++) {
-                if (tried == MAX_COMBINATIONS) {
-                    throw new NotEvaluated("the CHOOSE at " + picks.places() + " has too many combinations of"
-                            + " candidates to try: write a condition that only one candidate meets");
-                }
+            while (picks.advance()) {
                 T other = evaluateFully(evaluation);
                 if (!first.containsAll(other) || !other.containsAll(first)) {
                     throw new NotEvaluated("the result depends on which candidate the CHOOSE at " + picks.places()
                             + " picks, which TLA+ leaves open: write \\E instead, or a condition that only one meets");
                 }
+            }
+            if (picks.sampler != null && WARNED.add(picks.places())) {
+                System.err.println("raft: the CHOOSE at " + picks.places() + " has too many combinations of candidates,"
+                        + " so the verdict assumes that a sample of " + SAMPLES
+                        + " is typical: choose a number instead");
             }
             return first;
         } finally {

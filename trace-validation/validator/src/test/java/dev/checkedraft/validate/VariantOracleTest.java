@@ -217,9 +217,9 @@ class VariantOracleTest {
         assertVerdict("undecided after 0", validator, electionAmongEight(2));
     }
 
-    /** Eight servers have 40,320 orders. That is too many to try, but the order of a plain sum cannot matter. */
+    /** Eight servers have 40,320 orders. The order of a plain sum cannot matter, and other orders are sampled. */
     @Test
-    void tooManyChoicesGiveNoVerdictExceptInASum() throws ReflectiveOperationException {
+    void tooManyChoicesAreSampled() throws ReflectiveOperationException {
         String sum = "replace Max(a, b) == ==> RECURSIVE Sum(_, _) Sum(f, S) == IF S = {} THEN 0 ELSE"
                 + " LET j == CHOOSE j \\in S : TRUE IN %s Max(a, b) ==";
         String guard = "replace IN /\\ role[i] # Leader ==> IN /\\ role[i] # Leader /\\ Sum(currentTerm, Server) = 0";
@@ -227,7 +227,10 @@ class VariantOracleTest {
         assertVerdict("accepted 1", plain, electionAmongEight(1));
         assertVerdict("diverged after 0", plain, electionAmongEight(2));
         UnaryOperator<String> weighted = validator(sum.formatted("f[j] * Cardinality(S) + Sum(f, S \\ {j})"), guard);
-        assertVerdict("undecided after 0", weighted, electionAmongEight(2));
+        assertVerdict("accepted 1", weighted, electionAmongEight(1));
+        assertVerdict("diverged after 0", weighted, electionAmongEight(2));
+        String lastIsN1 = "(IF S = {\"n1\"} THEN 1 ELSE 0) + Sum(f, S \\ {j})";
+        assertVerdict("undecided after 0", validator(sum.formatted(lastIsN1), guard), electionAmongEight(1));
     }
 
     private static String electionAmongEight(int term) {
