@@ -45,6 +45,9 @@ public final class TlcChoices {
     /** The most combinations of picks to try in one step: enough for all orders of seven servers. */
     private static final int MAX_COMBINATIONS = 10_000;
 
+    /** A search that seems to exceed {@link #MAX_COMBINATIONS} still tries this many, since the estimate can be far too high. */
+    private static final int MIN_COMBINATIONS = 1000;
+
     /** The number of random combinations to try in a step that has more than {@link #MAX_COMBINATIONS}. */
     private static final int SAMPLES = 200;
 
@@ -97,7 +100,8 @@ public final class TlcChoices {
         /** Moves to the next combination; false if there is none. */
         boolean advance() {
             tried++;
-            if (sampler == null && (tried == MAX_COMBINATIONS || estimatedCombinations() > MAX_COMBINATIONS)) {
+            boolean seemsTooMany = tried > MIN_COMBINATIONS && estimatedCombinations() > MAX_COMBINATIONS;
+            if (sampler == null && (tried > MAX_COMBINATIONS || seemsTooMany)) {
                 sampler = new Random(0);
                 tried = 0;
             }

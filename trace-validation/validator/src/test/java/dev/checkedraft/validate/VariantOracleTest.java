@@ -41,6 +41,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long") // starts TLC, and loads both replays, for each variant
 class VariantOracleTest {
+    private static final String PROPOSAL_WITH_VOTERS = """
+            {'format':'checked-raft-trace','version':3,'servers':['n1','n2'],\
+            'voters':[['n1']],'votersTakeEffect':'appended'}
+            {'event':'StartElection','node':'n1'}
+            {'event':'Propose','node':'n1','value':'%s'}
+            """;
+
     /** How a trace is written. */
     private enum Notation {
         /** As in FORMAT.md, without {@code sent}. The compiled replay gets such a trace first. */
@@ -165,10 +172,12 @@ class VariantOracleTest {
 
     @Test
     void anAxiomForAProverIsSkipped() throws ReflectiveOperationException {
-        UnaryOperator<String> validator = validator("property history == << ==> AXIOM \\A S : IsFiniteSet(S) =>"
-                + " Cardinality(S) \\in Nat history == <<");
+        UnaryOperator<String> validator = validator(
+                "property history == << ==> AXIOM \\A S : IsFiniteSet(S) => Cardinality(S) \\in Nat history == <<",
+                "property /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : currentTerm[i] < 2)");
         assertVerdict("accepted 1", validator, electionAmongEight(1));
         assertVerdict("diverged after 0", validator, electionAmongEight(2));
+        assertVerdict("violated", validator, electionAmongEight(1) + "{'event':'StartElection','node':'n1'}\n");
     }
 
     /** The new property compares each value in a log with the configurations, which TLC cannot do for a string. */
@@ -177,14 +186,18 @@ class VariantOracleTest {
     void assumedStringsCanShareALogWithConfigurations(String values) throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(
                 "add ASSUME Value \\subseteq " + values,
-                "property RefinesReplicatedLog == Abstract!Spec ==> RefinesReplicatedLog == [](\\A i \\in Server :"
-                        + " \\A k \\in DOMAIN log[i] : log[i][k].value # {{}})");
-        assertVerdict("accepted 2", validator, """
-                {'format':'checked-raft-trace','version':3,'servers':['n1','n2'],\
-                'voters':[['n1']],'votersTakeEffect':'appended'}
-                {'event':'StartElection','node':'n1'}
-                {'event':'Propose','node':'n1','value':'a'}
-                """);
+                "members /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : Members!Config(log[i]) # {})");
+        assertVerdict("accepted 2", validator, PROPOSAL_WITH_VOTERS.formatted("a"));
+    }
+
+    @Test
+    void aStringValueCanEqualAStringServerWhereVotersChange() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator(
+                "property history == << ==> ASSUME Value \\subseteq STRING /\\ Server \\subseteq STRING history == <<",
+                "members /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : \\A k \\in DOMAIN log[i] :"
+                        + " log[i][k].value \\notin Server)");
+        assertVerdict("accepted 2", validator, PROPOSAL_WITH_VOTERS.formatted("a"));
+        assertVerdict("violated", validator, PROPOSAL_WITH_VOTERS.formatted("n1"));
     }
 
     @Test
@@ -231,6 +244,18 @@ class VariantOracleTest {
         assertVerdict("diverged after 0", weighted, electionAmongEight(2));
         String lastIsN1 = "(IF S = {\"n1\"} THEN 1 ELSE 0) + Sum(f, S \\ {j})";
         assertVerdict("undecided after 0", validator(sum.formatted(lastIsN1), guard), electionAmongEight(1));
+    }
+
+    /** The recursion has only 325 combinations of picks, although its longest path passes 9, 8, 7, 6 and 5 candidates. */
+    @Test
+    void aRecursionThatUsuallyStopsEarlyIsNotSampled() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator(
+                "replace Max(a, b) == ==> RECURSIVE Walk(_) Walk(S) == LET j == CHOOSE j \\in S : TRUE IN"
+                        + " IF j \\in {\"n1\", \"n2\", \"n3\", \"n4\"} THEN <<j>> \\o Walk(S \\ {j}) ELSE << >>"
+                        + " Max(a, b) ==",
+                "replace IN /\\ role[i] # Leader ==> IN /\\ role[i] # Leader"
+                        + " /\\ Walk(Server \\cup {\"n9\"}) # <<\"n1\", \"n2\", \"n4\", \"n3\">>");
+        assertVerdict("undecided after 0", validator, electionAmongEight(1));
     }
 
     private static String electionAmongEight(int term) {

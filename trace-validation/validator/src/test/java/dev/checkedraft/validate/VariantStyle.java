@@ -59,6 +59,7 @@ record VariantStyle(String title, List<String> lines) {
         return Map.of(
                 "Raft.tla", raft(),
                 "RaftProperties.tla", edited("RaftProperties", "property"),
+                "RaftMembershipProperties.tla", edited("RaftMembershipProperties", "members"),
                 "ReplicatedLog.tla", String.join("\n", SpecEvaluator.source("ReplicatedLog")),
                 "Helper.tla", "---- MODULE Helper ----\n" + String.join("\n", values("helper")) + "\n====");
     }

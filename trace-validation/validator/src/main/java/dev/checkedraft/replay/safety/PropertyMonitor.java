@@ -37,10 +37,7 @@ public final class PropertyMonitor {
         this.properties = properties;
         needsMessages =
                 properties.formulas().anyMatch(one -> UsedVariables.of(one).contains("messages"));
-        // TLC cannot compare a string with a configuration. So if voters change, values are model values where
-        // possible.
-        ReplayedConstants constants =
-                new ReplayedConstants(properties, spec, spec.isFixed() || properties.dependsOnValueSet());
+        ReplayedConstants constants = new ReplayedConstants(properties, spec, !properties.needsModelValues());
         variables = new ReplayedVariables(constants, spec.cluster(), initial);
         state = initialState(constants.state);
         if (properties.isHistoryEdited) {

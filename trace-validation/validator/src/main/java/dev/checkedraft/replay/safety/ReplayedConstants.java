@@ -8,6 +8,7 @@ import dev.checkedraft.spec.evaluation.AssumedValues;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -49,7 +50,13 @@ final class ReplayedConstants {
         state = properties.evaluator().newState();
         literals = properties.literals();
         hasStringServers = properties.hasStrings("Server");
-        valueLiterals = appliesAssumptions ? literals : properties.propertyLiterals();
+        valueLiterals = new HashSet<>(appliesAssumptions ? literals : properties.propertyLiterals());
+        if (!appliesAssumptions
+                && (hasStringServers
+                        || !Collections.disjoint(literals, spec.cluster().servers()))) {
+            // A property may compare a value with a server, which is a string.
+            valueLiterals.addAll(spec.cluster().servers());
+        }
         hasStringValues = appliesAssumptions && properties.hasStrings("Value");
         state.set("Server", servers(spec.cluster().servers()));
         state.set("Nil", NIL);
