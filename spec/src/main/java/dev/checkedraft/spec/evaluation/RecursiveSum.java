@@ -3,6 +3,7 @@ package dev.checkedraft.spec.evaluation;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.Subformulas;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.OpApplNode;
@@ -50,7 +51,7 @@ final class RecursiveSum {
 
     /** Whether a node calls the sum with the same arguments, except that the picked element is removed from the set. */
     private static boolean isRecursion(SemanticNode node, OpDefNode sum, SymbolNode rest, OpDefNode next) {
-        return sum.equals(Nodes.definition(node))
+        return Objects.equals(sum, Nodes.definition(node))
                 && IntStream.range(0, sum.getArity()).allMatch(k -> {
                     SemanticNode argument = Nodes.arguments(node)[k];
                     return sum.getParams()[k].equals(rest)
@@ -65,7 +66,7 @@ final class RecursiveSum {
     /** Whether a summand uses the remaining set other than through the picked element. */
     private static boolean mentions(SemanticNode node, SymbolNode rest, OpDefNode next) {
         OpDefNode definition = Nodes.mentioned(node);
-        if (next.equals(definition)) {
+        if (Objects.equals(next, definition)) {
             return false;
         }
         return isName(node, rest)

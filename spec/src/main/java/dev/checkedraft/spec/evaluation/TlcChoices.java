@@ -112,7 +112,9 @@ public final class TlcChoices {
             }
             while (!order.isEmpty()) {
                 List<String> last = order.getLast();
-                if (positions.merge(last, 1, Integer::sum) < last.size()) {
+                int next = positions.getOrDefault(last, 0) + 1;
+                if (next < last.size()) {
+                    positions.put(last, next);
                     return true;
                 }
                 positions.remove(order.removeLast());
