@@ -65,7 +65,7 @@ public final class TlcFormulas {
     TlaValue valueIfDefined(SemanticNode node, Context context) {
         try {
             return TlcConversion.from(value(node, context));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             return null;
         }
     }

@@ -235,11 +235,14 @@ public final class TlcValueSet {
                 .filter(assumption -> Nodes.operator(assumption).equals("\\subseteq"))
                 .flatMap(assumption ->
                         elements(evaluate(Nodes.arguments(assumption)[1], SetEnumValue.EmptySet), MAX_SPARES));
-        Stream<Value> invented = IntStream.range(0, MAX_SPARES).boxed().flatMap(k -> {
-            String name = k == 0 ? "another value" : "another value " + k;
-            return Stream.of(TlcConversion.of(new TlaValue.Atom(name)), IntValue.gen(k), new StringValue(name));
-        });
+        Stream<Value> invented = IntStream.range(0, MAX_SPARES).boxed().flatMap(TlcValueSet::spareOfEachType);
         return Stream.concat(listed, invented).filter(value -> !contains(value) && allows(value));
+    }
+
+    /** The k-th invented model value, number and string. */
+    static Stream<Value> spareOfEachType(int k) {
+        String name = k == 0 ? "another value" : "another value " + k;
+        return Stream.of(TlcConversion.of(new TlaValue.Atom(name)), IntValue.gen(k), new StringValue(name));
     }
 
     /** The first elements of a finite set; none for any other value. */

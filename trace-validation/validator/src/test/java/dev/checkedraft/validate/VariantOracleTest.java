@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -170,34 +171,70 @@ class VariantOracleTest {
                 """);
     }
 
-    @Test
-    void anAxiomForAProverIsSkipped() throws ReflectiveOperationException {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "AXIOM \\A S : IsFiniteSet(S) => Cardinality(S) \\in Nat",
+                "AXIOM \\A s \\in Seq(Entry) : Len(s) \\in Nat",
+                "RECURSIVE Down(_) Down(n) == IF n = 0 THEN 0 ELSE Down(n - 1) AXIOM Down(0 - 1) \\in {Down(0 - 1)}"
+            })
+    void anAxiomForAProverIsSkipped(String axiom) throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(
-                "property history == << ==> AXIOM \\A S : IsFiniteSet(S) => Cardinality(S) \\in Nat history == <<",
+                assumption(axiom),
                 "property /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : currentTerm[i] < 2)");
         assertVerdict("accepted 1", validator, electionAmongEight(1));
         assertVerdict("diverged after 0", validator, electionAmongEight(2));
         assertVerdict("violated", validator, electionAmongEight(1) + "{'event':'StartElection','node':'n1'}\n");
     }
 
-    /** The new property compares each value in a log with the configurations, which TLC cannot do for a string. */
-    @ParameterizedTest
-    @ValueSource(strings = {"STRING", "{\"a\"}"})
-    void assumedStringsCanShareALogWithConfigurations(String values) throws ReflectiveOperationException {
-        UnaryOperator<String> validator = validator(
-                "add ASSUME Value \\subseteq " + values,
-                "members /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : Members!Config(log[i]) # {})");
+    /** TLC can evaluate the second axiom only for strings. */
+    @Test
+    void anAxiomAboutValuesApplies() throws ReflectiveOperationException {
+        UnaryOperator<String> validator =
+                validator(assumption("AXIOM Value \\subseteq STRING AXIOM \\A v \\in Value : Len(v) < 20"));
         assertVerdict("accepted 2", validator, PROPOSAL_WITH_VOTERS.formatted("a"));
+        assertVerdict("undecided after 0", validator, PROPOSAL_WITH_VOTERS.formatted("a".repeat(20)));
     }
 
-    @Test
-    void aStringValueCanEqualAStringServerWhereVotersChange() throws ReflectiveOperationException {
+    /** Each property compares a client's value with a configuration, which TLC cannot do for a string. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Value \\subseteq STRING  | a  | Members!Config(log[i]) # {}
+            Value \\subseteq {"a"}   | a  | Members!Config(log[i]) # {}
+            Value \\subseteq STRING  | a  | log[i][k].value # Initial
+            Value \\subseteq STRING  | a  | k > 1 => log[i][k].value # log[i][k - 1].value
+            Server \\subseteq STRING | n1 | Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
+            Server # {}              | n2 | i = "n1" => Members!Config(log[i]) # {} /\\ log[i][k].value # Initial
+            """)
+    void valuesCanShareALogWithConfigurations(String assumed, String value, String property)
+            throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator(assumption("ASSUME " + assumed), ofEveryEntry(property));
+        assertVerdict("accepted 2", validator, PROPOSAL_WITH_VOTERS.formatted(value));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            n1        | log[i][k].value \\notin Server
+            n1        | Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
+            remove n2 | Members!Config(log[i]) # {} /\\ log[i][k].value \\notin {"remove " \\o j : j \\in Server}
+            """)
+    void aValueCanEqualAStringOfAPropertyWhereVotersChange(String value, String property)
+            throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(
-                "property history == << ==> ASSUME Value \\subseteq STRING /\\ Server \\subseteq STRING history == <<",
-                "members /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : \\A k \\in DOMAIN log[i] :"
-                        + " log[i][k].value \\notin Server)");
+                assumption("ASSUME Value \\subseteq STRING /\\ Server \\subseteq STRING"), ofEveryEntry(property));
         assertVerdict("accepted 2", validator, PROPOSAL_WITH_VOTERS.formatted("a"));
-        assertVerdict("violated", validator, PROPOSAL_WITH_VOTERS.formatted("n1"));
+        assertVerdict("violated", validator, PROPOSAL_WITH_VOTERS.formatted(value));
+    }
+
+    /** The edit that adds a declaration to RaftProperties.tla. */
+    private static String assumption(String declaration) {
+        return "property history == << ==> " + declaration + " history == <<";
+    }
+
+    /** The edit that adds an invariant about each {@code log[i][k]} to RaftMembershipProperties.tla. */
+    private static String ofEveryEntry(String formula) {
+        return "members /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : \\A k \\in DOMAIN log[i] : " + formula
+                + ")";
     }
 
     @Test

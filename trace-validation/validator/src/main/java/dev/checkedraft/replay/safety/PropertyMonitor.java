@@ -37,7 +37,7 @@ public final class PropertyMonitor {
         this.properties = properties;
         needsMessages =
                 properties.formulas().anyMatch(one -> UsedVariables.of(one).contains("messages"));
-        ReplayedConstants constants = new ReplayedConstants(properties, spec, !properties.needsModelValues());
+        ReplayedConstants constants = new ReplayedConstants(properties, spec, properties.prefersModelValues());
         variables = new ReplayedVariables(constants, spec.cluster(), initial);
         state = initialState(constants.state);
         if (properties.isHistoryEdited) {
@@ -155,9 +155,12 @@ public final class PropertyMonitor {
         if (!failure.isFalse()) {
             throw new NotEvaluated(name + " cannot be evaluated, at " + failure.place() + ": " + what);
         }
-        String doubt = state.isAssumed() ? outsideSpec : "an ASSUME does not hold for this cluster";
+        // With model values, the assumptions about Value do not apply. They were checked on the trace's own values.
+        boolean isAssumed = properties.prefersModelValues() ? state.isClusterAssumed() : state.isAssumed();
+        String doubt = isAssumed ? outsideSpec : "an ASSUME does not hold for this cluster";
         if (doubt != null) {
-            throw new NotEvaluated("the edited " + name + " does not hold (" + what
+            String edited = one.property().definition() == null ? name : "the edited " + name;
+            throw new NotEvaluated(edited + " does not hold (" + what
                     + "), but its theorem does not cover this run, because " + doubt);
         }
         return new Violation(name, what);

@@ -8,7 +8,7 @@ import dev.checkedraft.spec.evaluation.AssumedValues;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.substitute.NotEvaluated;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,9 +28,12 @@ final class ReplayedConstants {
     final State state;
 
     private final Set<String> literals;
-    private final Set<String> valueLiterals;
     private final boolean hasStringServers;
     private final boolean hasStringValues;
+    private final boolean prefersModelValues;
+
+    /** The strings that the properties can use: their literals, and the servers that are strings. */
+    private final Set<String> propertyStrings;
 
     /** Null if no assumption mentions Value. */
     private final @Nullable AssumedValues assumed;
@@ -42,22 +45,19 @@ final class ReplayedConstants {
     private boolean hasGrown = true;
 
     /**
-     * @param appliesAssumptions false to ignore what the assumptions say about the values
+     * @param prefersModelValues true to skip the assumptions about Value, and to keep a value a string only if a property
+     *     could compare it with an equal one
      * @throws Unreplayable if an assumption does not hold
      */
     @SuppressWarnings("nullness:method.invocation") // the methods do not read `assumed`
-    ReplayedConstants(EditedProperties properties, SpecEvaluator spec, boolean appliesAssumptions) {
+    ReplayedConstants(EditedProperties properties, SpecEvaluator spec, boolean prefersModelValues) {
         state = properties.evaluator().newState();
         literals = properties.literals();
         hasStringServers = properties.hasStrings("Server");
-        valueLiterals = new HashSet<>(appliesAssumptions ? literals : properties.propertyLiterals());
-        if (!appliesAssumptions
-                && (hasStringServers
-                        || !Collections.disjoint(literals, spec.cluster().servers()))) {
-            // A property may compare a value with a server, which is a string.
-            valueLiterals.addAll(spec.cluster().servers());
-        }
-        hasStringValues = appliesAssumptions && properties.hasStrings("Value");
+        hasStringValues = properties.hasStrings("Value");
+        this.prefersModelValues = prefersModelValues;
+        propertyStrings = new HashSet<>(properties.propertyLiterals());
+        spec.cluster().servers().stream().filter(this::isStringServer).forEach(propertyStrings::add);
         state.set("Server", servers(spec.cluster().servers()));
         state.set("Nil", NIL);
         state.set("NoOp", NO_OP);
@@ -69,7 +69,7 @@ final class ReplayedConstants {
             state.set("Configurations", EMPTY);
         }
         try {
-            assumed = appliesAssumptions && properties.hasNewAssumptions ? state.assume() : null;
+            assumed = !prefersModelValues && properties.hasNewAssumptions ? state.assume() : null;
         } catch (NotEvaluated e) {
             throw Unreplayable.ofValue(e.reason());
         }
@@ -103,10 +103,23 @@ final class ReplayedConstants {
     }
 
     private TlaValue value(String text) {
+        boolean isString = (hasStringValues || literals.contains(text))
+                && (!prefersModelValues || isConcatenation(text, propertyStrings));
         // The quotation marks keep a value distinct from a server of that name.
-        return hasStringValues || valueLiterals.contains(text)
-                ? new TlaValue.Str(text)
-                : new TlaValue.Atom('"' + text + '"');
+        return isString ? new TlaValue.Str(text) : new TlaValue.Atom('"' + text + '"');
+    }
+
+    /** Whether a text consists of one or more of these parts, as {@code "remove " \o server} does. */
+    private static boolean isConcatenation(String text, Set<String> parts) {
+        BitSet partEnds = new BitSet();
+        for (int start = 0; start >= 0; start = partEnds.nextSetBit(start + 1)) {
+            for (String part : parts) {
+                if (text.startsWith(part, start)) {
+                    partEnds.set(start + part.length());
+                }
+            }
+        }
+        return partEnds.get(text.length());
     }
 
     /** Converts a configuration, and adds it to Configurations. */
@@ -134,8 +147,12 @@ final class ReplayedConstants {
         return new TlaValue.Set(names.stream().map(this::server).collect(Collectors.toSet()));
     }
 
+    private boolean isStringServer(String name) {
+        return hasStringServers || literals.contains(name);
+    }
+
     TlaValue server(String name) {
-        return hasStringServers || literals.contains(name)
+        return isStringServer(name)
                 ? new TlaValue.Str(name)
                 : new TlaValue.Atom(name.equals("Nil") || name.equals("NoOp") ? "server " + name : name);
     }
