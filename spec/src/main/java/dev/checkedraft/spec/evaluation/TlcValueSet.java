@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -194,6 +195,18 @@ public final class TlcValueSet {
         return set;
     }
 
+    /** The witness with each string replaced. Of an infinite witness, such as STRING, only the known elements are kept. */
+    Value witness(Function<String, TlaValue> replacement) {
+        List<Value> elements = witness() instanceof SetEnumValue finite
+                ? List.of(finite.elems.toArray())
+                : List.copyOf(known.values());
+        return setOf(elements.stream()
+                .map(element -> element instanceof StringValue string
+                        ? TlcConversion.of(replacement.apply(string.val.toString()))
+                        : element)
+                .toList());
+    }
+
     private Value search() {
         List<SemanticNode> all = Stream.concat(elementAssumptions.stream(), wholeSetAssumptions.stream())
                 .toList();
@@ -240,9 +253,16 @@ public final class TlcValueSet {
     }
 
     /** The k-th invented model value, number and string. */
-    static Stream<Value> spareOfEachType(int k) {
+    private static Stream<Value> spareOfEachType(int k) {
         String name = k == 0 ? "another value" : "another value " + k;
         return Stream.of(TlcConversion.of(new TlaValue.Atom(name)), IntValue.gen(k), new StringValue(name));
+    }
+
+    /** Sets of two model values, two numbers and two strings. */
+    static Stream<Value> sampleSets() {
+        List<Value> first = spareOfEachType(0).toList();
+        List<Value> second = spareOfEachType(1).toList();
+        return IntStream.range(0, first.size()).mapToObj(type -> setOf(List.of(first.get(type), second.get(type))));
     }
 
     /** The first elements of a finite set; none for any other value. */

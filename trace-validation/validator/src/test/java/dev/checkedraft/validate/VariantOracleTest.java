@@ -49,6 +49,8 @@ class VariantOracleTest {
             {'event':'Propose','node':'n1','value':'%s'}
             """;
 
+    private static final String ADD_VOTER = "{'event':'ChangeVoters','node':'n1','voters':[['n1','n2']]}\n";
+
     /** How a trace is written. */
     private enum Notation {
         /** As in FORMAT.md, without {@code sent}. The compiled replay gets such a trace first. */
@@ -176,6 +178,7 @@ class VariantOracleTest {
             strings = {
                 "AXIOM \\A S : IsFiniteSet(S) => Cardinality(S) \\in Nat",
                 "AXIOM \\A s \\in Seq(Entry) : Len(s) \\in Nat",
+                "Hash(v) == CHOOSE n \\in Nat : TRUE AXIOM \\A v, w \\in Value : v # w => Hash(v) # Hash(w)",
                 "RECURSIVE Down(_) Down(n) == IF n = 0 THEN 0 ELSE Down(n - 1) AXIOM Down(0 - 1) \\in {Down(0 - 1)}"
             })
     void anAxiomForAProverIsSkipped(String axiom) throws ReflectiveOperationException {
@@ -184,6 +187,12 @@ class VariantOracleTest {
                 "property /\\ RefinesReplicatedLog ==> /\\ [](\\A i \\in Server : currentTerm[i] < 2)");
         assertVerdict("accepted 1", validator, electionAmongEight(1));
         assertVerdict("diverged after 0", validator, electionAmongEight(2));
+        assertVerdict("accepted 3", validator, """
+                {'format':'checked-raft-trace','version':1,'servers':['n1']}
+                {'event':'StartElection','node':'n1'}
+                {'event':'Propose','node':'n1','value':'a'}
+                {'event':'Propose','node':'n1','value':'b'}
+                """);
         assertVerdict("violated", validator, electionAmongEight(1) + "{'event':'StartElection','node':'n1'}\n");
     }
 
@@ -199,24 +208,37 @@ class VariantOracleTest {
     /** Each property compares a client's value with a configuration, which TLC cannot do for a string. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            Value \\subseteq STRING  | a  | Members!Config(log[i]) # {}
-            Value \\subseteq {"a"}   | a  | Members!Config(log[i]) # {}
-            Value \\subseteq STRING  | a  | log[i][k].value # Initial
-            Value \\subseteq STRING  | a  | k > 1 => log[i][k].value # log[i][k - 1].value
-            Server \\subseteq STRING | n1 | Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
-            Server # {}              | n2 | i = "n1" => Members!Config(log[i]) # {} /\\ log[i][k].value # Initial
+            Value \\subseteq STRING  | a     | Members!Config(log[i]) # {}
+            Value \\subseteq {"a"}   | a     | Members!Config(log[i]) # {}
+            Value \\subseteq STRING  | a     | k > 1 => log[i][k].value # log[i][k - 1].value
+            Value \\subseteq STRING  | a     | log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
+            Value = STRING           | a     | log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
+            Value = {"a", "b"}       | a     | Cardinality(Value) = 2 /\\ log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
+            Server \\subseteq STRING | n1    | Members!Config(log[i]) # {} /\\ (k = 2 => log[i][k].value # i)
+            Server # {}              | n2    | i = "n1" => Members!Config(log[i]) # {}
+            Server # {}              | value | Members!Config(log[i]) # {}
+            Server # {}              | entry | Members!Config(log[i]) # {}
             """)
     void valuesCanShareALogWithConfigurations(String assumed, String value, String property)
             throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(assumption("ASSUME " + assumed), ofEveryEntry(property));
-        assertVerdict("accepted 2", validator, PROPOSAL_WITH_VOTERS.formatted(value));
+        assertVerdict("accepted 3", validator, PROPOSAL_WITH_VOTERS.formatted(value) + ADD_VOTER);
+    }
+
+    /** The property makes the value a string, but never compares it with the configuration. */
+    @Test
+    void aViolationIsReportedInALogWithAStringAndAConfiguration() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator(ofEveryEntry("k < 3 /\\ role[i] # \"a\""));
+        assertVerdict("violated", validator, PROPOSAL_WITH_VOTERS.formatted("a") + ADD_VOTER);
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            n1        | log[i][k].value \\notin Server
-            n1        | Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
-            remove n2 | Members!Config(log[i]) # {} /\\ log[i][k].value \\notin {"remove " \\o j : j \\in Server}
+    @CsvSource(delimiter = ';', textBlock = """
+            n1        ; log[i][k].value \\notin Server
+            term      ; log[i][k].value # "term"
+            b         ; log[i][k].value \\notin DOMAIN [b |-> 1]
+            n1        ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
+            remove n2 ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin {"remove " \\o j : j \\in Server}
             """)
     void aValueCanEqualAStringOfAPropertyWhereVotersChange(String value, String property)
             throws ReflectiveOperationException {
@@ -224,6 +246,14 @@ class VariantOracleTest {
                 assumption("ASSUME Value \\subseteq STRING /\\ Server \\subseteq STRING"), ofEveryEntry(property));
         assertVerdict("accepted 2", validator, PROPOSAL_WITH_VOTERS.formatted("a"));
         assertVerdict("violated", validator, PROPOSAL_WITH_VOTERS.formatted(value));
+    }
+
+    @Test
+    void anOperatorArgumentSeesThatValuesAreStrings() throws ReflectiveOperationException {
+        UnaryOperator<String> validator = validator(
+                assumption("ASSUME Value \\subseteq STRING IsText(e) == e.value \\in STRING"),
+                ofEveryEntry("SelectSeq(log[i], IsText) = << >>"));
+        assertVerdict("violated", validator, PROPOSAL_WITH_VOTERS.formatted("a"));
     }
 
     /** The edit that adds a declaration to RaftProperties.tla. */

@@ -42,6 +42,36 @@ public final class Subformulas {
                 .collect(Collectors.toSet());
     }
 
+    /** Like {@link #strings}, without the names of record fields. */
+    public static Set<String> quotedStrings(Stream<? extends SemanticNode> formulas) {
+        List<SemanticNode> nodes =
+                formulas.flatMap(formula -> of(formula).stream()).toList();
+        Set<SemanticNode> fields =
+                nodes.stream().flatMap(Subformulas::fieldNames).collect(Collectors.toSet());
+        return strings(nodes.stream().filter(node -> node instanceof StringNode && !fields.contains(node)));
+    }
+
+    /** The fields that these formulas select with a dot, as in {@code entry.term}. */
+    public static Set<String> selectedFields(Stream<? extends SemanticNode> formulas) {
+        return strings(formulas.flatMap(formula -> of(formula).stream())
+                .filter(node -> Nodes.operator(node).equals("$RcdSelect"))
+                .flatMap(Subformulas::fieldNames));
+    }
+
+    private static Stream<SemanticNode> fieldNames(SemanticNode node) {
+        return switch (Nodes.operator(node)) {
+            case "$RcdSelect" -> Stream.of(Nodes.arguments(node)[1]);
+            case "$RcdConstructor", "$SetOfRcds" ->
+                Stream.of(Nodes.arguments(node)).map(pair -> Nodes.arguments(pair)[0]);
+            default -> Stream.of();
+        };
+    }
+
+    /** Whether a formula applies an operator of this name, even in a definition that it passes as an argument. */
+    public static boolean applies(SemanticNode formula, String operator) {
+        return of(formula).stream().anyMatch(node -> Nodes.operator(node).equals(operator));
+    }
+
     /** The conjuncts of a formula, with each definition that has no parameters replaced by its own conjuncts. */
     public static Stream<SemanticNode> conjuncts(SemanticNode formula) {
         return Nodes.conjuncts(formula).stream().flatMap(part -> {

@@ -35,7 +35,7 @@ final class ReplayedConstants {
     /** The strings that the properties can use: their literals, and the servers that are strings. */
     private final Set<String> propertyStrings;
 
-    /** Null if no assumption mentions Value. */
+    /** Null if no assumption mentions Value, or if the properties do not depend on those that do. */
     private final @Nullable AssumedValues assumed;
 
     /** The placeholder for omitted values, once the trace has needed it. */
@@ -45,8 +45,7 @@ final class ReplayedConstants {
     private boolean hasGrown = true;
 
     /**
-     * @param prefersModelValues true to skip the assumptions about Value, and to keep a value a string only if a property
-     *     could compare it with an equal one
+     * @param prefersModelValues true to replace each string value by a model value, unless a property could form that string
      * @throws Unreplayable if an assumption does not hold
      */
     @SuppressWarnings("nullness:method.invocation") // the methods do not read `assumed`
@@ -68,8 +67,9 @@ final class ReplayedConstants {
             state.set("Initial", configuration(spec.membership().voters()));
             state.set("Configurations", EMPTY);
         }
+        boolean needsAssumptions = !prefersModelValues || properties.mentionsValue();
         try {
-            assumed = !prefersModelValues && properties.hasNewAssumptions ? state.assume() : null;
+            assumed = needsAssumptions && properties.hasNewAssumptions ? state.assume() : null;
         } catch (NotEvaluated e) {
             throw Unreplayable.ofValue(e.reason());
         }
@@ -88,7 +88,7 @@ final class ReplayedConstants {
     TlaValue addValue(String text) {
         TlaValue value = value(text);
         try {
-            hasGrown |= assumed == null ? state.add("Value", value) : assumed.add(value);
+            hasGrown |= assumed == null ? state.add("Value", value) : assumed.add(asAssumed(text));
         } catch (NotEvaluated e) {
             throw Unreplayable.ofValue(e.reason());
         }
@@ -102,11 +102,26 @@ final class ReplayedConstants {
         return value;
     }
 
+    /** A client's value as the properties see it. */
     private TlaValue value(String text) {
-        boolean isString = (hasStringValues || literals.contains(text))
-                && (!prefersModelValues || isConcatenation(text, propertyStrings));
+        return asAssumed(text) instanceof TlaValue.Str ? stringValue(text) : modelValue(text);
+    }
+
+    /** A client's value as the assumptions see it. */
+    private TlaValue asAssumed(String text) {
+        return hasStringValues || literals.contains(text) ? new TlaValue.Str(text) : modelValue(text);
+    }
+
+    /** A string in Value as the properties see it. */
+    private TlaValue stringValue(String text) {
+        return prefersModelValues && !isConcatenation(text, propertyStrings)
+                ? modelValue(text)
+                : new TlaValue.Str(text);
+    }
+
+    private static TlaValue modelValue(String text) {
         // The quotation marks keep a value distinct from a server of that name.
-        return isString ? new TlaValue.Str(text) : new TlaValue.Atom('"' + text + '"');
+        return new TlaValue.Atom('"' + text + '"');
     }
 
     /** Whether a text consists of one or more of these parts, as {@code "remove " \o server} does. */
@@ -134,7 +149,7 @@ final class ReplayedConstants {
         boolean hasChanged = hasGrown;
         hasGrown = false;
         if (hasChanged && assumed != null) {
-            assumed.assign(unknown);
+            assumed.assign(unknown, prefersModelValues ? this::stringValue : null);
         }
         return hasChanged;
     }
