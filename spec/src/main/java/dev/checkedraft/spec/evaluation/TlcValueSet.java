@@ -25,6 +25,7 @@ import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Enumerable;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.SetCupValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
@@ -195,16 +196,23 @@ public final class TlcValueSet {
         return set;
     }
 
-    /** The witness with each string replaced. Of an infinite witness, such as STRING, only the known elements are kept. */
+    /**
+     * The witness with each string replaced. A witness that is too large to list, such as STRING, keeps its elements and
+     * gains the replacements of the known ones.
+     */
     Value witness(Function<String, TlaValue> replacement) {
-        List<Value> elements = witness() instanceof SetEnumValue finite
+        Value set = witness();
+        List<Value> listed = set instanceof SetEnumValue finite
                 ? List.of(finite.elems.toArray())
-                : List.copyOf(known.values());
-        return setOf(elements.stream()
-                .map(element -> element instanceof StringValue string
-                        ? TlcConversion.of(replacement.apply(string.val.toString()))
-                        : element)
-                .toList());
+                : elements(set, MAX_LISTED).toList();
+        boolean isComplete = set instanceof SetEnumValue || (!listed.isEmpty() && listed.size() < MAX_LISTED);
+        Value replaced = setOf((isComplete ? listed : known.values())
+                .stream()
+                        .map(element -> element instanceof StringValue string
+                                ? TlcConversion.of(replacement.apply(string.val.toString()))
+                                : element)
+                        .toList());
+        return isComplete ? replaced : new SetCupValue(replaced, set);
     }
 
     private Value search() {

@@ -212,7 +212,7 @@ class VariantOracleTest {
             Value \\subseteq {"a"}   | a     | Members!Config(log[i]) # {}
             Value \\subseteq STRING  | a     | k > 1 => log[i][k].value # log[i][k - 1].value
             Value \\subseteq STRING  | a     | log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
-            Value = STRING           | a     | log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
+            Value = STRING           | a     | "b" \\in Value /\\ (k = 2 => log[i][k].value \\in Value)
             Value = {"a", "b"}       | a     | Cardinality(Value) = 2 /\\ log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
             Server \\subseteq STRING | n1    | Members!Config(log[i]) # {} /\\ (k = 2 => log[i][k].value # i)
             Server # {}              | n2    | i = "n1" => Members!Config(log[i]) # {}
@@ -223,6 +223,14 @@ class VariantOracleTest {
             throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(assumption("ASSUME " + assumed), ofEveryEntry(property));
         assertVerdict("accepted 3", validator, PROPOSAL_WITH_VOTERS.formatted(value) + ADD_VOTER);
+    }
+
+    @Test
+    void anAssumedRangeKeepsItsElementsWhereVotersChange() throws ReflectiveOperationException {
+        String trace = PROPOSAL_WITH_VOTERS.replaceFirst(".*Propose.*\n", "") + ADD_VOTER;
+        String range = assumption("ASSUME Value = 1..3");
+        assertVerdict("accepted 2", validator(range, ofEveryEntry("Cardinality(Value) = 3")), trace);
+        assertVerdict("violated", validator(range, ofEveryEntry("\\A v \\in Value : k <= v")), trace);
     }
 
     /** The property makes the value a string, but never compares it with the configuration. */
@@ -236,7 +244,7 @@ class VariantOracleTest {
     @CsvSource(delimiter = ';', textBlock = """
             n1        ; log[i][k].value \\notin Server
             term      ; log[i][k].value # "term"
-            b         ; log[i][k].value \\notin DOMAIN [b |-> 1]
+            b         ; log[i][k].value \\notin DOMAIN [b |-> 1] /\\ [b |-> 1].b = 1
             n1        ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
             remove n2 ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin {"remove " \\o j : j \\in Server}
             """)

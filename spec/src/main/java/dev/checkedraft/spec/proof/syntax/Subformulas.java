@@ -42,29 +42,22 @@ public final class Subformulas {
                 .collect(Collectors.toSet());
     }
 
-    /** Like {@link #strings}, without the names of record fields. */
-    public static Set<String> quotedStrings(Stream<? extends SemanticNode> formulas) {
+    /** Like {@link #strings}, without a field's name where it follows a dot, as in {@code entry.term}, or is ignored. */
+    public static Set<String> comparableStrings(Stream<? extends SemanticNode> formulas, Set<String> ignoredFields) {
         List<SemanticNode> nodes =
                 formulas.flatMap(formula -> of(formula).stream()).toList();
-        Set<SemanticNode> fields =
-                nodes.stream().flatMap(Subformulas::fieldNames).collect(Collectors.toSet());
-        return strings(nodes.stream().filter(node -> node instanceof StringNode && !fields.contains(node)));
-    }
-
-    /** The fields that these formulas select with a dot, as in {@code entry.term}. */
-    public static Set<String> selectedFields(Stream<? extends SemanticNode> formulas) {
-        return strings(formulas.flatMap(formula -> of(formula).stream())
-                .filter(node -> Nodes.operator(node).equals("$RcdSelect"))
-                .flatMap(Subformulas::fieldNames));
-    }
-
-    private static Stream<SemanticNode> fieldNames(SemanticNode node) {
-        return switch (Nodes.operator(node)) {
-            case "$RcdSelect" -> Stream.of(Nodes.arguments(node)[1]);
-            case "$RcdConstructor", "$SetOfRcds" ->
-                Stream.of(Nodes.arguments(node)).map(pair -> Nodes.arguments(pair)[0]);
-            default -> Stream.of();
-        };
+        Set<SemanticNode> skipped = nodes.stream()
+                .flatMap(node -> switch (Nodes.operator(node)) {
+                    case "$RcdSelect" -> Stream.of(Nodes.arguments(node)[1]);
+                    case "$RcdConstructor", "$SetOfRcds" ->
+                        Stream.of(Nodes.arguments(node))
+                                .map(pair -> Nodes.arguments(pair)[0])
+                                .filter(name -> ignoredFields.contains(
+                                        ((StringNode) name).getRep().toString()));
+                    default -> Stream.<SemanticNode>of();
+                })
+                .collect(Collectors.toSet());
+        return strings(nodes.stream().filter(node -> node instanceof StringNode && !skipped.contains(node)));
     }
 
     /** Whether a formula applies an operator of this name, even in a definition that it passes as an argument. */

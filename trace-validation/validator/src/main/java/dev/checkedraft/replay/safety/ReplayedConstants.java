@@ -75,7 +75,7 @@ final class ReplayedConstants {
         }
     }
 
-    /** Whether an assumption mentions Value. */
+    /** Whether {@link #addValue} checks values against an assumption. */
     boolean restrictsValues() {
         return assumed != null;
     }
@@ -104,7 +104,7 @@ final class ReplayedConstants {
 
     /** A client's value as the properties see it. */
     private TlaValue value(String text) {
-        return asAssumed(text) instanceof TlaValue.Str ? stringValue(text) : modelValue(text);
+        return asAssumed(text) instanceof TlaValue.Str ? replaceString(text) : modelValue(text);
     }
 
     /** A client's value as the assumptions see it. */
@@ -112,8 +112,8 @@ final class ReplayedConstants {
         return hasStringValues || literals.contains(text) ? new TlaValue.Str(text) : modelValue(text);
     }
 
-    /** A string in Value as the properties see it. */
-    private TlaValue stringValue(String text) {
+    /** Returns a model value for a string if that is preferred and no property can form the string; else the string. */
+    private TlaValue replaceString(String text) {
         return prefersModelValues && !isConcatenation(text, propertyStrings)
                 ? modelValue(text)
                 : new TlaValue.Str(text);
@@ -149,7 +149,7 @@ final class ReplayedConstants {
         boolean hasChanged = hasGrown;
         hasGrown = false;
         if (hasChanged && assumed != null) {
-            assumed.assign(unknown, prefersModelValues ? this::stringValue : null);
+            assumed.assign(unknown, prefersModelValues ? this::replaceString : null);
         }
         return hasChanged;
     }
