@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.evaluation;
 
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.spec.result.TlaValue;
 import java.io.IOException;
@@ -112,7 +113,8 @@ public interface Evaluator {
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
             boolean isCopied = packages.stream().anyMatch(name::startsWith)
                     || (USE_TLC.stream().anyMatch(name::startsWith) && !shared.contains(name.split("\\$", 2)[0]));
-            if (!isCopied) {
+            // A copy of Cleanup would add a shutdown hook, which would keep this loader from being garbage collected.
+            if (!isCopied || name.equals(Cleanup.class.getName())) {
                 return super.loadClass(name, resolve);
             }
             synchronized (getClassLoadingLock(name)) {
