@@ -47,6 +47,13 @@ class ExecutorFaultsTest {
                 .faults();
     }
 
+    /** Reports a rename at once, instead of in the nightly suite. */
+    @ParameterizedTest
+    @MethodSource("faults")
+    void aFaultStillApplies(Edit fault) throws IOException {
+        assertTrue(Files.readString(SOURCES.resolve(fault.file())).contains(fault.find()), fault::toString);
+    }
+
     @ParameterizedTest
     @MethodSource("faults")
     @Tag("code") // up to 2,000 programs for each
@@ -67,7 +74,6 @@ class ExecutorFaultsTest {
     /** Loads this package anew, with one class compiled from its changed source. */
     private static URLClassLoader executorWith(Edit fault, Path directory) throws IOException {
         String text = Files.readString(SOURCES.resolve(fault.file()));
-        assertTrue(text.contains(fault.find()), fault::toString);
         Path file = Files.writeString(directory.resolve(fault.file()), text.replace(fault.find(), fault.replace()));
         assertEquals(
                 0,
