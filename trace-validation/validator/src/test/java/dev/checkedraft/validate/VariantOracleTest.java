@@ -245,6 +245,7 @@ class VariantOracleTest {
             n1        ; log[i][k].value \\notin Server
             term      ; log[i][k].value # "term"
             b         ; log[i][k].value \\notin DOMAIN [b |-> 1] /\\ [b |-> 1].b = 1
+            value     ; log[i][k].value \\notin DOMAIN [value |-> 1, b |-> 2]
             n1        ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
             remove n2 ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin {"remove " \\o j : j \\in Server}
             """)
