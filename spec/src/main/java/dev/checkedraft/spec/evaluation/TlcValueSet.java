@@ -28,6 +28,8 @@ import tlc2.value.impl.IntValue;
 import tlc2.value.impl.SetCupValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
+import tlc2.value.impl.UserObj;
+import tlc2.value.impl.UserValue;
 import tlc2.value.impl.Value;
 import tlc2.value.impl.ValueEnumeration;
 import tlc2.value.impl.ValueVec;
@@ -212,7 +214,32 @@ public final class TlcValueSet {
                                 ? TlcConversion.of(replacement.apply(string.val.toString()))
                                 : element)
                         .toList());
-        return isComplete ? replaced : new SetCupValue(replaced, set);
+        return isComplete ? replaced : new SetCupValue(replaced, listed.isEmpty() ? withoutConfigurations(set) : set);
+    }
+
+    /** An infinite set that does not contain a configuration, where TLC would refuse to compare the two. */
+    private static Value withoutConfigurations(Value infinite) {
+        return new UserValue(new UserObj() {
+            @Override
+            public boolean member(Value value) {
+                return value instanceof SetEnumValue ? isIn(value, infinite) : infinite.member(value);
+            }
+
+            @Override
+            public int compareTo(Value other) {
+                return infinite.compareTo(other);
+            }
+
+            @Override
+            public boolean isFinite() {
+                return infinite.isFinite();
+            }
+
+            @Override
+            public StringBuffer toString(StringBuffer text, int offset, boolean swallow) {
+                return infinite.toString(text, offset, swallow);
+            }
+        });
     }
 
     private Value search() {

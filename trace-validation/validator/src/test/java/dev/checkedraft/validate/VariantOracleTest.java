@@ -212,7 +212,8 @@ class VariantOracleTest {
             Value \\subseteq {"a"}   | a     | Members!Config(log[i]) # {}
             Value \\subseteq STRING  | a     | k > 1 => log[i][k].value # log[i][k - 1].value
             Value \\subseteq STRING  | a     | log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
-            Value = STRING           | a     | "b" \\in Value /\\ (k = 2 => log[i][k].value \\in Value)
+            Value = STRING           | a     | "b" \\in Value /\\ (k = 2 <=> log[i][k].value \\in Value)
+            Value = STRING           | a     | log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
             Value = {"a", "b"}       | a     | Cardinality(Value) = 2 /\\ log[i][k].value \\in Value \\cup {NoOp} \\cup Configurations
             Server \\subseteq STRING | n1    | Members!Config(log[i]) # {} /\\ (k = 2 => log[i][k].value # i)
             Server # {}              | n2    | i = "n1" => Members!Config(log[i]) # {}
