@@ -214,7 +214,8 @@ public final class TlcValueSet {
                                 ? TlcConversion.of(replacement.apply(string.val.toString()))
                                 : element)
                         .toList());
-        return isComplete ? replaced : new SetCupValue(replaced, listed.isEmpty() ? withoutConfigurations(set) : set);
+        Value unlisted = set instanceof UserValue ? withoutConfigurations(set) : set;
+        return isComplete ? replaced : new SetCupValue(replaced, unlisted);
     }
 
     /** An infinite set that does not contain a configuration, where TLC would refuse to compare the two. */

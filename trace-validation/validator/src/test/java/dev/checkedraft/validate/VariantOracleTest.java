@@ -232,6 +232,10 @@ class VariantOracleTest {
         String range = assumption("ASSUME Value = 1..3");
         assertVerdict("accepted 2", validator(range, ofEveryEntry("Cardinality(Value) = 3")), trace);
         assertVerdict("violated", validator(range, ofEveryEntry("\\A v \\in Value : k <= v")), trace);
+        assertVerdict(
+                "accepted 2",
+                validator(assumption("ASSUME Value = 1..0"), ofEveryEntry("Cardinality(Value) = 0")),
+                trace);
     }
 
     /** The property makes the value a string, but never compares it with the configuration. */
