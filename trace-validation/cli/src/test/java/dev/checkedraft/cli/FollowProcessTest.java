@@ -2,6 +2,7 @@ package dev.checkedraft.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,8 @@ class FollowProcessTest {
 
     /** Long enough for a validator to poll and catch up, on a busy machine. */
     private static final long CATCH_UP_MILLIS = 1000;
+
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     /** What a trace needs, beyond the precompiled Raft.tla. Each of these loads a spec only once the trace calls for it. */
     enum Need {
@@ -117,7 +121,8 @@ class FollowProcessTest {
     }
 
     private JsonNode nextReport() throws IOException {
-        String line = out.readLine();
+        String line = assertTimeoutPreemptively(
+                MAX_WAIT, out::readLine, "expected a report. Do not run this test under nohup, which disables HUP");
         assertNotNull(line, Files.readString(scratch.resolve("stderr")));
         return PlainValidation.parse(line);
     }
@@ -125,7 +130,7 @@ class FollowProcessTest {
     /** The report that the process prints last. Its exit code must be that of the verdict. */
     private JsonNode lastReport() throws IOException, InterruptedException {
         JsonNode report = nextReport();
-        assertTrue(raft.waitFor(2, TimeUnit.MINUTES));
+        assertTrue(raft.waitFor(MAX_WAIT.toSeconds(), TimeUnit.SECONDS));
         assertEquals(EXIT_CODES.get(report.path("verdict").asText()), raft.exitValue(), report::toString);
         return report;
     }
