@@ -29,6 +29,7 @@ final class TracedServer implements ServerFacts {
 
     private long term = UNKNOWN;
     private long highestTerm = UNKNOWN;
+    private long highestAdoptedTerm = UNKNOWN;
     /** The server's role; empty if it is unknown. */
     private String role = "";
 
@@ -76,6 +77,17 @@ final class TracedServer implements ServerFacts {
         role = state.role().isEmpty() && keeps(step, "role") ? role : state.role();
         commitIndex = state.commitIndex() == UNKNOWN && keeps(step, "commitIndex") ? commitIndex : state.commitIndex();
         highestTerm = Math.max(highestTerm, Math.max(term, newest));
+        ReportedMessage sent = step.sent();
+        boolean mayAdopt = term == UNKNOWN || (sent != null && !sent.refuses());
+        highestAdoptedTerm = Math.max(highestAdoptedTerm, Math.max(term, mayAdopt ? newest : shown));
+    }
+
+    /**
+     * The highest term that the server may have adopted. Unlike {@link #highestTerm}, it excludes the term of a handled
+     * message if the server then reports a lower term, and either refuses the message or sends nothing.
+     */
+    long highestAdoptedTerm() {
+        return highestAdoptedTerm;
     }
 
     /** Whether an event that does not report a field leaves it unchanged. */

@@ -63,6 +63,12 @@ class CorrectRunsTest {
         noRecordingIsUnsafe(4388);
     }
 
+    /** A follower refuses a vote of a later term, keeps its own term, and acknowledges its whole log. */
+    @Example
+    void anAcknowledgementAfterARefusedVoteIsChecked() throws IOException {
+        noRecordingIsUnsafe(-4180065);
+    }
+
     private static Run run(Random random) {
         if (random.nextBoolean()) {
             int size = 2 + random.nextInt(4);
