@@ -94,6 +94,14 @@ final class SimulatedRaftServer implements Server {
         return !(input instanceof Send) || steps.node().snapshot().index() == 0;
     }
 
+    /** An InstallSnapshot without data refers to the recipient's own copy, and is dropped if that copy is gone. */
+    @Override
+    public boolean mayDrop(@Nullable Object message) {
+        return message instanceof Parcel parcel
+                && parcel.content() instanceof InstallSnapshot
+                && parcel.packet().snapshot() == null;
+    }
+
     @Override
     public void handle(Input input, @Nullable Object message, Effects reporter) {
         steps.reporter = reporter;

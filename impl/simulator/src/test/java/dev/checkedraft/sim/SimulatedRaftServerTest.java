@@ -66,6 +66,54 @@ class SimulatedRaftServerTest {
                 run(asked + "heartbeat n1\ndeliver n1 n2 AppendEntries -1\n" + timeoutNow));
     }
 
+    /**
+     * Twice, n1 tells n3 to use a snapshot that n3 received in an earlier term. n3 drops the second message, which
+     * therefore does not delay its grant of a PreVote once n1 is down.
+     */
+    @Test
+    void droppedSnapshotMessageIsNotContactWithTheLeader() {
+        String snapshotOfDeposedLeader = """
+            deliver n1 n2 RequestVote 1
+            deliver n2 n1 RequestVoteResponse 1
+            deliver n1 n2 RequestVote 2
+            deliver n2 n1 RequestVoteResponse 2
+            deliver n1 n2 AppendEntries 1
+            propose n1 missed
+            deliver n1 n2 AppendEntries 2
+            deliver n2 n1 AppendEntriesResponse 2
+            compact n1
+            heartbeat n1
+            deliver n1 n3 AppendEntries 3
+            deliver n3 n1 AppendEntriesResponse 1
+            timeout n3
+            deliver n1 n3 AppendEntries 4
+            deliver n3 n1 AppendEntriesResponse 2
+            deliver n3 n2 RequestVote 1
+            """;
+        String toldTwice = """
+            deliver n1 n2 RequestVote 3
+            deliver n2 n1 RequestVoteResponse 3
+            deliver n1 n2 RequestVote 4
+            deliver n2 n1 RequestVoteResponse 4
+            deliver n1 n3 AppendEntries 5
+            propose n1 v1
+            deliver n3 n1 AppendEntriesResponse 3
+            deliver n1 n3 AppendEntries 6
+            deliver n1 n3 AppendEntries 7
+            tick n3
+            tick n3
+            deliver n3 n1 AppendEntriesResponse 5
+            deliver n1 n3 AppendEntries 8
+            tick n3
+            recover 400
+            """;
+        String text = "nodes 3\nelection-timeout 10 20\nheartbeat-interval 3\nmax-entries 16\nseed 0\nwith snapshots\n"
+                + "tick n1\n".repeat(17) + snapshotOfDeposedLeader + "tick n1\n".repeat(10) + toldTwice;
+        RunOutcome outcome = RunOutcome.of(Schedule.parse(text));
+        assertNull(outcome.failure());
+        assertEquals(0, outcome.skipped());
+    }
+
     @Test
     void restartsWithExactlyTheRecordsThatWereSaved() {
         RunOutcome outcome = run(ELECT_N1 + """
