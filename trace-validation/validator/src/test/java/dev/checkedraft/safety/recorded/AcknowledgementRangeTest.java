@@ -75,6 +75,22 @@ class AcknowledgementRangeTest {
     }
 
     @Test
+    void aRepeatedAcknowledgementMustStayInOneTerm() {
+        TraceEvent earlier = appendEntries(2, 4, 4);
+        assertChecked(false, earlier, heartbeat(1, 4, success(2, 4), ENDS_IN_OLDER_TERM));
+        assertChecked(false, earlier, heartbeat(2, 4, success(1, 4), ENDS_IN_OLDER_TERM));
+        TraceEvent toStaleRequest = accept(request(1, 4, 1), success(2, 4), ENDS_IN_OLDER_TERM);
+        assertChecked(false, toStaleRequest, heartbeat(4, 4, ENDS_IN_OLDER_TERM));
+    }
+
+    @Test
+    void anEarlierAcknowledgementCountsOnlyAsFarAsItsRequest() {
+        TraceEvent beyondRequest = accept(request(2, 2, 1), success(2, 4), ENDS_IN_LEADERS_TERM);
+        assertChecked(true, beyondRequest, heartbeat(4, 2, ENDS_IN_OLDER_TERM));
+        assertChecked(false, beyondRequest, heartbeat(4, 4, ENDS_IN_OLDER_TERM));
+    }
+
+    @Test
     void anAppendEntriesDoesNotVouchForItsCommitIndex() {
         assertChecked(false, appendEntries(2, 4, 4), appendEntries(2, 2, 4));
     }
@@ -104,11 +120,14 @@ class AcknowledgementRangeTest {
     }
 
     private static TraceEvent heartbeat(long leaderCommit, long matchIndex, Map<String, Object> state) {
-        return event(
-                TraceAction.HANDLE_HEARTBEAT,
-                Map.of("type", "Heartbeat", "term", 2L, "from", "n2", "leaderCommit", leaderCommit),
-                success(2, matchIndex),
-                state);
+        return heartbeat(2, leaderCommit, success(2, matchIndex), state);
+    }
+
+    private static TraceEvent heartbeat(
+            long term, long leaderCommit, Map<String, Object> response, Map<String, Object> state) {
+        Map<String, Object> request =
+                Map.of("type", "Heartbeat", "term", term, "from", "n2", "leaderCommit", leaderCommit);
+        return event(TraceAction.HANDLE_HEARTBEAT, request, response, state);
     }
 
     private static TraceEvent appendEntries(long term, long prevLogIndex, long matchIndex) {
