@@ -132,6 +132,15 @@ class InjectedBugsTest {
         assertTrue(sizes.get(sizes.size() / 2) <= 12, sizes::toString);
     }
 
+    @Test
+    @Tag("planted") // compiles and loads the core
+    void failureDoesNotShrinkToAnEmptyTrace() throws IOException, ClassNotFoundException {
+        List<Edit> noAssumption = List.of(new Edit("MessageOrderingsTest", "Assume.that(!run.trace().isEmpty());", ""));
+        ExampleRun run =
+                ExampleRun.of("MessageOrderingsTest#followsTheSpec", noAssumption, 1, scratch, coreWith("figure-8"));
+        assertTrue(run.hasFailed() && run.message().contains("commitIndex: spec"), run::message);
+    }
+
     /** Each bug needs a part of the generator or a check that the others do not need. */
     @ParameterizedTest
     @ValueSource(

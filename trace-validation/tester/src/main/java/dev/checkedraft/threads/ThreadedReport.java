@@ -8,6 +8,7 @@ import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.trace.NoVerdictError;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
@@ -110,8 +111,10 @@ public record ThreadedReport(
      * @throws AssertionError if there is a failure, or if no write was acknowledged
      */
     public ThreadedReport mustConform() {
-        if (acknowledged == 0 || !failures(name -> false).isEmpty()) {
+        if (!failures(name -> false).isEmpty()) {
             throw new AssertionError(String.join("\n", lines()));
+        } else if (acknowledged == 0) {
+            throw new NoVerdictError(String.join("\n", lines()));
         }
         return this;
     }

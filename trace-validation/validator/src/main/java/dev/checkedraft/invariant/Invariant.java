@@ -5,6 +5,7 @@ import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.result.SourceText.Place;
+import dev.checkedraft.trace.NoVerdictError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -107,7 +108,7 @@ public final class Invariant {
     void mustHold(RunSearch.Outcome outcome) {
         outcome.failing().values().forEach(this::fail);
         outcome.omitted().forEach((name, why) -> {
-            throw new AssertionError(name + " cannot be checked after each step: " + why);
+            throw new NoVerdictError(name + " cannot be checked after each step: " + why);
         });
     }
 

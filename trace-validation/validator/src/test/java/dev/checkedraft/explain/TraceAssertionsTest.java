@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.trace.NoVerdictError;
 import dev.checkedraft.trace.TraceEvent;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,14 +43,14 @@ class TraceAssertionsTest {
         assertEquals(6, evidence.events());
         assertTrue(evidence.safe() < 6, evidence::toString);
 
-        AssertionError failure = assertThrows(AssertionError.class, () -> assertConformsStrictly(trace));
+        AssertionError failure = assertThrows(NoVerdictError.class, () -> assertConformsStrictly(trace));
         assertTrue(String.valueOf(failure.getMessage()).endsWith("or call assertConforms"), failure::toString);
     }
 
     @Test
     void traceWithoutEventsFails() {
-        assertThrows(AssertionError.class, () -> assertConforms(TestRuns.header(3), List.of()));
-        assertThrows(AssertionError.class, () -> assertConformsStrictly(TestRuns.header(3), List.of()));
+        assertThrows(NoVerdictError.class, () -> assertConforms(TestRuns.header(3), List.of()));
+        assertThrows(NoVerdictError.class, () -> assertConformsStrictly(TestRuns.header(3), List.of()));
     }
 
     @Test
@@ -57,6 +58,7 @@ class TraceAssertionsTest {
         List<TraceEvent> events = new ArrayList<>(TestRuns.events(7, 3, 200));
         events.add(new TraceEvent(Action.RESTART, "n2", null, null, null, Map.of("currentTerm", 99L)));
         AssertionError failure = assertThrows(AssertionError.class, () -> assertConforms(TestRuns.header(3), events));
+        assertEquals(AssertionError.class, failure.getClass());
         String message = String.valueOf(failure.getMessage());
         assertTrue(message.startsWith("trace:202: n2 Restart: currentTerm: spec 1, trace 99"), message);
         assertTrue(message.contains("rule: A crash and the restart after it"), message);
