@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.invariant;
 
 import dev.checkedraft.spec.result.SourceText;
-import dev.checkedraft.spec.run.SyntaxErrorReader;
+import dev.checkedraft.spec.result.SyntaxErrorReader;
 
 /** Turns what SANY says about a user's text into one line, with what to write instead. */
 final class ParserAdvice {

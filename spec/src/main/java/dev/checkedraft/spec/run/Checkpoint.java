@@ -1,19 +1,15 @@
 package dev.checkedraft.spec.run;
 
-import dev.checkedraft.spec.manifest.ModelConfig;
-import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 
 /**
  * A directory from which TLC can resume a model.
@@ -32,27 +28,9 @@ record Checkpoint(Path directory, String module) {
     /** The last file that TLC writes for every kind of checkpoint. */
     private static final String LAST_FILE = "vars.chkpt";
 
-    /** Identifies a model by its configuration, a checksum of all modules, and the fingerprint function. */
-    static String describe(SpecFiles files, ModelConfig config) throws IOException {
-        CRC32 checksum = new CRC32();
-        checksum.update(config.text().getBytes(StandardCharsets.UTF_8));
-        for (Path folder : files.folders().stream().filter(Files::isDirectory).toList()) {
-            try (Stream<Path> all = Files.list(folder)) {
-                for (Path module : all.filter(Checkpoint::isModule).sorted().toList()) {
-                    checksum.update(Files.readAllBytes(module));
-                }
-            }
-        }
-        return config.name() + " " + Long.toHexString(checksum.getValue()) + " " + String.join(" ", ARGUMENTS);
-    }
-
-    private static boolean isModule(Path file) {
-        return file.toString().endsWith(".tla") && !file.toString().contains("_TTrace_");
-    }
-
-    /** Records the {@linkplain #describe description} of the model whose checkpoints TLC writes to a directory. */
-    static void label(Path directory, String model) throws IOException {
-        Files.writeString(directory.resolve(MODEL_FILE), model);
+    /** Records the model whose checkpoints TLC writes to a directory. */
+    static void label(Path directory, CheckpointLabel model) throws IOException {
+        Files.writeString(directory.resolve(MODEL_FILE), model.text());
     }
 
     /** Locks a labeled checkpoint against other checks, until the returned object is closed. */
@@ -70,7 +48,7 @@ record Checkpoint(Path directory, String module) {
      *
      * @throws IOException if there is none that this mode of TLC can read
      */
-    static Checkpoint find(Path given, String module, String model, boolean isDistributed) throws IOException {
+    static Checkpoint find(Path given, String module, CheckpointLabel model, boolean isDistributed) throws IOException {
         List<Path> all;
         try (Stream<Path> inside = Files.isDirectory(given) ? Files.list(given) : Stream.empty()) {
             all = Stream.concat(Stream.of(given), inside.sorted(Comparator.reverseOrder()))
@@ -79,11 +57,11 @@ record Checkpoint(Path directory, String module) {
         }
         String problem = all.isEmpty()
                 ? "no checkpoint found: a check with --metadir writes one every 30 minutes, and deletes it when it passes"
-                : "the checkpoint belongs to another model, or the spec or raft has changed since: name the model"
+                : "the checkpoint belongs to another model, or a definition has changed since: name the model"
                         + " that was stopped, or check without --recover";
         for (Path directory : all) {
             Path label = directory.resolve(MODEL_FILE);
-            if (Files.exists(label) && Files.readString(label).equals(model)) {
+            if (Files.exists(label) && model.matches(Files.readString(label))) {
                 Checkpoint found = new Checkpoint(directory, module);
                 if (isDistributed == (found.workers() == 0)) {
                     lock(directory).close();

@@ -166,13 +166,14 @@ public final class DistributedCheck {
         List<String> jvm = new ArrayList<>(cluster.jvmArguments());
         Path recover = options.recover();
         if (recover != null) {
-            Checkpoint checkpoint = Checkpoint.find(recover, model.module(), Checkpoint.describe(served, config), true);
+            Checkpoint checkpoint =
+                    Checkpoint.find(recover, model.module(), CheckpointLabel.of(served, model.module(), config), true);
             checkpoint.discardLaterStates();
             // Report sooner, because the checkpoint that TlcMain requests is written only at the first progress report.
             jvm.add("-D" + SERVER + ".report=3000");
             recover = checkpoint.directory();
         }
-        try (TlcRun run = new TlcRun(served, config, options.withRecover(recover));
+        try (TlcRun run = new TlcRun(served, model.module(), config, options.withRecover(recover));
                 LocalWorkers workers = new LocalWorkers(model.name(), run.temporary, localWorkers, threads)) {
             CheckResult result = run.result(server.start(run.prepare(SERVER, jvm, arguments)), workers, progress);
             return new Attempt(result, result.outcome() instanceof CheckOutcome.Failure && run.failedInShutdown());

@@ -106,8 +106,11 @@ public final class ModelChecker {
         try {
             ModelConfig constrained = RunConstraint.write(
                     copy.root(), model.module(), config, behavior == null ? List.of() : behavior.steps());
-            try (TlcRun run =
-                    new TlcRun(copy, constrained, options.fromTheStart().forBriefRun())) {
+            try (TlcRun run = new TlcRun(
+                    copy,
+                    RunConstraint.MODULE,
+                    constrained,
+                    options.fromTheStart().forBriefRun())) {
                 CheckResult again =
                         run.result(start(run, List.of(RunConstraint.MODULE)), TlcRun.Workers.NONE, progress -> {});
                 return earlier.with(again.outcome(), again.counterexample());
@@ -127,9 +130,10 @@ public final class ModelChecker {
         int count = arguments.lastIndexOf("-workers") + 1;
         Path recover = how.recover();
         if (recover != null) {
-            Checkpoint checkpoint = Checkpoint.find(recover, model.module(), Checkpoint.describe(files, config), false);
+            Checkpoint checkpoint =
+                    Checkpoint.find(recover, model.module(), CheckpointLabel.of(files, model.module(), config), false);
             arguments.set(count, Integer.toString(checkpoint.workers()));
-            try (TlcRun run = new TlcRun(files, config, how.withRecover(checkpoint.directory()))) {
+            try (TlcRun run = new TlcRun(files, model.module(), config, how.withRecover(checkpoint.directory()))) {
                 boolean mayMiss = Tla2Tools.isBundled(how.tla2tools()) && checkpoint.workers() > 1;
                 String advice =
                         "resume with the --tla2tools that wrote the checkpoint: the bundled TLC checks liveness with one worker";
@@ -140,7 +144,7 @@ public final class ModelChecker {
         boolean mayRace =
                 Tla2Tools.isBundled(how.tla2tools()) && !arguments.get(count).equals("1");
         if (!mayRace || model.mode() != Model.Mode.LIVENESS) {
-            try (TlcRun run = new TlcRun(files, config, how)) {
+            try (TlcRun run = new TlcRun(files, model.module(), config, how)) {
                 CheckResult result = run.result(
                         start(run, arguments), ready -> mayRace && run.checksLiveness() ? "restarted" : null, progress);
                 if (!mayRace || !run.checksLiveness()) {
@@ -149,7 +153,7 @@ public final class ModelChecker {
             }
         }
         arguments.set(count, "1");
-        try (TlcRun run = new TlcRun(files, config, how)) {
+        try (TlcRun run = new TlcRun(files, model.module(), config, how)) {
             return run.result(start(run, arguments), TlcRun.Workers.NONE, progress);
         }
     }

@@ -7,6 +7,7 @@ import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.Counterexample;
 import dev.checkedraft.spec.result.Match;
 import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.result.SyntaxErrorReader;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.result.TlcProgress;
 import java.nio.file.Path;

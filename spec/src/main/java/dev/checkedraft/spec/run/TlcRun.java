@@ -23,6 +23,7 @@ final class TlcRun implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
 
     private final SpecFiles files;
+    private final String module;
     private final ModelConfig config;
     private final CheckOptions options;
     private final ResultReader reader;
@@ -31,8 +32,9 @@ final class TlcRun implements AutoCloseable {
     /** Where TLC writes everything, except its states if the options name a directory for them. */
     final Path temporary;
 
-    TlcRun(SpecFiles files, ModelConfig config, CheckOptions options) throws IOException {
+    TlcRun(SpecFiles files, String module, ModelConfig config, CheckOptions options) throws IOException {
         this.files = files;
+        this.module = module;
         this.config = config;
         this.options = options;
         this.reader = new ResultReader(config, new SourceText(files.folders()));
@@ -90,8 +92,9 @@ final class TlcRun implements AutoCloseable {
         @Nullable String stopped = null;
         try (TlcOutput tlc = started) {
             // Only a new run that keeps its states needs a label. A resumed checkpoint has one, and is already locked.
-            String label =
-                    options.metadir() == null || options.recover() != null ? null : Checkpoint.describe(files, config);
+            CheckpointLabel label = options.metadir() == null || options.recover() != null
+                    ? null
+                    : CheckpointLabel.of(files, module, config);
             boolean isLabeled = false;
             while (!tlc.hasEnded()) {
                 TlcProcess.Line line = tlc.next(TICK_MILLIS);

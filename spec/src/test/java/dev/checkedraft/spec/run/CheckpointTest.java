@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,18 +18,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tlc2.output.EC;
 
 /** Kills real models after a checkpoint, and resumes them. */
@@ -72,11 +76,14 @@ class CheckpointTest {
                 .check(model);
         assertEquals(new CheckOutcome.Undecided("TLC was killed by signal 9"), killed.outcome());
         assertEquals(states, assertInstanceOf(Path.class, killed.checkpoint()).getParent());
+        assertResumes(model, workersAfter);
+    }
 
+    private void assertResumes(Model model, int workers) throws Exception {
         List<String> output = new ArrayList<>();
         CheckResult resumed = new ModelChecker(
                         SPEC,
-                        options().withRecover(states).withWorkers(workersAfter),
+                        options().withRecover(states).withWorkers(workers),
                         WatchedTlc.launcher(TlcProcess::start, (line, tlc) -> output.add(line)))
                 .check(model);
         assertEquals(Optional.empty(), model.expect().withoutDepth().differenceFrom(resumed));
@@ -132,20 +139,86 @@ class CheckpointTest {
         assertRefused("smoke", "no checkpoint found");
         Files.createFile(states.resolve("vars.chkpt"));
         assertRefused("smoke", "belongs to another model");
-        ModelConfig config = ModelConfig.of(model("smoke"), SPEC);
-        Checkpoint.label(states, Checkpoint.describe(SPEC, config));
+        Checkpoint.label(states, label(SPEC, "smoke"));
         assertRefused("small", "belongs to another model");
-        SpecFiles edited = SPEC.copy();
-        Files.writeString(edited.find("Raft.tla"), "\n", StandardOpenOption.APPEND);
-        Checkpoint.label(states, Checkpoint.describe(edited, config));
+        Checkpoint.label(states, label(edited("Raft.tla", "currentTerm[i] + 1", "currentTerm[i] + 2"), "smoke"));
         assertRefused("smoke", "has changed since");
+    }
+
+    private static CheckpointLabel label(SpecFiles files, String name) throws IOException {
+        return CheckpointLabel.of(files, model(name).module(), ModelConfig.of(model(name), files));
+    }
+
+    private static SpecFiles edited(String module, String from, String to) throws IOException {
+        SpecFiles copy = SPEC.copy();
+        String text = Files.readString(copy.find(module));
+        assertTrue(text.contains(from), from);
+        Files.writeString(copy.find(module), text.replace(from, to));
+        return copy;
+    }
+
+    @Test
+    void ignoresCommentsAndUnusedModules() throws Exception {
+        String stored = label(SPEC, "smoke").text();
+        assertTrue(label(edited("Raft.tla", "\nInit ==", "\n\\* Reworded.\nInit  =="), "smoke")
+                .matches(stored));
+        assertTrue(
+                label(edited("Cluster.tla", "\nInit ==", "\nStart =="), "smoke").matches(stored));
+    }
+
+    @Test
+    void comparesTheTextOfModulesThatTheBundledParserRejects() throws Exception {
+        String stored =
+                label(edited("Raft.tla", "\nInit ==", "\nInit == )"), "smoke").text();
+        assertTrue(
+                label(edited("Raft.tla", "\nInit ==", "\nInit == )"), "smoke").matches(stored));
+        assertFalse(
+                label(edited("Raft.tla", "\nInit ==", "\nInit == ]"), "smoke").matches(stored));
+    }
+
+    /** The labels of {@code raft check smoke}: with the built-in spec, and with {@code --spec spec} in a checkout. */
+    @Test
+    void acceptsTheLabelsOfEarlierVersionsUntilADefinitionChanges() throws Exception {
+        CheckpointLabel shipped = label(SPEC, "smoke");
+        CheckpointLabel otherModel = label(SPEC, "small");
+        CheckpointLabel edited = label(edited("Raft.tla", "currentTerm[i] + 1", "currentTerm[i] + 2"), "smoke");
+        for (String checksum : List.of("7e749acb", "bb02ee0c", "fc68b9fa", "5b9849fa")) {
+            String stored = "MCRaft.cfg " + checksum + " -fp 0";
+            assertTrue(shipped.matches(stored), stored);
+            assertFalse(otherModel.matches(stored), stored);
+            assertFalse(edited.matches(stored), stored);
+        }
+    }
+
+    @Test
+    void acceptsAnEarlierVersionsLabelOfAUsersUnchangedFolder() throws Exception {
+        String module = "---- MODULE Own ----\nVARIABLE x\n====\n";
+        Files.writeString(states.resolve("Own.tla"), module);
+        ModelConfig config = ModelConfig.parse("Own.cfg", "INIT Init");
+        CRC32 checksum = new CRC32();
+        checksum.update((config.text() + module).getBytes(StandardCharsets.UTF_8));
+        String stored = "Own.cfg " + Long.toHexString(checksum.getValue()) + " -fp 0";
+        assertTrue(CheckpointLabel.of(SpecFiles.in(states), "Own", config).matches(stored));
+    }
+
+    /** Each archive has the checkpoint that this commit's {@code raft check smoke --metadir} left when it was killed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"4707a87a", "ad8ecb636"})
+    @Tag("long") // runs TLC
+    void resumesACheckpointOfAnEarlierVersion(String commit) throws Exception {
+        try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("checkpoint-" + commit + ".zip"))) {
+            for (ZipEntry file = zip.getNextEntry(); file != null; file = zip.getNextEntry()) {
+                Files.copy(zip, states.resolve(file.getName()));
+            }
+        }
+        assertResumes(model("smoke"), 1);
     }
 
     @Test
     @Tag("long") // starts a JVM
     void refusesACheckpointThatAnotherProcessUses() throws Exception {
         Model model = model("smoke");
-        String label = Checkpoint.describe(SPEC, ModelConfig.of(model, SPEC));
+        CheckpointLabel label = label(SPEC, "smoke");
         Checkpoint.label(states, label);
         Files.createFile(states.resolve("vars.chkpt"));
         Files.createFile(states.resolve(model.module() + "-0.chkpt"));

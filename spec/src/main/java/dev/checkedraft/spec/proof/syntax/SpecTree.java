@@ -2,7 +2,7 @@ package dev.checkedraft.spec.proof.syntax;
 
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.result.SourceText;
-import dev.checkedraft.spec.run.SyntaxErrorReader;
+import dev.checkedraft.spec.result.SyntaxErrorReader;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;

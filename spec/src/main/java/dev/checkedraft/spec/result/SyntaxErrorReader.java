@@ -1,7 +1,5 @@
-package dev.checkedraft.spec.run;
+package dev.checkedraft.spec.result;
 
-import dev.checkedraft.spec.result.Match;
-import dev.checkedraft.spec.result.SourceText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +13,6 @@ public final class SyntaxErrorReader {
 
     private final List<String> lines = new ArrayList<>();
 
-    SyntaxErrorReader() {}
-
     /** The first error in the parser's whole output; empty if there is none. */
     public static Optional<String> first(String output) {
         SyntaxErrorReader reader = new SyntaxErrorReader();
@@ -24,14 +20,15 @@ public final class SyntaxErrorReader {
         return reader.error();
     }
 
-    void line(String line) {
+    /** Takes the next line of the parser's output. */
+    public void line(String line) {
         if (lines.size() < MAX_LINES) {
             lines.add(line);
         }
     }
 
     /** The first error; empty if the parser reported none. */
-    Optional<String> error() {
+    public Optional<String> error() {
         String file = "";
         boolean warnings = false;
         for (int i = 0; i < lines.size(); i++) {
