@@ -26,6 +26,9 @@ final class LivePipe extends PipeSource {
     /** The total number of polls after the stop before reading ends even though data keeps arriving. */
     private static final int MAX_POLLS_SINCE_STOP = 40;
 
+    /** The pipe's name on the command line. */
+    final String argument;
+
     private final Opener opener;
     private final boolean awaitsWriters;
     private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
@@ -44,11 +47,13 @@ final class LivePipe extends PipeSource {
     /**
      * Creates the source without opening the pipe.
      *
+     * @param argument the name of a named pipe, or - for standard input
      * @param awaitsWriters whether to wait for another writer when one closes the pipe
      * @param kept the maximum number of bytes to buffer, so that the trace can be replayed against a spec variant
      */
-    LivePipe(String name, Opener opener, boolean awaitsWriters, int kept) {
-        super(name, kept);
+    LivePipe(String argument, Opener opener, boolean awaitsWriters, int kept) {
+        super(argument.equals("-") ? "standard input" : argument, kept);
+        this.argument = argument;
         this.opener = opener;
         this.awaitsWriters = awaitsWriters;
     }

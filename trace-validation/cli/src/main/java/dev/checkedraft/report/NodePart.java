@@ -1,5 +1,6 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.trace.TraceLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,12 @@ import java.util.function.Consumer;
  * file that has shrunk to grow again.
  */
 final class NodePart implements GrowingFile {
+    /** The number of bytes to search for a newline at a time. */
+    private static final int BLOCK = 8192;
+
+    /** The maximum length of a line without its newline, which may end with a CR. */
+    private static final int MAX_UNENDED = TraceLimits.DEFAULT.lineBytes() + 1;
+
     private final Path path;
     private final Consumer<String> gaps;
     private final Object identity;
@@ -65,13 +72,23 @@ final class NodePart implements GrowingFile {
         return -1;
     }
 
+    /** Where the complete lines end. An unended line that is already too long counts too, so that it is rejected. */
     private long endOfLastLine() throws IOException {
-        ByteBuffer last = ByteBuffer.allocate(1);
-        long end = file.size();
-        while (end > position && (file.read(last.clear(), end - 1) < 1 || last.get(0) != '\n')) {
-            end--;
+        long size = file.size();
+        ByteBuffer block = ByteBuffer.allocate(BLOCK);
+        for (long end = size; end > position; end -= BLOCK) {
+            long start = Math.max(position, end - BLOCK);
+            int count = file.read(block.clear().limit((int) (end - start)), start);
+            for (int k = count - 1; k >= 0; k--) {
+                if (block.get(k) == '\n') {
+                    return start + k + 1;
+                }
+            }
+            if (size - start > MAX_UNENDED) {
+                return size;
+            }
         }
-        return end;
+        return position;
     }
 
     @Override

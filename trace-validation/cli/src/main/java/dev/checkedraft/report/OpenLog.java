@@ -1,5 +1,7 @@
 package dev.checkedraft.report;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.checkedraft.trace.FirstLine;
 import dev.checkedraft.trace.TraceSource;
 import java.io.Closeable;
@@ -31,6 +33,14 @@ final class OpenLog implements Closeable {
     /** Whether a truncation has been noticed, and not yet {@linkplain #takeTruncation taken}. */
     private boolean isTruncated;
 
+    /** The file's size before the truncation, if all of it had been read; else negative. */
+    private long readBeforeTruncation = -1;
+
+    /** Whether the file was seen intact after it had lost the followed name. */
+    private boolean wasIntactAfterRename;
+
+    private boolean isDiscarded;
+
     private OpenLog(Object identity, FileChannel file) {
         this.identity = identity;
         this.file = file;
@@ -55,8 +65,14 @@ final class OpenLog implements Closeable {
 
     /** Notes the current size. After a truncation, reading starts over with the new contents. */
     void poll() throws IOException {
+        if (isDiscarded) {
+            return;
+        }
         long now = file.size();
         if (now < size || !hasAt(0, first) || !hasAt(position - lastRead.length, lastRead)) {
+            if (!isTruncated) {
+                readBeforeTruncation = hasUnread() ? -1 : size;
+            }
             isTruncated = true;
             position = 0;
             first = new byte[0];
@@ -68,6 +84,39 @@ final class OpenLog implements Closeable {
         if (first.length < Math.min(SAMPLE, size)) {
             first = bytesAt(0, (int) Math.min(SAMPLE, size));
         }
+    }
+
+    /** Like {@link #poll}, for a file that is known to have lost the followed name. */
+    void pollRenamed() throws IOException {
+        poll();
+        wasIntactAfterRename |= !isTruncated;
+    }
+
+    /**
+     * Whether this file, which is truncated or overwritten, had been read to its end.
+     *
+     * @param compressedSize the original size of the file's compressed copy, modulo 2^32; negative if there is none
+     */
+    boolean wasReadToEnd(long compressedSize) {
+        return readBeforeTruncation >= 0
+                && (compressedSize < 0 ? wasIntactAfterRename : (int) compressedSize == (int) readBeforeTruncation);
+    }
+
+    /** Treats the file as empty from now on. */
+    void discard() {
+        isDiscarded = true;
+        size = 0;
+    }
+
+    /** Whether this file is a copy of another, or of its first lines. Compares only samples from both ends. */
+    boolean isCopyOf(OpenLog original) throws IOException {
+        long tail = Math.max(0, size - SAMPLE);
+        // Any two files start with the same few bytes.
+        boolean isLongEnough = size == original.size || tail > 0 || new String(first, ISO_8859_1).contains("\n");
+        return size > 0
+                && isLongEnough
+                && original.hasAt(0, first)
+                && original.hasAt(tail, bytesAt(tail, (int) (size - tail)));
     }
 
     private boolean hasAt(long offset, byte[] expected) throws IOException {

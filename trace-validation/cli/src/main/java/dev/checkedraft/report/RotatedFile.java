@@ -22,7 +22,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *   <li>The server reopens the name, and writes to the new file. Only this shows that the renamed file is complete.
  * </ol>
  *
- * <p>Rotation by copying and truncating can lose lines without a sign, so every truncation is reported as a gap.
+ * <p>Rotation by copying and truncating can lose lines without a sign, so a truncation is reported as a gap. The
+ * exception is a renamed file that is destroyed after it was read to its end, as by logrotate's {@code shred}.
  */
 final class RotatedFile implements GrowingFile {
     /**
@@ -65,17 +66,23 @@ final class RotatedFile implements GrowingFile {
         if (isFinal) {
             return;
         }
+        boolean isNewestRenamed = false;
         try {
             if (!newest().identity.equals(GrowingFile.identity(path))) {
                 files.add(OpenLog.open(path));
                 lookForSiblings();
             }
         } catch (NoSuchFileException e) {
-            // The file has been renamed, and the new one does not exist yet.
+            isNewestRenamed = true; // and the new file does not exist yet
         }
         // Newest first: once a file has data, the older ones are complete, so the sizes taken after that are final.
-        for (int k = files.size() - 1; k >= 0; k--) {
-            files.get(k).poll();
+        if (isNewestRenamed) {
+            newest().pollRenamed();
+        } else {
+            newest().poll();
+        }
+        for (int k = files.size() - 2; k >= 0; k--) {
+            files.get(k).pollRenamed();
         }
         checkForMissedLines();
     }
@@ -85,7 +92,7 @@ final class RotatedFile implements GrowingFile {
     }
 
     private void checkForMissedLines() throws IOException {
-        String name = gapAhead != null ? null : missed.withLines(this::hasHeader);
+        String name = gapAhead != null ? null : missed.withLines(this::hasHeader, files);
         if (name != null) {
             gapAhead = name + " was rotated away before it was read: validate the concatenated files";
         }
@@ -108,7 +115,7 @@ final class RotatedFile implements GrowingFile {
             }
             OpenLog file = files.get(current);
             if (file.takeTruncation()) {
-                report("the file was truncated, so lines may be missing: rotate it by renaming");
+                passTruncation(file);
             }
             if (file.hasUnread()) {
                 int count = file.read(into);
@@ -127,6 +134,27 @@ final class RotatedFile implements GrowingFile {
                 current++;
                 closeOldFiles();
             }
+        }
+    }
+
+    private void passTruncation(OpenLog file) throws IOException {
+        if (hasFollowedName(file)) {
+            report("the file was truncated, so lines may be missing: rotate it by renaming");
+            return;
+        }
+        if (!file.wasReadToEnd(missed.lastCompressedSize())) {
+            report("a renamed file was truncated or overwritten, so lines may be missing: keep it longer, as with"
+                    + " delaycompress");
+        }
+        file.discard();
+        canRewind = false;
+    }
+
+    private boolean hasFollowedName(OpenLog file) throws IOException {
+        try {
+            return file.identity.equals(GrowingFile.identity(path));
+        } catch (NoSuchFileException e) {
+            return false;
         }
     }
 

@@ -31,6 +31,10 @@ final class RunValidation {
     private final Judge judge;
     private final Set<String> ignored;
     private final String name;
+
+    /** The sources as the command line names them, with - for standard input. */
+    private final String arguments;
+
     private final long began = System.nanoTime();
 
     /** The verdict on the trace; null for a message log, and if the trace could not be read. */
@@ -46,7 +50,10 @@ final class RunValidation {
         this.sources = sources;
         this.judge = judge;
         this.ignored = ignored;
-        name = sources.stream().map(TraceSource::name).collect(Collectors.joining(" + "));
+        arguments = sources.stream()
+                .map(source -> source instanceof LivePipe pipe ? pipe.argument : source.name())
+                .collect(Collectors.joining(" + "));
+        name = sources.size() == 1 ? sources.get(0).name() : arguments;
     }
 
     /**
@@ -105,7 +112,7 @@ final class RunValidation {
         } catch (NotEvaluated e) {
             report = TraceReport.undecided(name, e.reason(), seconds());
         } catch (IOException | IllegalArgumentException e) {
-            report = TraceReport.unreadable(name, ErrorText.ofTrace(e), seconds());
+            report = TraceReport.unreadable(arguments, ErrorText.ofTrace(e), seconds());
         }
         return withLosses(report);
     }
@@ -181,7 +188,7 @@ final class RunValidation {
             if (end != null && mayChange) {
                 return undecided(end, "", report);
             } else if (end != null && end.where().equals(new TraceLocation(name, 1))) {
-                return TraceReport.unreadable(name, name + ": no complete header so far", seconds());
+                return TraceReport.unreadable(arguments, name + ": no complete header so far", seconds());
             }
         }
         return report;
