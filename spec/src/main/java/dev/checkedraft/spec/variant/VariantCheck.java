@@ -4,6 +4,7 @@ import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.substitute.Edits;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.spec.walk.WalkModel;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -55,8 +57,8 @@ public final class VariantCheck {
             PropertiesModule properties = PropertiesModule.adapt(walked, spec.root(), folder);
             boolean hasLemmas = walked == WalkedSpec.RAFT && properties.isAsWritten() && proofParses(folder);
             Search search = load(folder, hasLemmas ? ShippedNames.PROOF : walked.properties(), properties);
-            return search.run(
-                    properties, new VariantText(spec, walked, walked == WalkedSpec.RAFT), seed, steps, progress);
+            VariantText text = new VariantText(spec, walked, walked == WalkedSpec.RAFT);
+            return account(search.run(properties, text, seed, steps, progress), properties, text, folder);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
@@ -76,8 +78,9 @@ public final class VariantCheck {
         Path folder = spec.copy().root();
         try {
             PropertiesModule properties = PropertiesModule.adapt(WalkedSpec.RAFT, spec.root(), folder);
-            return load(folder, WalkedSpec.RAFT.properties(), properties)
-                    .bounded(properties, new VariantText(spec, WalkedSpec.RAFT, false), limit, progress);
+            Search search = load(folder, WalkedSpec.RAFT.properties(), properties);
+            VariantText text = new VariantText(spec, WalkedSpec.RAFT, false);
+            return account(search.bounded(properties, text, limit, progress), properties, text, folder);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
@@ -104,6 +107,25 @@ public final class VariantCheck {
         } finally {
             Cleanup.delete(folder);
         }
+    }
+
+    /**
+     * Applies the rule of {@link Edits} to a search that has found nothing.
+     *
+     * @param folder the searched copy of the spec, whose properties parse even if the user's do not
+     */
+    private static VariantVerdict account(
+            VariantVerdict verdict, PropertiesModule properties, VariantText text, Path folder) {
+        if (verdict.kind() != VariantVerdict.Kind.NO_VIOLATION) {
+            return verdict;
+        }
+        Edits edits = Substitutes.of(SpecFiles.in(folder)).edits();
+        List<String> roots = new ArrayList<>(properties.walked.roots());
+        text.listed().forEach(name -> roots.add(properties.walked.properties() + "!" + name));
+        return edits.replaced(roots)
+                .map(verdict::withDoubt)
+                .or(() -> edits.unused(roots).map(line -> verdict.withLine("  " + line)))
+                .orElse(verdict);
     }
 
     private static Search load(Path folder, String module, PropertiesModule properties) throws IOException {

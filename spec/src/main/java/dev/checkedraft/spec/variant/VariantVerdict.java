@@ -25,6 +25,26 @@ public record VariantVerdict(
         NO_VIOLATION
     }
 
+    /** The first line of a summary that goes on with the reasons why safety is undecided. */
+    public static final String UNDECIDED = "Safety is undecided. No run broke a safety property, but:";
+
+    /** This verdict without a violation, made undecided for a reason. */
+    public VariantVerdict withDoubt(String reason) {
+        Stream<String> lines = Stream.concat(
+                Stream.of(UNDECIDED, "  " + reason), summary.stream().skip(1));
+        return new VariantVerdict(Kind.UNDECIDED, property, run, lines.toList(), steps);
+    }
+
+    /** This verdict with one more line at the end of its summary. */
+    public VariantVerdict withLine(String line) {
+        return new VariantVerdict(
+                kind,
+                property,
+                run,
+                Stream.concat(summary.stream(), Stream.of(line)).toList(),
+                steps);
+    }
+
     /** The run, if there is one, and then the summary. */
     public List<String> lines() {
         return run == null

@@ -1,5 +1,9 @@
 package dev.checkedraft.spec.variant;
 
+import dev.checkedraft.spec.substitute.Edits;
+import java.util.List;
+import java.util.stream.Stream;
+
 /** The specs that {@code raft check} can search with random walks. */
 public enum WalkedSpec {
     RAFT("Raft", "hunt"),
@@ -19,5 +23,13 @@ public enum WalkedSpec {
     /** The module with the properties that need history variables. */
     public String properties() {
         return module + "Properties";
+    }
+
+    /** The roots of a check of this spec's theorems, for {@link Edits}. */
+    public List<String> roots() {
+        return Stream.concat(
+                        (this == RAFT ? Edits.FIXED : Edits.MEMBERS).stream(),
+                        Stream.of(module + "!FORMULAS", properties() + "!FORMULAS"))
+                .toList();
     }
 }

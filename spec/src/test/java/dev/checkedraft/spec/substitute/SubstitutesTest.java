@@ -61,6 +61,23 @@ class SubstitutesTest {
                 file + " is out of date: regenerate it with -Draft.rewrite=true -Dtest=SubstitutesTest");
     }
 
+    @Test
+    void everyTopLevelModuleIsRecordedAsReleased() throws IOException {
+        Released released = new Released();
+        try (Stream<Path> files = Files.list(Path.of("."))) {
+            files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.endsWith(".tla"))
+                    .forEach(name -> released.add(SPEC, name.replace(".tla", "")));
+        }
+        Path file = FOLDER.resolve(Edits.FILE);
+        if (REWRITES) {
+            Files.writeString(file, released.text());
+        }
+        assertTrue(
+                Files.readString(file).equals(released.text()),
+                file + " is out of date: extend it with -Draft.rewrite=true -Dtest=SubstitutesTest");
+    }
+
     private static void proveAndRecord(Substitute proof, String fingerprint) throws IOException, InterruptedException {
         String module = proof.name().replace(PROOF, "");
         SpecFiles files = SpecFiles.in(Path.of(".")).copy();

@@ -5,6 +5,7 @@ import dev.checkedraft.conform.explore.Exploration;
 import dev.checkedraft.conform.explore.Explorer;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.spec.substitute.Edits;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -93,6 +94,7 @@ final class ExploreCommand implements Callable<Integer> {
                                 + (statesInHeap < maxStates
                                         ? "the heap is full: increase the heap, as in RAFT_JAVA_OPTS=-Xmx4g"
                                         : "the limit --max-states was reached"));
-        return found.exhausted() ? ExitCode.OK : ExitCode.UNDECIDED;
+        return EditReport.account(
+                found.exhausted() ? ExitCode.OK : ExitCode.UNDECIDED, members ? Edits.MEMBERS : Edits.FIXED);
     }
 }

@@ -7,6 +7,7 @@ import dev.checkedraft.report.invariant.FormulaAnswer;
 import dev.checkedraft.report.invariant.InvariantSearch;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -99,7 +100,8 @@ final class InvariantCommand implements Callable<Integer> {
         } else if (file != null && code == ExitCode.FAILED) {
             System.err.println("raft: " + file + " was not written: only a run of the core has a schedule");
         }
-        return code;
+        List<String> roots = List.of(Formulas.MODULE + "!*", formulas.spec() + "!Spec");
+        return EditReport.account(code, Substitutes.of(formulas.files()), roots);
     }
 
     private List<FormulaAnswer> answers(Formulas formulas) throws IOException, InterruptedException {

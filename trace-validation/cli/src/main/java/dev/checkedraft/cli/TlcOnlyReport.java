@@ -19,7 +19,7 @@ final class TlcOnlyReport {
         for (String trace : traces) {
             worst = ExitCode.worse(worst, print(trace, TraceModule.validate(Path.of(trace), spec)));
         }
-        return worst;
+        return EditReport.account(worst, spec.substitutes(), List.of("Raft!Spec"));
     }
 
     /** Prints TLC's verdict on a trace; returns the exit code. */

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -353,6 +354,10 @@ final class ValidateCommand implements Callable<Integer> {
             System.out.println(PrintableText.lines(summary(reports)
                     + FindingList.causes(reports)
                     + (failsOnlyIfUnsafe() ? FindingList.grades(reports) : "")));
+            reports.stream()
+                    .flatMap(report -> Stream.ofNullable(report.fields().get("edit")))
+                    .distinct()
+                    .forEach(System.out::println);
         } else if (reports.size() == 1) {
             TraceReport only = reports.get(0);
             boolean isExplained = only.kind() == TraceReport.Kind.DIVERGED && !verbose;

@@ -80,14 +80,15 @@ class ValidateVariantTest {
         trace(
                 ELECTION,
                 "{'event':'HandleRequestVote','node':'b','sent':{'voteGranted':true},'state':{'votedFor':'a'}}");
-        validate(spec, "trace | head -1", 0, "accepted", "forbids", "--strict");
+        validate(spec, "trace | head -1", 0, "undecided", "AnyRaft.tla", "--strict");
+        validate(spec, "trace", 3);
         validate(spec, "--strict trace", 1, "voteGranted");
         Files.writeString(dir.resolve("log"), """
     {"format":"checked-raft-messages","version":1,"servers":["a","b"],"complete":"run"}
     {"type":"RequestVote","term":1,"from":"a","to":"b","lastLogIndex":0,"lastLogTerm":0}
     {"type":"RequestVoteResponse","term":1,"from":"b","to":"a","voteGranted":true}
     """);
-        validate(spec, "log", 0, "not the edited one");
+        validate(spec, "log", 0, "no part in this result: HandleRequestVote");
     }
 
     @Test

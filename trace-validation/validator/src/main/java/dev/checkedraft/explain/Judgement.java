@@ -18,7 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param rules the result of the rule check; null if the replay alone has decided
  * @param uncheckedStart describes a commit in the initial states that could not be confirmed; null if there is none
  * @param isMerged whether the run is in several files
- * @param editNote a note about an edited spec, for the first line of a passing report; empty if there is none
+ * @param isOfNext whether the trace was replayed against the Next of an edited spec
+ * @param unusedEdits lists the edits of the spec that had no part in the verdict; empty if there are none
  */
 public record Judgement(
         Verdict verdict,
@@ -29,10 +30,11 @@ public record Judgement(
         Acceptance acceptance,
         Outcome outcome,
         boolean isMerged,
-        String editNote) {
+        boolean isOfNext,
+        String unusedEdits) {
     /** The judgement on a run about which nothing can be said, for the reason that the verdict gives. */
     public static Judgement undecided(Verdict verdict, Acceptance acceptance) {
-        return new Judgement(verdict, List.of(), null, null, null, acceptance, Outcome.UNDECIDED, false, "");
+        return new Judgement(verdict, List.of(), null, null, null, acceptance, Outcome.UNDECIDED, false, false, "");
     }
 
     /** The violations of rules, also those that are accepted. */

@@ -1,6 +1,7 @@
 package dev.checkedraft.validate;
 
 import dev.checkedraft.replay.Replay;
+import dev.checkedraft.replay.ReplayedEdits;
 import dev.checkedraft.replay.Resumption;
 import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.ValidatorOptions;
@@ -82,6 +83,7 @@ public final class TraceValidator {
     private @Nullable TraceRules rules;
 
     private final boolean lacksServers;
+    private final boolean reportsTheorems;
 
     /** @param reportsTheorems whether an accepted trace is reported to satisfy every property of the spec's theorems */
     private TraceValidator(
@@ -107,6 +109,7 @@ public final class TraceValidator {
         unknownValues = new UnknownValues(header);
         this.likely = likely;
         this.lacksServers = lacksServers;
+        this.reportsTheorems = reportsTheorems;
         if (!header.initial().isEmpty()) {
             spec.modules().require("message-rules");
         }
@@ -348,10 +351,14 @@ public final class TraceValidator {
 
     /**
      * Adjusts a replay's verdict for two further checks: the events may conflict with the header's initial states, and
-     * acceptance becomes undecided if one of the spec's theorems could not be checked.
+     * acceptance becomes undecided if one of the spec's theorems could not be checked, or an edit was replaced.
      */
     Verdict withRules(Verdict replayed) {
         Verdict verdict = rules == null ? replayed : rules.qualify(replayed);
+        if (reportsTheorems) {
+            verdict = ReplayedEdits.of(spec.modules(), spec.isFixed(), verdict.evidence())
+                    .qualify(verdict, name);
+        }
         return doubt != null && verdict instanceof Verdict.Accepted
                 ? new Verdict.Undecided(new TraceLocation(name, 1), doubt, verdict.evidence())
                 : verdict;

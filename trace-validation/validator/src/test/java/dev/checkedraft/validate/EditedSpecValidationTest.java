@@ -76,14 +76,28 @@ class EditedSpecValidationTest {
         ValidatorOptions strict = ValidatorOptions.DEFAULT;
         assertEquals("diverged", verdict(spec, SPARSE, oneAcknowledgement(1), strict));
         assertEquals("accepted", verdict(spec, SPARSE, oneAcknowledgement(0), strict));
-        assertEquals("accepted with a choice", verdict(spec, SPARSE, oneAcknowledgement(1), strict.anyRaft()));
+        assertAcceptedOnlyByAnyRaft(
+                "HandleAppendEntriesResponse", verdict(spec, SPARSE, oneAcknowledgement(1), strict.anyRaft()));
+    }
+
+    private static void assertAcceptedOnlyByAnyRaft(String action, String verdict) {
+        assertTrue(verdict.startsWith("Undecided") && verdict.contains(action + " event was accepted by Any"), verdict);
+    }
+
+    @Test
+    void aChoiceInAnUneditedActionStillPasses() {
+        TraceSpec spec = edited("Raft", "/\\ j # i", "/\\ i # j");
+        assertEquals(
+                "accepted with a choice",
+                verdict(spec, SPARSE, oneAcknowledgement(0), ValidatorOptions.DEFAULT.anyRaft()));
     }
 
     @Test
     @Tag("long") // loads TLC twice
     void reportsASendThatOnlyAnyRaftAllows() {
         TraceSpec spec = edited("Raft", "/\\ j # i", "/\\ j # i /\\ count = 0");
-        assertEquals("accepted with a choice", verdict(spec, HEADER, EVENTS, ValidatorOptions.DEFAULT.anyRaft()));
+        assertAcceptedOnlyByAnyRaft(
+                "SendAppendEntries", verdict(spec, HEADER, EVENTS, ValidatorOptions.DEFAULT.anyRaft()));
     }
 
     @Test

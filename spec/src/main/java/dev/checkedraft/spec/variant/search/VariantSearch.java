@@ -31,7 +31,7 @@ public final class VariantSearch implements VariantCheck.Search {
         walks.search(steps, progress);
         List<String> searched = new ArrayList<>(walks.describe());
         searched.addAll(LaterStages.notes(walks));
-        return new Report(walks, "No violation found. Random walks can miss one.", searched).verdict();
+        return new Report(walks, false, searched).verdict();
     }
 
     @Override

@@ -80,6 +80,7 @@ final class Walks {
         constants = Constants.choose(spec, random, clientValues);
         stepper = new Stepper(spec, text, random, theorems.unchecked);
         findings = new Findings(theorems);
+        spec.tool.recordEvaluations();
     }
 
     void search(int limit, IntConsumer progress) {

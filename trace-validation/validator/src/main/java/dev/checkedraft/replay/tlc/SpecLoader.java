@@ -103,7 +103,8 @@ public final class SpecLoader {
         return new TlaText(text).text();
     }
 
-    static void warn(String warning) {
+    /** Prints a warning about the spec to standard error, unless it was printed before. */
+    public static void warn(String warning) {
         if (WARNINGS.add(warning)) {
             System.err.println("raft: " + warning);
         }

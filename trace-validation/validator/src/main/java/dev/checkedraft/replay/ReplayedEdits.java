@@ -1,0 +1,76 @@
+package dev.checkedraft.replay;
+
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
+import dev.checkedraft.spec.substitute.Edits;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Applies the rule of {@link Edits} to accepted traces. A trace need not take an edited action. But no step of that action
+ * may be accepted by the unedited AnyRaft.tla instead.
+ *
+ * @param roots {@link Edits#FIXED}, {@link Edits#MEMBERS}, or both for traces of both kinds
+ */
+public record ReplayedEdits(TraceSpec spec, List<String> roots, Evidence evidence) {
+    /** The edits of the spec for one trace. */
+    public static ReplayedEdits of(TraceSpec spec, boolean isFixed, Evidence evidence) {
+        return new ReplayedEdits(spec, isFixed ? Edits.FIXED : Edits.MEMBERS, evidence);
+    }
+
+    /** The key in {@link Evidence#choices} of the steps that only AnyRaft.tla allows, because it lacks an edit. */
+    static String choiceAgainstEdit(TraceAction action) {
+        return "takes a " + action.label() + " step that the edited action does not allow";
+    }
+
+    /** Whether the definition that does this action's work in Raft.tla or RaftMembership.tla has an edit that AnyRaft.tla lacks. */
+    static boolean isMissingFromAnyRaft(SpecEvaluator spec, TraceAction action) {
+        String original = switch (action) {
+            case ADVANCE_COMMIT_INDEX -> "LeaderCommit";
+            case LEAD -> "HandleRequestVoteResponse";
+            case SEND_HEARTBEAT -> "SendAppendEntries";
+            case HANDLE_HEARTBEAT -> "HandleAppendEntries";
+            default -> action.label();
+        };
+        boolean isRestated = !spec.isFixed()
+                && spec.modules().substitutes().spec().module("RaftMembership").getOpDef(original) != null;
+        return spec.modules()
+                .substitutes()
+                .edits()
+                .isOnlyIn((isRestated ? "RaftMembership!" : "Raft!") + original, "AnyRaft!" + action.label());
+    }
+
+    /** Why the traces are undecided: an unedited copy was checked in place of an edit. Empty if none was. */
+    public Optional<String> replaced() {
+        Edits edits = spec.substitutes().edits();
+        return edits.isEmpty()
+                ? Optional.empty()
+                : edits.replaced(roots)
+                        .or(() -> Stream.of(TraceAction.values())
+                                .filter(action -> evidence.choices().containsKey(choiceAgainstEdit(action)))
+                                .findFirst()
+                                .map(action -> "a " + action.label()
+                                        + " event was accepted by AnyRaft.tla, which lacks your edit of"
+                                        + " that action: add --strict, or repeat the edit there"));
+    }
+
+    /** Makes an accepted trace undecided if an edit was {@link #replaced}. Any other verdict stands. */
+    public Verdict qualify(Verdict verdict, String file) {
+        Optional<String> doubt = verdict instanceof Verdict.Accepted ? replaced() : Optional.empty();
+        return doubt.isEmpty() ? verdict : new Verdict.Undecided(new TraceLocation(file, 1), doubt.get(), evidence);
+    }
+
+    /** The line that lists the edits that had no part in the replay; empty if there are none. */
+    public Optional<String> unused() {
+        return spec.substitutes()
+                .edits()
+                .unused(
+                        evidence.choices().isEmpty()
+                                ? roots
+                                : Stream.concat(roots.stream(), Stream.of("AnyRaft!Spec"))
+                                        .toList());
+    }
+}
