@@ -3,6 +3,7 @@ package dev.checkedraft.report;
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.safety.recorded.MessageLogRules;
 import dev.checkedraft.safety.rules.Acceptance.Outcome;
 import dev.checkedraft.spec.substitute.NotEvaluated;
@@ -182,7 +183,7 @@ final class RunValidation {
             }
         }
         boolean mayChange = report.exit() == ExitCode.OK
-                || (report.exit() == ExitCode.UNDECIDED && report.line().endsWith(Judge.NO_EVENTS));
+                || (verdict instanceof Verdict.Undecided open && open.cause() == Cause.NO_EVENTS);
         for (TraceSource source : sources) {
             Loss end = source.unreadEnd();
             if (end != null && mayChange) {
@@ -198,7 +199,8 @@ final class RunValidation {
         if (verdict == null) {
             return TraceReport.undecided(name, loss.where() + ": " + loss.reason() + more, seconds());
         }
-        Verdict open = new Verdict.Undecided(loss.where(), loss.reason() + more, report.evidence());
+        Verdict open =
+                new Verdict.Undecided(loss.where(), loss.reason() + more, report.evidence(), Cause.MISSING_LINES);
         return ofTraces(Judgement.undecided(open, judge.acceptance()));
     }
 

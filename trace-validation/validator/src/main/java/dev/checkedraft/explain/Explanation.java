@@ -95,7 +95,7 @@ public final class Explanation {
             likeliest = new TriedStep(divergence.states().get(0).vars(), null, List.of(), null);
             rule = event.action().isRead() ? READ_RULE : REJOIN_RULE;
             neverSent = false;
-            boolean mayOmit = !isComplete && breach.contains(ReadSafety.NO_QUORUM);
+            boolean mayOmit = !isComplete && divergence.lacksConfirmations();
             hints = mayOmit ? List.of(UNREPORTED_CONFIRMATIONS) : List.of();
             return;
         }

@@ -4,6 +4,7 @@ import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
@@ -53,6 +54,10 @@ public final class WholeTrace {
             }
             return new Result(verdict, log.findings(), null, log.first(), null);
         }
+
+        Result withVerdict(Verdict other) {
+            return new Result(other, findings, stopped, first, unreadable);
+        }
     }
 
     private WholeTrace(Set<String> known) {
@@ -92,7 +97,7 @@ public final class WholeTrace {
         }
         run.end();
         if (!goesOn && run.verdict() instanceof Verdict.Diverged last) {
-            return result(new Verdict.Undecided(last.divergence().where(), SEVERAL_ORDERS, evidence));
+            return result(new Verdict.Undecided(last.divergence().where(), SEVERAL_ORDERS, evidence, Cause.LIMIT));
         }
         return result(withAllEvidence(run.verdict()));
     }
@@ -119,7 +124,8 @@ public final class WholeTrace {
      */
     private Verdict cutShort(IOException problem, TraceLocation where) {
         unreadable = problem;
-        return new Verdict.Undecided(where, "the rest cannot be read: " + problem.getMessage(), evidence);
+        return new Verdict.Undecided(
+                where, "the rest cannot be read: " + problem.getMessage(), evidence, Cause.MISSING_LINES);
     }
 
     /** Validates events that are in memory, as if they were the lines after the header. */
@@ -169,10 +175,10 @@ public final class WholeTrace {
         evidence = evidence.plus(last.evidence());
         if (last instanceof Verdict.Diverged oneMore) {
             String limit = "more than " + MergedRun.MAX_DIVERGENCES + " events diverge";
-            return new Verdict.Undecided(oneMore.divergence().where(), limit, evidence);
+            return new Verdict.Undecided(oneMore.divergence().where(), limit, evidence, Cause.LIMIT);
         }
         if (last instanceof Verdict.Undecided open) {
-            return new Verdict.Undecided(open.where(), open.limit(), evidence);
+            return new Verdict.Undecided(open.where(), open.limit(), evidence, open.cause());
         }
         return last instanceof Verdict.Accepted ? new Verdict.Accepted(evidence) : last;
     }

@@ -21,6 +21,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param any whether AnyRaft.tla was tried too
  * @param silent the servers without an event so far
  * @param breach why Reads.tla or Rejoin.tla does not allow the event; null if that is not the reason
+ * @param lacksConfirmations whether the breach is that too few servers have confirmed a read
  */
 public record Divergence(
         TraceLocation where,
@@ -31,7 +32,8 @@ public record Divergence(
         List<PackedMessage> sent,
         boolean any,
         Set<String> silent,
-        @Nullable String breach) {
+        @Nullable String breach,
+        boolean lacksConfirmations) {
     /** Why Reads.tla does not allow the event; null unless the event belongs to a read. */
     public @Nullable String ofRead() {
         return event.action().isRead() ? breach : null;

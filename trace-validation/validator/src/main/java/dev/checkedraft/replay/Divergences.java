@@ -36,8 +36,14 @@ final class Divergences {
      * The verdict that the trace diverges at this event.
      *
      * @param breach why Reads.tla or Rejoin.tla does not allow the event; null if that is not the reason
+     * @param lacksConfirmations whether the breach is that too few servers have confirmed a read
      */
-    Verdict.Diverged at(EventValues values, TraceLocation where, List<SpecState> frontier, @Nullable String breach) {
+    Verdict.Diverged at(
+            EventValues values,
+            TraceLocation where,
+            List<SpecState> frontier,
+            @Nullable String breach,
+            boolean lacksConfirmations) {
         EvidenceCount counts = evidence.copy();
         if (steps.wasCompared(values)) {
             counts.compared(values);
@@ -53,7 +59,8 @@ final class Divergences {
                 sentBefore(values, where),
                 !inputs.options().strict(),
                 roles.silent(),
-                breach);
+                breach,
+                lacksConfirmations);
         return new Verdict.Diverged(divergence, counts.soFar());
     }
 

@@ -1,5 +1,7 @@
 package dev.checkedraft.replay;
 
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
+import dev.checkedraft.replay.safety.ReadSafety;
 import dev.checkedraft.replay.safety.RejoinRule;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.trace.TraceAction;
@@ -58,7 +60,7 @@ final class ReplayChecks {
         }
         String unknown = rejoins.whyUnknown(values.event, frontier.size());
         if (unknown != null) {
-            return new Verdict.Undecided(where, unknown, evidence.soFar());
+            return new Verdict.Undecided(where, unknown, evidence.soFar(), Cause.UNCHECKED_REJOIN);
         }
         return rejoinBreach(values, frontier) == null ? null : divergence(values, where, frontier);
     }
@@ -74,10 +76,10 @@ final class ReplayChecks {
     /** Reports a read event that {@code Reads.tla} does not allow, or a stale answer. */
     @Nullable
     Verdict ofRead(EventValues values, TraceLocation where, List<SpecState> frontier) {
-        String breach = safety.checkRead(values, frontier, where, evidence);
+        ReadSafety.Wrong breach = safety.checkRead(values, frontier, where, evidence);
         return breach == null
                 ? safety.verdict(values, where, evidence)
-                : divergences.at(values, where, frontier, breach);
+                : divergences.at(values, where, frontier, breach.what(), breach.lacksConfirmations());
     }
 
     /** Reports a violation that appears once an event has corrected an {@link Assumption} about the logs. */
@@ -113,14 +115,15 @@ final class ReplayChecks {
             return unsafe;
         }
         String limit = Successors.outOfMemory("the logs and the spec states consistent with the trace so far", most);
-        return new Verdict.Undecided(where, limit, evidence.soFar());
+        return new Verdict.Undecided(where, limit, evidence.soFar(), Cause.LIMIT);
     }
 
     /** The verdict for an event that no step matches, with the rejoin rule as the reason if it applies. */
     Verdict.Diverged divergence(EventValues values, TraceLocation where, List<SpecState> frontier) {
         String breach = rejoinBreach(values, frontier);
         boolean losesDisk = values.event.action() == TraceAction.LOSE_DISK;
-        return divergences.at(values, where, frontier, breach == null && losesDisk ? RejoinRule.NOT_EMPTY : breach);
+        return divergences.at(
+                values, where, frontier, breach == null && losesDisk ? RejoinRule.NOT_EMPTY : breach, false);
     }
 
     /** The verdict while no check has failed: accepted, or undecided if a read could not be checked. */

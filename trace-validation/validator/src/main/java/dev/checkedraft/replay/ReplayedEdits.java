@@ -1,5 +1,6 @@
 package dev.checkedraft.replay;
 
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.spec.substitute.Edits;
@@ -60,7 +61,9 @@ public record ReplayedEdits(TraceSpec spec, List<String> roots, Evidence evidenc
     /** Makes an accepted trace undecided if an edit was {@link #replaced}. Any other verdict stands. */
     public Verdict qualify(Verdict verdict, String file) {
         Optional<String> doubt = verdict instanceof Verdict.Accepted ? replaced() : Optional.empty();
-        return doubt.isEmpty() ? verdict : new Verdict.Undecided(new TraceLocation(file, 1), doubt.get(), evidence);
+        return doubt.isEmpty()
+                ? verdict
+                : new Verdict.Undecided(new TraceLocation(file, 1), doubt.get(), evidence, Cause.UNCHECKED_EDIT);
     }
 
     /** The line that lists the edits that had no part in the replay; empty if there are none. */

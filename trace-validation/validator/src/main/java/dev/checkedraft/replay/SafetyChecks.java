@@ -1,6 +1,7 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.safety.InitialStateCheck;
@@ -52,11 +53,7 @@ final class SafetyChecks {
     /** The read that makes the verdict undecided: the first with a sign of staleness, or else the first that may be stale. */
     private @Nullable Doubt doubtfulRead;
 
-    private record Doubt(TraceLocation where, String why) {
-        boolean showsSign() {
-            return ReadSafety.showsSignOfStaleRead(why);
-        }
-    }
+    private record Doubt(TraceLocation where, String why, Cause cause) {}
 
     /** Creates checks that are off until {@link #begin}. */
     SafetyChecks(SpecEvaluator spec, ValidatorOptions options, EditedProperties edited) {
@@ -174,17 +171,20 @@ final class SafetyChecks {
      *
      * @return why Reads.tla does not allow the event; null if it does, or if the answer is stale
      */
-    @Nullable
-    String checkRead(EventValues values, List<SpecState> states, TraceLocation where, EvidenceCount evidence) {
+    ReadSafety.@Nullable Wrong checkRead(
+            EventValues values, List<SpecState> states, TraceLocation where, EvidenceCount evidence) {
         spec.modules().require("read-rules");
         ReadSafety checks = reads;
         ReadSafety.Wrong wrong = checks == null ? null : checks.check(values, vars(states));
         if (wrong != null && !wrong.isStale()) {
-            return wrong.what();
+            return wrong;
         } else if (wrong != null) {
             violation = new Violation(ReadSafety.property(values.event.action()), wrong.what());
         } else if (checks != null && checks.mayBeStale(values, vars(states))) {
-            doubt(new Doubt(where, checks.doubt(values.event)));
+            doubt(new Doubt(
+                    where,
+                    checks.doubt(values.event),
+                    checks.showsSignOfStaleRead() ? Cause.SIGN_OF_STALE_READ : Cause.UNCHECKED_READ));
         }
         evidence.count(values);
         evidence.safeRead(
@@ -195,7 +195,7 @@ final class SafetyChecks {
 
     private void doubt(Doubt read) {
         Doubt first = doubtfulRead;
-        if (first == null || (read.showsSign() && !first.showsSign())) {
+        if (first == null || (read.cause == Cause.SIGN_OF_STALE_READ && first.cause != read.cause)) {
             doubtfulRead = read;
         }
     }
@@ -203,7 +203,9 @@ final class SafetyChecks {
     /** The verdict if every event has matched and no check has failed: accepted, or undecided if a read may be stale. */
     Verdict withoutViolation(Evidence evidence) {
         Doubt read = doubtfulRead;
-        return read == null ? new Verdict.Accepted(evidence) : new Verdict.Undecided(read.where, read.why, evidence);
+        return read == null
+                ? new Verdict.Accepted(evidence)
+                : new Verdict.Undecided(read.where, read.why, evidence, read.cause);
     }
 
     /** Whether a read event can be checked yet: the start of the read, or the confirmations it needs, have been replayed. */

@@ -2,6 +2,7 @@ package dev.checkedraft.validate;
 
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceSource;
@@ -69,7 +70,7 @@ public final class LiveMerge {
                     "the merge has ended before " + merger.firstWaiting().orElseThrow());
         }
         if (waiting != null && run.isDecided() && !(verdict instanceof Verdict.Undecided)) {
-            verdict = new Verdict.Undecided(waiting, WAITING, verdict.evidence());
+            verdict = new Verdict.Undecided(waiting, WAITING, verdict.evidence(), Cause.MISSING_LINES);
         }
         traces.forEach(trace -> trace.source.stop());
         for (int k = 0; k < traces.size(); k++) {

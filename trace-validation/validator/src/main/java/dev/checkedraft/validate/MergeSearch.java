@@ -6,6 +6,7 @@ import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.Resumption;
 import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -534,13 +535,14 @@ final class MergeSearch {
         String untriedReason = untried().reason();
         LocatedEvent postponed = droppedEvent;
         if (untriedReason != null) {
-            finalVerdict = new Verdict.Undecided(where, untriedReason, diverged.evidence());
+            finalVerdict = new Verdict.Undecided(where, untriedReason, diverged.evidence(), Cause.LIMIT);
         } else if (postponed != null) {
-            finalVerdict = new Verdict.Undecided(where, tooMany(postponed), diverged.evidence());
+            finalVerdict = new Verdict.Undecided(where, tooMany(postponed), diverged.evidence(), Cause.LIMIT);
         } else if (!untried().hasMessages() && (replayedBefore > 0 || !mayExplainOtherwise())) {
             finalVerdict = diverged;
         } else if (replayedBefore > 0) {
-            finalVerdict = new Verdict.Undecided(where, Untried.ONLY_LIKELIEST_MESSAGES, diverged.evidence());
+            finalVerdict =
+                    new Verdict.Undecided(where, Untried.ONLY_LIKELIEST_MESSAGES, diverged.evidence(), Cause.LIMIT);
         } else {
             restartWithAllMessages();
         }

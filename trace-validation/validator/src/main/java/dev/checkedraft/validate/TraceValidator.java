@@ -6,6 +6,7 @@ import dev.checkedraft.replay.Resumption;
 import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.replay.anyraft.UnknownValues;
 import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.EventValues;
@@ -267,7 +268,8 @@ public final class TraceValidator {
     /** The verdict on a whole trace, which is undecided if the trace has no events. */
     static Verdict ofWholeTrace(String name, Verdict soFar) {
         return soFar instanceof Verdict.Accepted && soFar.evidence().events() == 0
-                ? new Verdict.Undecided(new TraceLocation(name, 1), SingleRun.NO_EVENTS, soFar.evidence())
+                ? new Verdict.Undecided(
+                        new TraceLocation(name, 1), SingleRun.NO_EVENTS, soFar.evidence(), Cause.NO_EVENTS)
                 : soFar;
     }
 
@@ -360,7 +362,7 @@ public final class TraceValidator {
                     .qualify(verdict, name);
         }
         return doubt != null && verdict instanceof Verdict.Accepted
-                ? new Verdict.Undecided(new TraceLocation(name, 1), doubt, verdict.evidence())
+                ? new Verdict.Undecided(new TraceLocation(name, 1), doubt, verdict.evidence(), Cause.UNCHECKED_EDIT)
                 : verdict;
     }
 }

@@ -5,6 +5,7 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.replay.tlc.Unreplayable;
 import dev.checkedraft.safety.IncrementalSafety;
@@ -188,7 +189,7 @@ public final class VariantValidator {
             throw reader.malformed(String.valueOf(e.getMessage()));
         } catch (NotEvaluated e) {
             synchronized (this) {
-                decided = new Verdict.Undecided(reader.where(), e.reason(), evidence());
+                decided = new Verdict.Undecided(reader.where(), e.reason(), evidence(), Cause.UNCHECKED_EDIT);
             }
         }
     }
@@ -272,7 +273,8 @@ public final class VariantValidator {
         if (uncheckedProperty == null && !replay.unchecked().isEmpty()) {
             StringJoiner why = new StringJoiner("; ", "each event is a step of Next, but ", "");
             replay.unchecked().forEach((property, reason) -> why.add(property + " was not checked: " + reason));
-            uncheckedProperty = new Verdict.Undecided(where, why.toString(), evidence(Math.max(0, events - 1)));
+            uncheckedProperty = new Verdict.Undecided(
+                    where, why.toString(), evidence(Math.max(0, events - 1)), Cause.UNCHECKED_EDIT);
         }
         if (rejection != null) {
             Evidence evidence = rejection.property().isEmpty() || uncheckedProperty != null
@@ -302,6 +304,6 @@ public final class VariantValidator {
         }
         return open == null
                 ? new Verdict.Accepted(evidence())
-                : new Verdict.Undecided(open.where(), open.limit(), evidence());
+                : new Verdict.Undecided(open.where(), open.limit(), evidence(), open.cause());
     }
 }

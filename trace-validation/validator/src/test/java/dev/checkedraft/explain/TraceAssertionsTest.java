@@ -9,14 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.Verdict.Undecided.Cause;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.NoVerdictError;
 import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +50,22 @@ class TraceAssertionsTest {
 
         AssertionError failure = assertThrows(NoVerdictError.class, () -> assertConformsStrictly(trace));
         assertTrue(String.valueOf(failure.getMessage()).endsWith("or call assertConforms"), failure::toString);
+    }
+
+    /** The wording plays no part, and a cause that is added later fails. */
+    @Test
+    void passesOnlyTheListedCauses() {
+        Evidence evidence = assertConforms(TestRuns.header(3), TestRuns.events(7, 3, 20));
+        Set<Cause> listed = Set.of(Cause.UNCHECKED_SAFETY, Cause.UNCHECKED_READ, Cause.UNCHECKED_START);
+        for (Cause cause : Cause.values()) {
+            Verdict open = new Verdict.Undecided(new TraceLocation("t", 21), "this read may be stale", evidence, cause);
+            Judgement judgement = Judgement.undecided(open, Acceptance.NOTHING);
+            if (listed.contains(cause)) {
+                assertEquals(evidence, TraceAssertions.passedLeniently(judgement));
+            } else {
+                assertThrows(NoVerdictError.class, () -> TraceAssertions.passedLeniently(judgement), cause.name());
+            }
+        }
     }
 
     @Test

@@ -41,14 +41,6 @@ import tlc2.value.impl.Value;
  * the voters.
  */
 public final class ReadSafety {
-    private static final String LACKS_COMMITTED = " lacks entries up to its \"index\" that were committed when the read"
-            + " arrived. Omit \"index\" if the server answers without waiting for it";
-
-    /**
-     * Part of the message for an answer that lacks confirmations. Other classes recognize that message by this text.
-     */
-    public static final String NO_QUORUM = ", which is not a quorum";
-
     private static final String NO_OWN_COMMIT = " has not committed an entry of its term";
 
     /** The number of finished read IDs to keep, to recognize late confirmations. */
@@ -80,8 +72,9 @@ public final class ReadSafety {
      * A fault in a read event.
      *
      * @param isStale true if the answer misses committed entries; false if the event only deviates from Reads.tla
+     * @param lacksConfirmations whether the deviation is that too few servers have confirmed the read
      */
-    public record Wrong(boolean isStale, String what) {}
+    public record Wrong(boolean isStale, boolean lacksConfirmations, String what) {}
 
     /**
      * Says that a leader had committed an entry of {@code term} by the time that {@code reads} reads had arrived. From
@@ -226,7 +219,7 @@ public final class ReadSafety {
     }
 
     private static @Nullable Wrong deviation(@Nullable String what) {
-        return what == null ? null : new Wrong(false, what);
+        return what == null ? null : new Wrong(false, false, what);
     }
 
     private @Nullable String start(String id, EventValues values, List<TLCState> states) {
@@ -317,7 +310,7 @@ public final class ReadSafety {
         if (stale != null && mayNameIndex(read, values, states.get(0))) {
             stale += ". If this response only returns a read index to wait for, report it as \"index\"";
         }
-        Wrong violation = stale == null ? deviation(whyNotAnswerable(read, values, states)) : new Wrong(true, stale);
+        Wrong violation = stale == null ? whyNotAnswerable(read, values, states) : new Wrong(true, false, stale);
         if (isByLeader) {
             Long reportedIndex = values.event.index();
             long least = read.term > 0 ? read.index : lastOfEarlierTerms(states.get(0), values.node);
@@ -342,7 +335,7 @@ public final class ReadSafety {
         indexes.add(started++, reportedIndex == null ? commits.of(values.event.node()) : reportedIndex);
         String stale = hasOrder ? commits.staleness(values.event, true, commits.committed()) : null;
         answererLacksCommitted = lacksCommitted(values, states, commits.committed());
-        return stale == null ? deviation(whyNotAnswerable(null, values, states)) : new Wrong(true, stale);
+        return stale == null ? whyNotAnswerable(null, values, states) : new Wrong(true, false, stale);
     }
 
     /**
@@ -401,14 +394,16 @@ public final class ReadSafety {
     public String doubt(TraceEvent answer) {
         return "this read may be stale: "
                 + (answererLacksCommitted
-                        ? "the log of " + answer.node() + LACKS_COMMITTED
+                        ? "the log of " + answer.node()
+                                + " lacks entries up to its \"index\" that were committed when the read arrived."
+                                + " Omit \"index\" if the server answers without waiting for it"
                         : "report the commitIndex in each event, and the answer's \"index\" if"
                                 + " commitIndex may lag");
     }
 
-    /** Whether a {@link #doubt} rests on a sign of a stale answer, and not only on what the trace omits. */
-    public static boolean showsSignOfStaleRead(String doubt) {
-        return doubt.contains(LACKS_COMMITTED);
+    /** Whether the {@link #doubt} rests on a sign of a stale answer, and not only on what the trace omits. */
+    public boolean showsSignOfStaleRead() {
+        return answererLacksCommitted;
     }
 
     private boolean leadsLastTerm(TLCState state, Value node) {
@@ -423,19 +418,24 @@ public final class ReadSafety {
      *
      * @param read null for a lease read
      */
-    private @Nullable String whyNotAnswerable(@Nullable Read read, EventValues values, List<TLCState> states) {
+    private @Nullable Wrong whyNotAnswerable(@Nullable Read read, EventValues values, List<TLCState> states) {
         if (read != null && !hasConfirmations) {
             return null;
         }
-        String first = null;
+        Wrong first = null;
         for (TLCState state : states) {
-            String reason = read == null ? whyNoLease(values, state) : whyNotAnswerable(read, values, state);
+            Wrong reason = read == null ? deviation(whyNoLease(values, state)) : whyNotAnswerable(read, values, state);
             if (reason == null) {
                 return null;
             }
             first = first == null ? reason : first;
         }
-        return first == null ? null : "the read " + values.event.value() + " was answered too early: " + first;
+        return first == null
+                ? null
+                : new Wrong(
+                        false,
+                        first.lacksConfirmations,
+                        "the read " + values.event.value() + " was answered too early: " + first.what);
     }
 
     private static @Nullable String whyNoLease(EventValues values, TLCState state) {
@@ -448,7 +448,7 @@ public final class ReadSafety {
     /**
      * Why {@code MayServe} of Reads.tla fails for this read, given the read indexes of later reads; null if it holds.
      */
-    private @Nullable String whyNotAnswerable(Read read, EventValues values, TLCState state) {
+    private @Nullable Wrong whyNotAnswerable(Read read, EventValues values, TLCState state) {
         String node = values.event.node();
         Long reportedIndex = values.event.index();
         long commit = Variables.commitIndex(state, values.node);
@@ -462,13 +462,14 @@ public final class ReadSafety {
         } else if (isByLeader) {
             return whyNotConfirmed(read, index, values, state);
         }
-        return later == null
-                ? node + " is not the leader, and no leader has answered a read that began after this one"
-                : "the leader's read index is " + later + ", but " + node + " has only reached " + index;
+        return deviation(
+                later == null
+                        ? node + " is not the leader, and no leader has answered a read that began after this one"
+                        : "the leader's read index is " + later + ", but " + node + " has only reached " + index);
     }
 
     /** Why {@code MayAnswer(i, read)} of Reads.tla fails with this read index; null if it holds. */
-    private @Nullable String whyNotConfirmed(Read read, long index, EventValues values, TLCState state) {
+    private @Nullable Wrong whyNotConfirmed(Read read, long index, EventValues values, TLCState state) {
         String node = values.event.node();
         boolean hasReportedIndex = values.event.index() != null;
         if (read.node.equals(node)
@@ -477,25 +478,30 @@ public final class ReadSafety {
             return null;
         }
         if (!Variables.leads(state, values.node)) {
-            return node + " is not the leader, and lacks either a quorum's confirmation or a commit in its term";
+            return deviation(
+                    node + " is not the leader, and lacks either a quorum's confirmation or a commit in its term");
         }
         int term = Variables.term(state, values.node);
         boolean isKept = keepsIndex(read, values, state);
         if (hasReportedIndex) {
             int least = term == read.term || isKept ? read.index : lastOfEarlierTerms(state, values.node);
             if (index < least) {
-                return "its read index is " + index + ", but the entries up to " + least + " may be committed";
+                return deviation(
+                        "its read index is " + index + ", but the entries up to " + least + " may be committed");
             }
         } else if (!hasCommittedInOwnTerm(state, values.node)
                 && !isKept
                 && index < LogValue.length(Variables.log(state, values.node))) {
-            return node + NO_OWN_COMMIT;
+            return deviation(node + NO_OWN_COMMIT);
         }
         Set<String> confirming = confirming(read, node, term);
         return ReadQuorums.of(spec, state, values.node).stream().anyMatch(quorums -> quorums.include(confirming))
                 ? null
-                : "only " + String.join(", ", confirming) + " confirmed it in term " + term + NO_QUORUM
-                        + inOtherTerms(read, node, confirming);
+                : new Wrong(
+                        false,
+                        true,
+                        "only " + String.join(", ", confirming) + " confirmed it in term " + term
+                                + ", which is not a quorum" + inOtherTerms(read, node, confirming));
     }
 
     /**
