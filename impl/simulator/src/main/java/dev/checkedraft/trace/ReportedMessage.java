@@ -29,6 +29,9 @@ public record ReportedMessage(
         long matchIndex) {
     public static final long UNKNOWN = LogSize.UNKNOWN;
 
+    /** Stands for an absent message. Every field is unknown, and its kind means nothing. */
+    public static final ReportedMessage NONE = of(TraceMessage.HEARTBEAT, null);
+
     /** Converts a message's fields, as in {@link TraceEvent#msg}; null if their {@code type} is not a known kind. */
     public static @Nullable ReportedMessage of(Map<String, Object> fields) {
         TraceMessage kind = TraceMessage.named(String.valueOf(fields.get("type")));
@@ -132,6 +135,17 @@ public record ReportedMessage(
     public long lastTerm() {
         LogSize known = size;
         return known == null ? UNKNOWN : known.length() == 0 ? logTerm : known.lastTerm();
+    }
+
+    /** Whether {@link #entries} has the message's entries, as opposed to their number alone, or nothing. */
+    public boolean listsEntries() {
+        LogSize known = size;
+        return known != null && known.length() == entries.size();
+    }
+
+    /** The index that a successful AppendEntriesResponse acknowledges; 0 if it is unknown, and for other messages. */
+    public long acknowledged() {
+        return accepts() ? Math.max(0, matchIndex) : 0;
     }
 
     /** Whether the message is known to carry entries, at a known log position. */

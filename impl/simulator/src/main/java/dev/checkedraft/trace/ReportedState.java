@@ -61,6 +61,10 @@ public record ReportedState(
         return role.equals("Leader");
     }
 
+    public boolean campaigns() {
+        return role.equals("Candidate");
+    }
+
     public boolean follows() {
         return role.equals("Follower");
     }
@@ -68,6 +72,11 @@ public record ReportedState(
     /** Whether the server reports that it has not voted; false if its vote is unknown. */
     public boolean hasNoVote() {
         return "".equals(votedFor);
+    }
+
+    /** The size of the log, if the state has that in place of the entries; otherwise null. */
+    public @Nullable LogSize sizeOnly() {
+        return log == null ? logSize : null;
     }
 
     /** This server's matchIndex for the sender of a message; 0 if it is not reported. */

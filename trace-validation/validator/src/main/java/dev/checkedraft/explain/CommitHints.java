@@ -1,5 +1,7 @@
 package dev.checkedraft.explain;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.Variables;
@@ -8,7 +10,6 @@ import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
@@ -23,12 +24,10 @@ final class CommitHints extends Hints {
 
     @Override
     void find() {
-        if (!(event.state().get("commitIndex") instanceof Long index)
-                || event.action().is(Action.RESTART)
-                || isUnsent()) {
+        if (state.commitIndex() == UNKNOWN || event.action().is(Action.RESTART) || isUnsent()) {
             return;
         }
-        int commit = index.intValue();
+        int commit = (int) state.commitIndex();
         boolean actsAsLeader = after("role").equals(Variables.LEADER)
                 || (leads() && !isFromLeader())
                 || (isDisabled() && "Leader".equals(reportedRole()));
@@ -60,7 +59,7 @@ final class CommitHints extends Hints {
                                 + " until it is reached again");
         if (losesCommitted()) {
             return;
-        } else if (Long.valueOf(commit).equals(handled().get("leaderCommit"))) {
+        } else if (commit == handled.leaderCommit()) {
             cause(
                     fact + ", the leaderCommit of the message. A new leader may have a lower commit index; that"
                             + " must not lower the commitIndex of a follower",
@@ -97,7 +96,6 @@ final class CommitHints extends Hints {
     }
 
     private void countHolders(int commit, Value log) {
-        Map<String, Object> response = uncountedResponse();
         // A leader that steps down in this step resets its matchIndex, so use the values from before the step.
         Value matches = after("role").equals(Variables.LEADER) ? after("matchIndex") : at("matchIndex");
         List<String> held = new ArrayList<>();
@@ -105,8 +103,8 @@ final class CommitHints extends Hints {
         for (String server : spec.cluster().servers()) {
             boolean itself = server.equals(node);
             long upTo = itself ? LogValue.length(log) : ((IntValue) Variables.at(matches, server)).val;
-            if (server.equals(response.get("from")) && response.get("matchIndex") instanceof Long index) {
-                upTo = Math.max(upTo, index);
+            if (isDisabled() && handlesAgreement() && server.equals(handled.from())) {
+                upTo = Math.max(upTo, handled.matchIndex()); // without a step, the spec has not counted it
             }
             held.add(server + (itself ? " itself " : " ") + upTo);
             if (upTo >= commit) {
@@ -136,17 +134,16 @@ final class CommitHints extends Hints {
 
     /** The number of entries on disk after the event; {@code Long.MAX_VALUE} if the trace does not show it. */
     private long stored() {
-        if (event.state().get(TraceEvent.STORED) instanceof Long reported) {
-            return reported;
+        if (state.stored() != UNKNOWN) {
+            return state.stored();
         }
         return isReportedUnchanged(TraceEvent.STORED) ? LogValue.commonPrefix(at("log"), at("stored")) : Long.MAX_VALUE;
     }
 
     private void followerCommits(int commit) {
-        Map<String, Object> msg = handled();
-        long previous = msg.get("prevLogIndex") instanceof Long index ? index : 0;
-        long covered = previous + (msg.get("entries") instanceof List<?> entries ? entries.size() : 0);
-        long announced = msg.get("leaderCommit") instanceof Long index ? index : 0;
+        long previous = Math.max(0, handled.logIndex());
+        long covered = previous + handled.entries().size();
+        long announced = Math.max(0, handled.leaderCommit());
         int checked = reportedPrefixOf(after("log"));
         String commits = node + " commits index " + commit;
         if (!reason.differsIn("commitIndex") && !reason.differsIn("log")) {

@@ -16,8 +16,6 @@ public record Difference(String field, String spec, String trace) {
     /** How many characters of a longer text are shown before the first difference. */
     private static final int BEFORE = 24;
 
-    private static final String UNREPORTED = " (not reported, so unchanged)";
-
     /** A difference between two texts. Long texts are cut to the part around the first difference. */
     static Difference between(String field, String spec, String trace) {
         if (spec.length() <= SHORT && trace.length() <= SHORT) {
@@ -32,17 +30,9 @@ public record Difference(String field, String spec, String trace) {
                 field, PrintableText.part(spec, from, from + SHORT), PrintableText.part(trace, from, from + SHORT));
     }
 
-    /** This difference, with a note that the trace's value is the old one, because the event omits the field. */
-    Difference unreported() {
-        return new Difference(field, spec, trace + UNREPORTED);
-    }
-
-    /**
-     * This difference, with the note "not reported, so unchanged" shortened to "unchanged". It is for a test whose
-     * server does report its whole state, although the trace lists only the changes.
-     */
-    Difference reported() {
-        return new Difference(field, spec, trace.replace(UNREPORTED, " (unchanged)"));
+    /** This difference, with a note after the trace's value. */
+    Difference withNote(String note) {
+        return new Difference(field, spec, trace + note);
     }
 
     /** The field's name without a server or an index: {@code log} for {@code log[5]}. */

@@ -1,5 +1,7 @@
 package dev.checkedraft.explain;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
@@ -8,6 +10,8 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedEvent;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,22 +29,35 @@ import tlc2.value.impl.Value;
 final class Differences {
     private final Divergence divergence;
     private final TraceEvent event;
+    private final ReportedEvent reported;
+    private final ReportedState state;
     private final Value node;
     private final TLCState before;
     private final TLCState after;
+
+    /** The note on a value that the event omits. */
+    private final String unreported;
+
     private final List<Difference> found = new ArrayList<>();
 
-    private Differences(Divergence divergence, TLCState before, TLCState after) {
+    private Differences(Divergence divergence, TLCState before, TLCState after, boolean isComplete) {
+        unreported = isComplete ? " (unchanged)" : " (not reported, so unchanged)";
         this.divergence = divergence;
         this.before = before;
         this.after = after;
         event = divergence.event();
+        reported = new ReportedEvent(event);
+        state = reported.state();
         node = divergence.spec().cluster().name(event.node());
     }
 
-    /** The fields in which the state after a step, or the message that it sent, differs from the divergent event. */
-    static List<Difference> of(Divergence divergence, TLCState before, TLCState after) {
-        return new Differences(divergence, before, after).find();
+    /**
+     * The fields in which the state after a step, or the message that it sent, differs from the divergent event.
+     *
+     * @param isComplete whether the server did report its whole state to a test, although the trace lists only changes
+     */
+    static List<Difference> of(Divergence divergence, TLCState before, TLCState after, boolean isComplete) {
+        return new Differences(divergence, before, after, isComplete).find();
     }
 
     private List<Difference> find() {
@@ -58,7 +75,8 @@ final class Differences {
         }
         // RaftTrace.tla also does not compare a log that is given by its size, the voters, or stored.
         Value log = of(after, "log");
-        if (event.state().get("log") instanceof LogSize size && !Entries.have(log, size)) {
+        LogSize size = state.sizeOnly();
+        if (size != null && !Entries.have(log, size)) {
             add("log", sizeOf(log), size, true);
         }
         voters();
@@ -73,7 +91,7 @@ final class Differences {
      */
     private void add(String field, Object spec, Object trace, boolean isReported) {
         Difference difference = new Difference(field, spec.toString(), trace.toString());
-        found.add(isReported ? difference : difference.unreported());
+        found.add(isReported ? difference : difference.withNote(unreported));
     }
 
     /** Whether the event omits a field that the header observes, which means that the field is unchanged. */
@@ -85,7 +103,8 @@ final class Differences {
 
     private void voters() {
         Set<Voters> spec = divergence.spec().votersReported(after, node);
-        if (event.state().get(TraceEvent.VOTERS) instanceof Voters voters) {
+        Voters voters = state.voters();
+        if (voters != null) {
             if (!spec.contains(voters)) {
                 add(TraceEvent.VOTERS, oneOf(spec), voters, true);
             }
@@ -102,18 +121,17 @@ final class Differences {
     }
 
     private void stored(Value log) {
-        Object reported = event.state().get(TraceEvent.STORED);
-        if (reported == null && !isReportedUnchanged(TraceEvent.STORED)) {
+        boolean isReported = state.stored() != UNKNOWN;
+        if (!isReported && !isReportedUnchanged(TraceEvent.STORED)) {
             return;
         }
-        long index =
-                reported instanceof Long upTo ? upTo : LogValue.commonPrefix(of(before, "log"), of(before, "stored"));
+        long index = isReported ? state.stored() : LogValue.commonPrefix(of(before, "log"), of(before, "stored"));
         int stored = LogValue.commonPrefix(log, of(after, "stored"));
         boolean mayHaveMore = event.action().raft() != null && !event.action().is(Action.RESTART);
-        long least = mayHaveMore ? Math.max(stored, acknowledged(event)) : stored;
+        long least = mayHaveMore ? Math.max(stored, reported.sent().acknowledged()) : stored;
         long most = mayHaveMore ? LogValue.length(log) : stored;
         if (index < least || index > most) {
-            add(TraceEvent.STORED, index < least ? least : most, index, reported != null);
+            add(TraceEvent.STORED, index < least ? least : most, index, isReported);
         }
     }
 
@@ -121,35 +139,26 @@ final class Differences {
         return new LogSize(LogValue.length(entries), Entries.lastTerm(entries));
     }
 
-    /** The index that the event's response acknowledges; 0 if the event sends no successful response with an index. */
-    static long acknowledged(TraceEvent event) {
-        Map<String, Object> sent = event.sent();
-        return sent != null && sent.get("success") == Boolean.TRUE && sent.get("matchIndex") instanceof Long index
-                ? index
-                : 0;
-    }
-
     private Value of(TLCState state, String variable) {
         return Variables.valueAt(state, variable, node);
     }
 
     private void variable(String field) {
-        Object reported = event.state().get(field);
-        String trace = reported == null ? ValueText.of(of(before, field)) : ValueText.of(reported);
+        Object value = event.state().get(field);
+        String trace = value == null ? ValueText.of(of(before, field)) : ValueText.of(value);
         String spec = ValueText.of(of(after, field));
         if (divergence.any() && field.equals("commitIndex") && event.action().is(Action.RESTART)) {
             int most = Math.min(Variables.commitIndex(before, node), LogValue.length(of(after, "log")));
             spec = most == 0 ? spec : spec + " to " + most;
         }
-        add(field, spec, trace, reported != null);
+        add(field, spec, trace, value != null);
     }
 
     private void matchIndex() {
-        Map<?, ?> reported = event.state().get("matchIndex") instanceof Map<?, ?> map ? map : Map.of();
         for (String peer :
                 divergence.spec().cluster().servers().stream().sorted().toList()) {
             String spec = ValueText.of(Variables.at(of(after, "matchIndex"), peer));
-            Object index = reported.get(peer);
+            Long index = state.matchIndex().get(peer);
             String trace =
                     index == null ? ValueText.of(Variables.at(of(before, "matchIndex"), peer)) : ValueText.of(index);
             if (!spec.equals(trace)) {
@@ -159,14 +168,15 @@ final class Differences {
     }
 
     private void log() {
-        if (event.state().get("log") instanceof LogSize) {
+        if (state.sizeOnly() != null) {
             return;
         }
         Value old = of(before, "log");
         Value spec = of(after, "log");
         Value trace = old;
         int kept = LogValue.length(old);
-        if (event.state().get("log") instanceof LogChange change) {
+        LogChange change = state.log();
+        if (change != null) {
             if (change.from() > kept + 1) {
                 add("log.from", "a log of " + kept + " entries before", "a change from index " + change.from(), true);
                 return;
@@ -180,10 +190,10 @@ final class Differences {
                     "log[" + (same + 1) + "]",
                     ValueText.whole(Entries.get(spec, same + 1)),
                     ValueText.whole(Entries.get(trace, same + 1)));
-            found.add(same < kept ? entry.unreported() : entry);
+            found.add(same < kept ? entry.withNote(unreported) : entry);
             return;
         }
-        add("log", size(spec), size(trace), event.state().containsKey("log"));
+        add("log", size(spec), size(trace), change != null);
     }
 
     private static String size(Value log) {
@@ -195,21 +205,21 @@ final class Differences {
     private void sent() {
         boolean isSend = event.action().isSend();
         String prefix = isSend ? "msg." : "sent.";
-        Map<String, Object> reported = isSend ? event.msg() : event.sent();
+        Map<String, Object> fields = isSend ? event.msg() : event.sent();
         SetEnumValue all = Variables.messages(after);
         SetEnumValue handled = Variables.messages(before);
-        for (int k = 0; reported != null && k < all.elems.size(); k++) {
+        for (int k = 0; fields != null && k < all.elems.size(); k++) {
             Value message = all.elems.elementAt(k);
             if (!handled.member(message)) {
-                compare(prefix, (RecordValue) message, reported);
+                compare(prefix, (RecordValue) message, fields);
                 return;
             }
         }
-        add("sent", "nothing", ValueText.of(reported), true);
+        add("sent", "nothing", ValueText.of(fields), true);
     }
 
-    private void compare(String prefix, RecordValue message, Map<String, Object> reported) {
-        reported.forEach((name, value) -> {
+    private void compare(String prefix, RecordValue message, Map<String, Object> fields) {
+        fields.forEach((name, value) -> {
             Value field = Variables.hasField(message, name) ? Variables.field(message, name) : null;
             if (field == null) {
                 add(prefix + name, "no such field", ValueText.of(value), true);

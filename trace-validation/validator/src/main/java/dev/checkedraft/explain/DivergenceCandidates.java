@@ -286,7 +286,7 @@ final class DivergenceCandidates {
     }
 
     private boolean agrees(TLCState before, TLCState after) {
-        return Differences.of(divergence, before, after).isEmpty();
+        return Differences.of(divergence, before, after, false).isEmpty();
     }
 
     /** Tries all steps of AnyRaft.tla for the event. */
@@ -303,8 +303,7 @@ final class DivergenceCandidates {
     private boolean restartsInNextTerm(SpecState state) {
         return divergence.any()
                 && event.action().is(Action.RESTART)
-                && event.state().get("currentTerm") instanceof Long term
-                && term == Variables.term(state.vars(), values.node) + 1;
+                && values.reported().state().currentTerm() == Variables.term(state.vars(), values.node) + 1;
     }
 
     private TLCState bind(TraceEvent step, TLCState state, @Nullable PackedMessage packet) {
@@ -368,7 +367,7 @@ final class DivergenceCandidates {
             }
             TLCState before = bind(event, step.after, packet);
             for (TLCState after : spec.enumeratedSteps(event.action().label(), before)) {
-                if (Differences.of(divergence, before, after).isEmpty()) {
+                if (Differences.of(divergence, before, after, false).isEmpty()) {
                     return true;
                 }
             }

@@ -1,6 +1,7 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.trace.ReportedEvent;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -129,8 +130,7 @@ public final class DivergenceLog {
     /** The earlier divergence from which this one may follow; null if it is new. */
     private @Nullable TraceLocation cause(TraceEvent event, Explanation why) {
         if (why.isNeverSent()) {
-            Map<String, Object> msg = event.msg();
-            Uncertainty sender = msg == null || !(msg.get("from") instanceof String from) ? null : uncertain.get(from);
+            Uncertainty sender = uncertain.get(new ReportedEvent(event).msg().from());
             TraceMessage kind = event.action().told();
             boolean mayFollow =
                     sender != null && (!sender.fields.isEmpty() || (kind != null && sender.messages.contains(kind)));

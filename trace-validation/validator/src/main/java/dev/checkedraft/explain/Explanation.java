@@ -1,5 +1,7 @@
 package dev.checkedraft.explain;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.explain.DivergenceCandidates.MissingStep;
 import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
@@ -10,6 +12,7 @@ import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.text.PrintableText;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
@@ -113,7 +116,7 @@ public final class Explanation {
                 byReason.put(walk.reason(List.of()), attempt);
             }
             for (TLCState after : attempt.after()) {
-                byReason.put(walk.reason(Differences.of(divergence, attempt.before(), after)), attempt);
+                byReason.put(walk.reason(Differences.of(divergence, attempt.before(), after, isComplete)), attempt);
             }
         }
         reasons.addAll(byReason.keySet());
@@ -125,9 +128,7 @@ public final class Explanation {
         reasons.replaceAll(reason -> new Reason(
                 reason.handled(),
                 reason.falseGuard(),
-                diagnosis.decisive(reason.differences()).stream()
-                        .map(difference -> isComplete ? difference.reported() : difference)
-                        .toList(),
+                diagnosis.decisive(reason.differences()),
                 reason.definitions(),
                 reason.left()));
         best = reasons.get(0);
@@ -282,8 +283,10 @@ public final class Explanation {
      * Likely causes for a complete trace, in which a server really sent a message that the spec's step did not send.
      */
     private List<String> whySentWrongly() {
-        Map<String, Object> msg = event.msg();
-        if (msg == null || !(msg.get("from") instanceof String from) || !(msg.get("term") instanceof Long term)) {
+        ReportedMessage msg = diagnosis.values.reported().msg();
+        String from = msg.from();
+        long term = msg.term();
+        if (from.isEmpty() || term == UNKNOWN) {
             return List.of();
         }
         int own = Variables.term(likeliest.before(), divergence.spec().cluster().name(from));
@@ -296,8 +299,8 @@ public final class Explanation {
 
     private List<String> whyNeverSent() {
         Map<String, Object> msg = event.msg();
-        String from = msg != null && msg.get("from") instanceof String name ? name : null;
-        if (from != null && divergence.silent().contains(from)) {
+        String from = diagnosis.values.reported().msg().from();
+        if (divergence.silent().contains(from)) {
             boolean mayBeEarlier = event.action().sends() != null && missing().isEmpty();
             return List.of("the trace has no earlier event of " + from
                     + ". If each server has a file, --merge combines them"
@@ -306,7 +309,7 @@ public final class Explanation {
                                     + " its state at that time under \"initial\" in the header"
                             : ""));
         } else if (nearest == null || msg == null) {
-            String sender = from == null ? "" : " by " + from;
+            String sender = from.isEmpty() ? "" : " by " + from;
             return nearest == null
                     ? List.of("no message of this type was ever sent" + sender + " to " + event.node())
                     : List.of();
@@ -363,7 +366,7 @@ public final class Explanation {
         SentMessage handled = best.handled();
         if (handled != null) {
             int term = Variables.term(likeliest.before(), diagnosis.values.node);
-            boolean isOtherTerm = handled.fields().get("term") instanceof Long its && its != term;
+            boolean isOtherTerm = handled.reported().term() != term;
             lines.add("message (sent in " + place.apply(handled) + "): " + message.apply(handled)
                     + (isOtherTerm ? "; " + event.node() + " is in term " + term : ""));
         }

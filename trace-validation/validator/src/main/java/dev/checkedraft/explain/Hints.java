@@ -12,12 +12,13 @@ import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -53,6 +54,17 @@ abstract class Hints {
     /** The name of the event's server. */
     final String node;
 
+    /** The server's state after the event, as the trace reports it. */
+    final ReportedState state;
+
+    /** The event's {@code msg} and {@code sent}, as the trace reports them. */
+    final ReportedMessage msg;
+
+    final ReportedMessage sent;
+
+    /** The whole message that the event handled; {@code NONE} if it handled none, or no such message was sent. */
+    final ReportedMessage handled;
+
     private final List<Hint> found = new ArrayList<>();
 
     Hints(Case of) {
@@ -63,6 +75,11 @@ abstract class Hints {
         spec = divergence.spec();
         event = values.event;
         node = event.node();
+        state = values.reported().state();
+        msg = values.reported().msg();
+        sent = values.reported().sent();
+        SentMessage whole = reason.handled();
+        handled = whole == null ? ReportedMessage.NONE : whole.reported();
     }
 
     /** The hints of all topics, starting with the most basic topic: roles and terms. */
@@ -122,25 +139,14 @@ abstract class Hints {
                 .orElse(null);
     }
 
-    /** All fields of the message that the event handled; empty if it handled none, or no such message was sent. */
-    Map<String, Object> handled() {
-        SentMessage handled = reason.handled();
-        return handled == null ? Map.of() : handled.fields();
-    }
-
     /** Whether the event handles a message that was not sent, so that the spec has no step to compare it with. */
     boolean isUnsent() {
         return reason.handled() == null && values.handled != null;
     }
 
-    /**
-     * The handled message, if it is a positive response of the current term and the action has no step; otherwise
-     * empty. The spec state does not reflect such a response, so the hints must count it themselves.
-     */
-    Map<String, Object> uncountedResponse() {
-        Map<String, Object> fields = isDisabled() ? handled() : Map.of();
-        boolean agrees = Boolean.TRUE.equals(fields.get("success")) || Boolean.TRUE.equals(fields.get("voteGranted"));
-        return agrees && Long.valueOf(term()).equals(fields.get("term")) ? fields : Map.of();
+    /** Whether the handled message is a positive response of the current term. */
+    boolean handlesAgreement() {
+        return handled.accepts() && handled.term() == term();
     }
 
     boolean isFromLeader() {
@@ -178,8 +184,8 @@ abstract class Hints {
     /** The server's role after the event, according to the trace; null if it is unknown. */
     @Nullable
     String reportedRole() {
-        if (event.state().get("role") instanceof String role) {
-            return role;
+        if (!state.role().isEmpty()) {
+            return state.role();
         }
         return isReportedUnchanged("role") ? Variables.text(at("role")) : null;
     }
@@ -192,11 +198,12 @@ abstract class Hints {
 
     /** An upper bound on the length of the common prefix of {@code log} and the log that the event reports. */
     int reportedPrefixOf(Value log) {
-        Object reported = event.state().get("log");
-        if (reported instanceof LogChange change && change.from() <= logLength() + 1L) {
+        LogChange change = state.log();
+        LogSize size = state.sizeOnly();
+        if (change != null && change.from() <= logLength() + 1L) {
             Value kept = LogValue.prefix(at("log"), (int) change.from() - 1);
             return sameTerms(LogValue.concat(kept, Entries.of(change.entries())), log);
-        } else if (reported instanceof LogSize size && size.length() <= LogValue.length(log)) {
+        } else if (size != null && size.length() <= LogValue.length(log)) {
             int length = (int) size.length();
             boolean isOther = length > 0
                     && size.lastTerm() != LogSize.UNKNOWN

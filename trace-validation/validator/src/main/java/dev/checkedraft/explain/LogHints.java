@@ -1,15 +1,14 @@
 package dev.checkedraft.explain;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.Variables;
-import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceAction;
-import dev.checkedraft.trace.TraceEvent;
 import java.util.List;
-import java.util.Map;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
@@ -48,7 +47,7 @@ final class LogHints extends Hints {
     private void removes() {
         int kept = reportedPrefixOf(at("log"));
         Integer length = values.logLength();
-        String which = event.state().get("log") instanceof LogSize && length != null && length > kept
+        String which = state.sizeOnly() != null && length != null && length > kept
                 ? "the entry at index " + length
                 : "the entries after index " + kept;
         boolean specKeeps = LogValue.commonPrefix(at("log"), after("log")) > kept;
@@ -74,20 +73,15 @@ final class LogHints extends Hints {
 
     /** Adds a hint if a follower receives or stores the leader's entries without their values, as a witness does. */
     private void lacksValues() {
-        Map<String, Object> msg = event.msg();
-        if (event.action().is(Action.SEND_APPEND_ENTRIES)
-                && msg != null
-                && msg.get("to") instanceof String to
-                && msg.get("prevLogIndex") instanceof Long previous
-                && msg.get("entries") instanceof List<?> entries) {
-            lacksValues(to, at("log"), previous, entries, "msg.entries");
-        } else if (event.action().is(Action.HANDLE_APPEND_ENTRIES)
-                && event.state().get("log") instanceof LogChange log) {
+        LogChange log = state.log();
+        if (event.action().is(Action.SEND_APPEND_ENTRIES) && !msg.to().isEmpty() && msg.logIndex() != UNKNOWN) {
+            lacksValues(msg.to(), at("log"), msg.logIndex(), msg.entries(), "msg.entries");
+        } else if (event.action().is(Action.HANDLE_APPEND_ENTRIES) && log != null) {
             lacksValues(node, after("log"), log.from() - 1, log.entries(), "log");
         }
     }
 
-    private void lacksValues(String follower, Value log, long previous, List<?> reported, String field) {
+    private void lacksValues(String follower, Value log, long previous, List<Entry> reported, String field) {
         List<Entry> entries = previous + reported.size() > LogValue.length(log)
                 ? List.of()
                 : Entries.list(LogValue.subSeq(log, (int) previous + 1, (int) previous + reported.size()));
@@ -146,14 +140,14 @@ final class LogHints extends Hints {
 
     /** Adds a hint if a server acknowledges entries that are not in its log, or not on its disk. */
     private void acknowledgesWhatItLacks() {
-        long acknowledged = Differences.acknowledged(event);
+        long acknowledged = sent.acknowledged();
         Integer length = values.logLength();
         if (length != null && length < acknowledged && acknowledged <= LogValue.length(after("log"))) {
             fact(node + " acknowledges index " + acknowledged + ", but its log ends at index " + length
                     + ". After a snapshot, the log ends at least where the snapshot does (7)");
-        } else if (event.state().get(TraceEvent.STORED) instanceof Long stored && stored < acknowledged) {
+        } else if (state.stored() != UNKNOWN && state.stored() < acknowledged) {
             cause(node + " acknowledged the log up to index " + acknowledged
-                    + ", but it has persisted it only up to index " + stored);
+                    + ", but it has persisted it only up to index " + state.stored());
         }
     }
 }

@@ -1,10 +1,11 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.core.Action;
+import dev.checkedraft.trace.ReportedEvent;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.List;
-import java.util.Map;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Finds the AppendEntries at which a node wrongly truncated its log, for ports that do not report their log. Such a
@@ -26,8 +27,7 @@ public final class OmittedLogChange {
      */
     public static int cut(List<TraceEvent> events, int lastIndex) {
         TraceEvent wrong = events.get(events.size() - 1);
-        Map<String, Object> sent = wrong.sent();
-        if (sent == null || reportsLog(wrong)) {
+        if (wrong.sent() == null || reportsLog(wrong)) {
             return -1;
         }
         int found = -1;
@@ -39,10 +39,11 @@ public final class OmittedLogChange {
             if (reportsLog(event)) {
                 return -1;
             }
-            long end = event.action().is(Action.HANDLE_APPEND_ENTRIES) ? lastCovered(event.msg()) : -1;
+            long end =
+                    event.action().is(Action.HANDLE_APPEND_ENTRIES) ? lastCovered(new ReportedEvent(event).msg()) : -1;
             if (found < 0 && end >= lastIndex) {
                 return -1;
-            } else if (found < 0 && end >= 0 && agreesWithLastIndex(sent, wrong, end)) {
+            } else if (found < 0 && end >= 0 && agreesWithLastIndex(new ReportedEvent(wrong), end)) {
                 found = k;
             }
         }
@@ -51,27 +52,19 @@ public final class OmittedLogChange {
 
     /** Whether an event reports the log. A Restart does not count, because it always reports the persisted log. */
     private static boolean reportsLog(TraceEvent event) {
-        return !event.action().is(Action.RESTART) && event.state().containsKey("log");
+        return !event.action().is(Action.RESTART) && new ReportedEvent(event).reports(StateField.LOG);
     }
 
     /** The last index that an AppendEntries covers; -1 if unknown. */
-    private static long lastCovered(@Nullable Map<String, Object> message) {
-        return message != null
-                        && message.get("prevLogIndex") instanceof Long previous
-                        && message.get("entries") instanceof List<?> entries
-                ? previous + entries.size()
-                : -1;
+    private static long lastCovered(ReportedMessage message) {
+        return message.listsEntries() ? message.lastIndex() : -1;
     }
 
-    /** Whether a node whose log ends at this index would have sent this message. */
-    private static boolean agreesWithLastIndex(Map<String, Object> sent, TraceEvent wrong, long lastIndex) {
-        if (sent.get("lastLogIndex") instanceof Long index) {
-            return index == lastIndex;
-        }
-        Map<String, Object> handled = wrong.msg();
-        return Boolean.FALSE.equals(sent.get("success"))
-                && handled != null
-                && handled.get("prevLogIndex") instanceof Long previous
-                && previous > lastIndex;
+    /** Whether a node whose log ends at this index would have sent what this event sends. */
+    private static boolean agreesWithLastIndex(ReportedEvent wrong, long lastIndex) {
+        ReportedMessage sent = wrong.sent();
+        return sent.isOfElection()
+                ? sent.logIndex() == lastIndex
+                : sent.refuses() && wrong.msg().logIndex() > lastIndex;
     }
 }

@@ -1,12 +1,12 @@
 package dev.checkedraft.explain;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceAction;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import tlc2.tool.TLCState;
@@ -41,10 +41,9 @@ final class RoleHints extends Hints {
     }
 
     private void hasOtherRole() {
-        Map<String, Object> msg = event.msg();
         String is = node + " is a " + Variables.text(at("role")).toLowerCase(Locale.ROOT) + " in term " + term();
-        if (event.action().isSend() && msg != null && msg.get("term") instanceof Long term && term < term()) {
-            fact(node + " is in term " + term() + ", and may send a late message of term " + term
+        if (event.action().isSend() && isEarlier(msg.term())) {
+            fact(node + " is in term " + term() + ", and may send a late message of term " + msg.term()
                     + " only with the entries and the commit index that it had as the leader of that term");
         } else if (values.isOfLeader() && !leads()) {
             notLeader(is);
@@ -52,12 +51,13 @@ final class RoleHints extends Hints {
             fact("only a candidate becomes leader, in a term that it has started (5.2), but " + is);
         } else if (event.action() == TraceAction.STEP_DOWN && at("role").equals(Variables.FOLLOWER)) {
             fact("only a candidate or a leader can step down, but " + is);
-        } else if (isFromLeader()
-                && leads()
-                && Long.valueOf(term()).equals(handled().get("term"))) {
-            fact("a term has one leader (5.2), but " + is + ", and follows "
-                    + handled().get("from") + " in it");
+        } else if (isFromLeader() && leads() && handled.term() == term()) {
+            fact("a term has one leader (5.2), but " + is + ", and follows " + handled.from() + " in it");
         }
+    }
+
+    private boolean isEarlier(long reportedTerm) {
+        return reportedTerm != UNKNOWN && reportedTerm < term();
     }
 
     private void notLeader(String is) {
@@ -71,10 +71,9 @@ final class RoleHints extends Hints {
         for (String other : spec.cluster().servers()) {
             Value name = spec.cluster().name(other);
             if (Variables.leads(before, name) && Variables.term(before, name) == term()) {
-                Map<String, Object> msg = event.msg();
                 boolean mayForward = event.action().is(Action.SEND_APPEND_ENTRIES)
-                        && msg != null
-                        && !other.equals(msg.get("to"))
+                        && event.msg() != null
+                        && !other.equals(msg.to())
                         && MessageHints.whyUnsendable(other, name, before, msg) == null;
                 String advice =
                         ". If it forwards the entries of " + other + ", which is safe, write this as an event of "
@@ -88,8 +87,9 @@ final class RoleHints extends Hints {
 
     /** Adds a hint if the only server of a cluster waits for others, although its own vote and log are a majority. */
     private void singleServer() {
+        long index = state.commitIndex();
         boolean isBehind = !"Leader".equals(reportedRole())
-                || (event.state().get("commitIndex") instanceof Long index
+                || (index != UNKNOWN
                         ? index < ((IntValue) after("commitIndex")).val && index <= commitIndex()
                         : isReportedUnchanged("commitIndex"));
         if ((event.action().is(Action.START_ELECTION) || event.action().is(Action.PROPOSE))
@@ -101,15 +101,13 @@ final class RoleHints extends Hints {
     }
 
     private void skipsTerms() {
-        if (event.action().is(Action.START_ELECTION)
-                && event.state().get("currentTerm") instanceof Long term
-                && term > term() + 1L) {
-            Map<String, Object> sent = event.sent();
+        long term = state.currentTerm();
+        if (event.action().is(Action.START_ELECTION) && term > term() + 1L) {
             boolean isOnlyTerm = reason.differences().stream()
                             .allMatch(each -> each.field().equals("currentTerm")
                                     || each.field().equals("sent.term"))
                     && !"Leader".equals(reportedRole())
-                    && (sent == null || term.equals(sent.getOrDefault("term", term)));
+                    && (sent.term() == UNKNOWN || sent.term() == term);
             String advice = ". If it skips terms on purpose, which is safe, write an Ignore event before this one, as a"
                     + " Follower with currentTerm " + (term - 1) + " and no vote";
             fact(
@@ -124,13 +122,16 @@ final class RoleHints extends Hints {
         if (isUnsent() || (!starts && !at("role").equals(Variables.CANDIDATE))) {
             return;
         }
-        String granted = ValueText.of(at("votesGranted")).replaceAll("[\\[\\]]", "");
-        Set<String> votes = new TreeSet<>(starts ? List.of(node) : List.of(granted.split(", ", -1)));
-        votes.remove("");
-        if (Boolean.TRUE.equals(handled().get("voteGranted"))
-                && Long.valueOf(term()).equals(handled().get("term"))
-                && handled().get("from") instanceof String from) {
-            votes.add(from);
+        Set<String> votes = new TreeSet<>();
+        for (String server : spec.cluster().servers()) {
+            if (starts
+                    ? server.equals(node)
+                    : at("votesGranted").member(spec.cluster().name(server))) {
+                votes.add(server);
+            }
+        }
+        if (handled.isOfElection() && handlesAgreement()) {
+            votes.add(handled.from());
         }
         String names = votes.isEmpty() ? "nobody" : String.join(", ", votes);
         boolean isElected = isQuorum(Quorums::election, votes);
@@ -174,9 +175,9 @@ final class RoleHints extends Hints {
                 || !reason.differsIn("role")
                 || event.action().is(Action.RESTART)) {
             return;
-        } else if (handled().get("term") instanceof Long newer && newer > term()) {
+        } else if (handled.term() > term()) {
             cause(
-                    node + " is leader of term " + term() + " and receives a message of term " + newer
+                    node + " is leader of term " + term() + " and receives a message of term " + handled.term()
                             + ", so it must become a follower (5.1)",
                     ifOnly(
                             "role",
@@ -189,12 +190,7 @@ final class RoleHints extends Hints {
 
     /** Adds a hint if a candidate accepts a leader's message, but still reports the candidate role. */
     private void staysCandidate() {
-        Map<String, Object> sent = event.sent();
-        if (reason.differsIn("role")
-                && "Candidate".equals(reportedRole())
-                && isFromLeader()
-                && sent != null
-                && Boolean.TRUE.equals(sent.get("success"))) {
+        if (reason.differsIn("role") && "Candidate".equals(reportedRole()) && isFromLeader() && sent.accepts()) {
             cause(
                     node + " accepts a leader, so its own election must end (5.2)"
                             + (spec.isFixed() ? "" : ": with that leader's entries, it could win the same term"),
@@ -211,19 +207,19 @@ final class RoleHints extends Hints {
     }
 
     private void termGoesBack() {
-        if (event.state().get("currentTerm") instanceof Long term && term < term()) {
-            fact("a server's term never decreases (5.1), but " + node + " goes from term " + term() + " to " + term
-                    + ", in which it could vote again");
+        if (isEarlier(state.currentTerm())) {
+            fact("a server's term never decreases (5.1), but " + node + " goes from term " + term() + " to "
+                    + state.currentTerm() + ", in which it could vote again");
         }
     }
 
     private void forgetsVote() {
         Difference vote = difference("votedFor");
-        boolean staysInTerm = !(event.state().get("currentTerm") instanceof Long reported) || reported == term();
+        boolean staysInTerm = state.currentTerm() == UNKNOWN || state.currentTerm() == term();
         if (vote != null
-                && vote.trace().equals("null")
+                && state.hasNoVote()
                 && staysInTerm
-                && vote.spec().equals(ValueText.of(at("votedFor")))) {
+                && after("votedFor").equals(at("votedFor"))) {
             fact(node + " forgets its vote for " + vote.spec() + ", and could vote again in term " + term()
                     + ": votedFor is only reset when the term increases, not when the role changes (5.2)");
         }
@@ -231,10 +227,10 @@ final class RoleHints extends Hints {
 
     /** Adds a hint if a restart loses the term or the vote, or restores a vote that was never cast. */
     private void lostTermOrVote() {
-        long term = event.state().get("currentTerm") instanceof Long reported ? reported : term();
+        long term = state.currentTerm() == UNKNOWN ? term() : state.currentTerm();
         Difference vote = difference("votedFor");
         boolean lostTerm = term < term();
-        if (lostTerm || (vote != null && vote.trace().equals("null"))) {
+        if (lostTerm || (vote != null && state.hasNoVote())) {
             fact(node + " lost its " + (lostTerm ? "term" : "vote") + " in the restart: term and vote must be synced to"
                     + " disk before a server sends a message or commits an entry that depends on them (figure 2)");
         } else if (vote != null) {

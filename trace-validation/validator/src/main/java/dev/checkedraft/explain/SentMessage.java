@@ -1,7 +1,9 @@
 package dev.checkedraft.explain;
 
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A message that an event of the trace sent.
@@ -10,6 +12,10 @@ import java.util.Map;
  * @param sentAt the location of the event that first sent it
  */
 public record SentMessage(Map<String, Object> fields, TraceLocation sentAt) {
+    ReportedMessage reported() {
+        return Objects.requireNonNull(ReportedMessage.of(fields), "a sent message has a type");
+    }
+
     /** Its fields, for people to read. */
     public String text() {
         return ValueText.of(fields);

@@ -1,5 +1,7 @@
 package dev.checkedraft.explain;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.tlc.Entries;
@@ -17,13 +19,14 @@ final class VoterHints extends Hints {
     void find() {
         Voters appended = event.voters();
         Difference voters = difference(TraceEvent.VOTERS);
+        Voters reported = state.voters();
         if (appended != null && isDisabled() && leads()) {
             change(appended);
         } else if (voters != null && event.action().is(Action.RESTART)) {
             cause("a server restores its configuration from its snapshot and log (6), which give " + voters.spec()
                     + ", but " + node + " restarts with " + voters.trace());
         } else if (voters != null
-                && event.state().get(TraceEvent.VOTERS) instanceof Voters reported
+                && reported != null
                 && votersBefore().contains(reported)
                 && LogValue.commonPrefix(at("log"), after("log")) < logLength()) {
             cause("this event removes the configuration entry " + reported + " from the log of " + node
@@ -57,7 +60,8 @@ final class VoterHints extends Hints {
                             ? ". The paper allows that for entering joint consensus, but the proof of AnyRaft.tla does"
                                     + " not cover it"
                             : ", with quorums that do not overlap"));
-        } else if (!(event.state().get("commitIndex") instanceof Long commit && commit != commitIndex())
+        } else if (state.commitIndex() == UNKNOWN
+                || state.commitIndex() == commitIndex()
                 || votersBefore().stream().noneMatch(appended::overlap)) {
             cause("a quorum of the new voters " + appended + " and a quorum of the current voters "
                     + Differences.oneOf(votersBefore()) + " may have no server in common");

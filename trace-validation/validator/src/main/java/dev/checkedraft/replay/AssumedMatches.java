@@ -7,6 +7,7 @@ import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.StateField;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +44,7 @@ final class AssumedMatches implements Assumption {
     @Override
     public List<SpecState> correct(EventValues values, List<SpecState> states) {
         Set<String> servers = assumed.isEmpty() ? null : assumed.get(values.event.node());
-        if (servers == null || !values.event.state().containsKey("matchIndex")) {
+        if (servers == null || !values.reported().reports(StateField.MATCH_INDEX)) {
             return states;
         }
         return SpecState.map(
@@ -60,11 +61,11 @@ final class AssumedMatches implements Assumption {
             return;
         }
         int from = answer.get(PackedMessage.FROM);
-        Object reported = values.event.state().get("matchIndex");
+        Map<String, Long> reported = values.reported().state().matchIndex();
         Set<String> servers = assumed.computeIfAbsent(values.event.node(), node -> new HashSet<>());
         for (String server : spec.cluster().servers()) {
             if (from == PackedMessage.UNKNOWN || from == spec.cluster().indexOf(server)) {
-                if (reported instanceof Map<?, ?> indexes && indexes.containsKey(server) && !isLate) {
+                if (reported.containsKey(server) && !isLate) {
                     servers.remove(server);
                 } else {
                     servers.add(server);

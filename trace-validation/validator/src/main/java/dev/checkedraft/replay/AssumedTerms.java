@@ -1,5 +1,7 @@
 package dev.checkedraft.replay;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
@@ -9,12 +11,13 @@ import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
@@ -60,7 +63,8 @@ final class AssumedTerms implements Assumption {
         this.header = header;
         this.initial = initial;
         header.initial().forEach((server, state) -> {
-            if (state.get("log") instanceof LogSize size && size.length() > 1) {
+            LogSize size = ReportedState.of(state).sizeOnly();
+            if (size != null && size.length() > 1) {
                 int end = (int) size.length();
                 logs.put(server, new KnownTerms(Map.of(end, (int) size.lastTerm()), end));
             }
@@ -117,50 +121,72 @@ final class AssumedTerms implements Assumption {
         if (logs.isEmpty()) {
             return states;
         }
-        List<SpecState> corrected = states;
-        String node = values.event.node();
-        Map<String, Object> msg = values.event.msg();
-        boolean isAppend = values.event.action().is(Action.HANDLE_APPEND_ENTRIES);
-        Map<String, Object> sent = values.event.sent();
-        boolean succeeds = sent != null
-                && sent.get("success") == Boolean.TRUE
-                && !Long.valueOf(0).equals(sent.get("matchIndex"));
-        int lastSame = isAppend ? 0 : Integer.MAX_VALUE;
-        if (msg != null
-                && (isAppend || values.event.action().is(Action.SEND_APPEND_ENTRIES))
-                && msg.get("prevLogIndex") instanceof Long previous) {
-            String leader = isAppend ? String.valueOf(msg.get("from")) : node;
-            if (msg.get("prevLogTerm") instanceof Long term) {
-                corrected = correctTerm(leader, previous, term, corrected);
-                corrected = isAppend && succeeds ? correctTerm(node, previous, term, corrected) : corrected;
-            }
-            corrected = correctEntries(leader, previous + 1, msg.get("entries"), Integer.MAX_VALUE, corrected);
-            lastSame = isAppend ? previous.intValue() : lastSame;
-        }
-        KnownTerms ownTerms = logs.get(node);
-        if (ownTerms != null) {
-            Object log = values.event.state().get("log");
-            Integer length = values.logLength();
-            boolean isTruncated = !succeeds
-                    && length != null
-                    && length < LogValue.length(Variables.log(corrected.get(0).vars(), values.node));
-            int most = isTruncated ? Integer.MAX_VALUE : lastSame;
-            corrected = log instanceof LogChange change
-                    ? correctEntries(node, change.from(), change.entries(), most, corrected)
-                    : correctEntries(node, 1, log, most, corrected);
-            if (isAppend && succeeds) {
-                // The leader's entries may now replace those after prevLogIndex, so stop treating them as initial
-                // entries.
-                ownTerms.end = Math.min(ownTerms.end, lastSame);
-                ownTerms.terms.tailMap(ownTerms.end, false).clear();
-            }
-        }
+        List<SpecState> corrected = correctByLog(values, correctByMessage(values, states));
         if (corrected.equals(states)) {
             return states;
         }
         TLCState assumed = initial;
         initial = withPossibleMatches(initial, assumed);
         return SpecState.map(corrected, vars -> withPossibleMatches(vars, assumed));
+    }
+
+    /** Corrects the terms that an AppendEntries shows: in its sender's log, and in the log of a server that accepts it. */
+    private List<SpecState> correctByMessage(EventValues values, List<SpecState> states) {
+        ReportedMessage msg = values.reported().msg();
+        boolean isSend = values.event.action().is(Action.SEND_APPEND_ENTRIES);
+        if (msg.logIndex() == UNKNOWN || !(isSend || isAppend(values))) {
+            return states;
+        }
+        String node = values.event.node();
+        String leader = isSend ? node : msg.from();
+        List<SpecState> corrected = states;
+        if (msg.logTerm() != UNKNOWN) {
+            corrected = correctTerm(leader, msg.logIndex(), msg.logTerm(), corrected);
+            if (acceptsAppend(values)) {
+                corrected = correctTerm(node, msg.logIndex(), msg.logTerm(), corrected);
+            }
+        }
+        return msg.listsEntries()
+                ? correctEntries(leader, new LogChange(msg.logIndex() + 1, msg.entries()), Integer.MAX_VALUE, corrected)
+                : correctLast(leader, msg.lastIndex(), msg.lastTerm(), corrected);
+    }
+
+    /** Corrects the terms that the event's own log shows, in the part that cannot have come from the handled message. */
+    private List<SpecState> correctByLog(EventValues values, List<SpecState> states) {
+        String node = values.event.node();
+        KnownTerms known = logs.get(node);
+        if (known == null) {
+            return states;
+        }
+        ReportedState state = values.reported().state();
+        LogChange change = state.log();
+        LogSize size = state.logSize();
+        int own = isAppend(values) ? (int) Math.max(0, values.reported().msg().logIndex()) : Integer.MAX_VALUE;
+        boolean isTruncated = !acceptsAppend(values)
+                && size != null
+                && size.length() < LogValue.length(Variables.log(states.get(0).vars(), values.node));
+        int most = isTruncated ? Integer.MAX_VALUE : own;
+        List<SpecState> corrected = states;
+        if (change != null) {
+            corrected = correctEntries(node, change, most, states);
+        } else if (size != null && size.length() <= most) {
+            corrected = correctLast(node, size.length(), size.lastTerm(), states);
+        }
+        if (acceptsAppend(values)) {
+            // The leader's entries may now replace those after prevLogIndex, so they are no longer initial entries.
+            known.end = Math.min(known.end, own);
+            known.terms.tailMap(known.end, false).clear();
+        }
+        return corrected;
+    }
+
+    private static boolean isAppend(EventValues values) {
+        return values.event.action().is(Action.HANDLE_APPEND_ENTRIES);
+    }
+
+    private static boolean acceptsAppend(EventValues values) {
+        ReportedMessage response = values.reported().sent();
+        return isAppend(values) && response.accepts() && response.matchIndex() != 0;
     }
 
     /**
@@ -173,7 +199,8 @@ final class AssumedTerms implements Assumption {
         TLCState vars = state.copy();
         for (String leader : spec.cluster().servers()) {
             Value name = spec.cluster().name(leader);
-            Object reported = header.initial().getOrDefault(leader, Map.of()).get("matchIndex");
+            Map<String, Long> reported = ReportedState.of(header.initial().getOrDefault(leader, Map.of()))
+                    .matchIndex();
             if (!Variables.leads(assumed, name)) {
                 continue;
             }
@@ -183,7 +210,7 @@ final class AssumedTerms implements Assumption {
                 int common = match == 0 || match != Variables.matchIndex(assumed, name, other)
                         ? match
                         : LogValue.commonPrefix(Variables.log(vars, name), Variables.log(vars, other));
-                if (common < match && !(reported instanceof Map<?, ?> indexes && indexes.containsKey(server))) {
+                if (common < match && !reported.containsKey(server)) {
                     Variables.setMatchIndex(vars, name, other, common);
                 }
             }
@@ -191,29 +218,19 @@ final class AssumedTerms implements Assumption {
         return vars;
     }
 
-    /**
-     * Corrects the terms in a server's initial log from entries that an event reports. If the event gives only their count
-     * and last term, only the last entry is known.
-     *
-     * @param from the index of the first reported entry
-     * @param most reported entries after this index are ignored
-     */
-    private List<SpecState> correctEntries(
-            String server, long from, @Nullable Object entries, int most, List<SpecState> states) {
+    /** Corrects the terms in a server's initial log from reported entries, up to the index {@code most}. */
+    private List<SpecState> correctEntries(String server, LogChange reported, int most, List<SpecState> states) {
         List<SpecState> corrected = states;
-        if (entries instanceof LogSize size && size.length() > 0 && size.lastTerm() > 0) {
-            long last = from - 1 + size.length();
-            corrected = last <= most ? correctTerm(server, last, size.lastTerm(), corrected) : corrected;
-        } else if (entries instanceof List<?> list) {
-            long index = from;
-            for (Object each : list) {
-                corrected = each instanceof Entry entry && index <= most
-                        ? correctTerm(server, index, entry.term(), corrected)
-                        : corrected;
-                index++;
-            }
+        for (int k = 0; k < reported.entries().size() && reported.from() + k <= most; k++) {
+            corrected = correctTerm(
+                    server, reported.from() + k, reported.entries().get(k).term(), corrected);
         }
         return corrected;
+    }
+
+    /** Corrects the term of the last of some entries that an event reports only by their count and last term, if known. */
+    private List<SpecState> correctLast(String server, long index, long term, List<SpecState> states) {
+        return term > 0 ? correctTerm(server, index, term, states) : states;
     }
 
     /** Corrects the term of an entry, also in the logs of other servers that are assumed to have the same entry. */

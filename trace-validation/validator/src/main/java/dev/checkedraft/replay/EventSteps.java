@@ -40,9 +40,15 @@ final class EventSteps {
     private final ReplayTool.Visits visits;
     private final boolean strict;
     private final boolean all;
-    private @Nullable String choice;
-    private boolean compared;
-    private boolean agreesWithRaft;
+
+    /**
+     * The result of a search from one state.
+     *
+     * @param steps the steps that match the event
+     * @param compared whether the spec had any step to compare the event with
+     * @param agreesWithRaft whether a step of Raft.tla matched, apart from the checks of the disk and the voters
+     */
+    record Found(List<AnyStep> steps, boolean compared, boolean agreesWithRaft) {}
 
     /**
      * Prepares to find the steps of an event.
@@ -66,77 +72,66 @@ final class EventSteps {
         this.all = all;
     }
 
-    /** Describes how the first step found in AnyRaft.tla differs from Raft.tla; null if there is no difference to report. */
-    @Nullable
-    String choice() {
-        return choice;
-    }
-
-    /** Whether the spec had any step to compare the event with. */
-    boolean compared() {
-        return compared;
-    }
-
-    /** Whether a step of Raft.tla matched the event, apart from the checks of the disk and the voters. */
-    boolean agreesWithRaft() {
-        return agreesWithRaft;
-    }
-
-    List<AnyStep> byRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
+    Found byRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
         List<TLCState> steps = spec.steps(values, from, message, visits);
         List<AnyStep> explained = new ArrayList<>(1);
+        boolean agrees = false;
         for (int k = 0; k < steps.size(); k++) {
             TLCState after = steps.get(k);
-            compared = true;
             List<PackedMessage> sent = sent(after, message, values.completeSent);
-            if (!agreement.holds(values, from, after, sent)) {
-                continue;
-            }
-            agreesWithRaft = true;
-            Variables.unbind(after);
-            TLCState kept = strict ? after : DiskVariables.withRequiredFlush(spec, values, from, after, message, sent);
-            kept = kept == null || strict ? kept : DiskVariables.withReportedFlush(spec, values, kept);
-            if (kept != null
-                    && (strict
-                            || (agreement.storedHolds(values, from, kept)
-                                    && agreement.votersHold(spec, values, from, kept)))) {
-                explained.add(new AnyStep(kept, sent));
+            if (agreement.holds(values, from, after, sent)) {
+                agrees = true;
+                Variables.unbind(after);
+                TLCState kept = strict ? after : withDisk(values, from, after, message, sent);
+                if (kept != null) {
+                    explained.add(new AnyStep(kept, sent));
+                }
             }
         }
-        return explained;
+        return new Found(explained, !steps.isEmpty(), agrees);
     }
 
-    List<AnyStep> byAnyRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
+    /** The state after a step of Raft.tla and the flushes that it implies; null if the reported disk or voters differ. */
+    private @Nullable TLCState withDisk(
+            EventValues values,
+            TLCState from,
+            TLCState after,
+            @Nullable RecordValue message,
+            List<PackedMessage> sent) {
+        TLCState required = DiskVariables.withRequiredFlush(spec, values, from, after, message, sent);
+        if (required == null) {
+            return null;
+        }
+        TLCState flushed = DiskVariables.withReportedFlush(spec, values, required);
+        return agreement.storedHolds(values, from, flushed) && agreement.votersHold(spec, values, from, flushed)
+                ? flushed
+                : null;
+    }
+
+    Found byAnyRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
         AnySteps any = new AnySteps(new StepQuery(spec, agreement, values, from, message, this::sent), all);
         List<AnyStep> steps = any.find();
-        compared |= !steps.isEmpty() || !any.others().isEmpty();
-        if (!steps.isEmpty() && choice == null) {
-            choice = choice(values, from, message, steps.get(0));
-        }
         PackedMessage sentByEvent = values.event.action().isSend() ? values.sent : null;
         if (sentByEvent != null && sentByEvent.get(PackedMessage.LEADER_COMMIT) == PackedMessage.UNKNOWN) {
             steps.forEach(step -> step.sent().forEach(packet -> packet.isCommitAssumed = true));
         }
-        return steps;
+        return new Found(steps, !steps.isEmpty() || !any.others().isEmpty(), false);
     }
 
     /** The matching steps that few Raft implementations take: see {@link RareSteps}. Try these only if no other step matches. */
-    List<AnyStep> byRareSteps(
+    List<RareSteps.RareStep> byRareSteps(
             EventValues values,
             TLCState from,
             @Nullable RecordValue message,
             EarlierStates earlier,
             RareSteps.Acknowledgements acknowledgements) {
-        List<AnyStep> explained = new ArrayList<>();
         StepQuery query = new StepQuery(spec, agreement, values, from, message, this::sent);
-        for (RareSteps.RareStep rare : new RareSteps(query, earlier, acknowledgements).find()) {
-            choice = choice == null ? rare.choice() : choice;
-            explained.add(rare.step());
-        }
-        return explained;
+        return new RareSteps(query, earlier, acknowledgements).find();
     }
 
-    private @Nullable String choice(EventValues values, TLCState from, @Nullable RecordValue message, AnyStep step) {
+    /** How a step of AnyRaft.tla differs from Raft.tla; null if there is no difference to report. */
+    ChoiceText.@Nullable Described choice(
+            EventValues values, TLCState from, @Nullable RecordValue message, AnyStep step) {
         if (values.event.action().is(Action.SEND_APPEND_ENTRIES)
                 || (!spec.isFixed() && COUNTS.contains(values.event.action()))) {
             return null;

@@ -6,13 +6,14 @@ import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
@@ -45,13 +46,13 @@ final class StartingRoles implements Assumption {
         if (!unknown.contains(node)) {
             return states;
         }
-        Map<String, Object> initial = header.initial().getOrDefault(node, Map.of());
-        if (initial.containsKey("role") || !Optional.of(node).equals(initial.get("votedFor"))) {
+        ReportedState initial = initial(node);
+        if (!initial.role().isEmpty() || !node.equals(initial.votedFor())) {
             return states;
         }
         TraceAction action = values.event.action();
         if (action.is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
-                || ("Candidate".equals(values.event.state().get("role"))
+                || (values.reported().state().campaigns()
                         && !action.is(Action.START_ELECTION)
                         && !action.is(Action.RESTART))) {
             return SpecState.map(states, vars -> InitialState.standing(vars, values.node, List.of(values.node)));
@@ -61,6 +62,10 @@ final class StartingRoles implements Assumption {
                         states,
                         vars -> hasLeader(vars, values.node) ? vars : InitialState.leading(spec, header, vars, node))
                 : states;
+    }
+
+    private ReportedState initial(String server) {
+        return ReportedState.of(header.initial().getOrDefault(server, Map.of()));
     }
 
     /** Whether some server leads the term that this server is in. */
@@ -77,18 +82,19 @@ final class StartingRoles implements Assumption {
     @Override
     public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
         int itsTerm = Variables.term(states.get(0).vars(), values.node);
-        Map<String, Object> initial = header.initial().getOrDefault(values.event.node(), Map.of());
+        ReportedState initial = initial(values.event.node());
         if (!values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
                 || !Variables.role(states.get(0).vars(), values.node).equals(Variables.CANDIDATE)
-                || !Long.valueOf(itsTerm).equals(initial.get("currentTerm"))) {
+                || itsTerm != initial.currentTerm()) {
             return List.of();
         }
         List<Value> voters = new ArrayList<>(List.of(values.node));
-        header.initial().forEach((server, state) -> {
-            long term = state.get("currentTerm") instanceof Long known ? known : 0;
+        header.initial().forEach((server, fields) -> {
+            ReportedState state = ReportedState.of(fields);
+            long term = state.currentTerm();
             // How a server voted in an earlier term is unknown.
-            boolean mayHaveVoted = term > itsTerm
-                    || (term == itsTerm && Optional.of(values.event.node()).equals(state.get("votedFor")));
+            boolean mayHaveVoted =
+                    term > itsTerm || (term == itsTerm && values.event.node().equals(state.votedFor()));
             if (mayHaveVoted && !server.equals(values.event.node())) {
                 voters.add(spec.cluster().name(server));
             }
@@ -109,14 +115,12 @@ final class StartingRoles implements Assumption {
     /** Whether an event shows its server's role. Rejecting a vote request or a stale message does not: every role does that. */
     private static boolean showsRole(EventValues values, int currentTerm) {
         PackedMessage message = values.handled;
-        Map<String, Object> sent = values.event.sent();
         boolean isRefusal = (values.event.action().is(Action.HANDLE_REQUEST_VOTE)
-                        && sent != null
-                        && sent.get("voteGranted") == Boolean.FALSE)
+                        && values.reported().sent().refuses())
                 || (message != null
                         && message.get(PackedMessage.TERM) != PackedMessage.UNKNOWN
                         && message.get(PackedMessage.TERM) < currentTerm);
-        return values.event.state().containsKey("role") || !isRefusal;
+        return values.reported().reports(StateField.ROLE) || !isRefusal;
     }
 
     @Override

@@ -467,9 +467,10 @@ final class MergeSearch {
                 }
                 merging.recordUntried(next.values(), next.where());
                 first = first == null ? next : first;
-                Map<String, Object> msg = next.values().event.msg();
-                Object sender = msg == null ? null : msg.get("from");
-                if (cause == null && sender != null && waiting.stream().noneMatch(other -> isNextIn(other, sender))) {
+                String sender = next.values().reported().msg().from();
+                if (cause == null
+                        && !sender.isEmpty()
+                        && waiting.stream().noneMatch(other -> isNextIn(other, sender))) {
                     cause = next;
                 }
             }
@@ -492,7 +493,7 @@ final class MergeSearch {
         return found;
     }
 
-    private static boolean isNextIn(ArrayDeque<LocatedEvent> trace, Object node) {
+    private static boolean isNextIn(ArrayDeque<LocatedEvent> trace, String node) {
         LocatedEvent next = trace.peekFirst();
         return next != null && next.values().event.node().equals(node);
     }

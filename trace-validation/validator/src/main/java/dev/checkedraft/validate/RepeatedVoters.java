@@ -1,9 +1,13 @@
 package dev.checkedraft.validate;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.ReportedEvent;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
@@ -11,7 +15,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -50,15 +53,16 @@ final class RepeatedVoters {
 
     /** The event with no-ops in place of the redundant configuration entries. */
     TraceEvent asNoOps(TraceEvent event) {
+        ReportedEvent reported = new ReportedEvent(event);
+        ReportedMessage append = reported.msg();
         Map<String, Object> msg = event.msg();
-        if (msg != null
-                && msg.get("entries") instanceof List<?> entries
-                && msg.get("prevLogIndex") instanceof Long previous) {
+        if (msg != null && !append.entries().isEmpty() && append.logIndex() != UNKNOWN) {
             msg = new LinkedHashMap<>(msg);
-            msg.put("entries", asNoOps(previous + 1, entries));
+            msg.put("entries", asNoOps(append.logIndex() + 1, append.entries()));
         }
         Map<String, Object> state = new LinkedHashMap<>(event.state());
-        if (state.get("log") instanceof LogChange log) {
+        LogChange log = reported.state().log();
+        if (log != null) {
             state.put("log", new LogChange(log.from(), asNoOps(log.from(), log.entries())));
         }
         boolean proposes = isRepeat;
@@ -77,16 +81,11 @@ final class RepeatedVoters {
                         event.index());
     }
 
-    private List<Entry> asNoOps(long from, List<?> entries) {
+    private List<Entry> asNoOps(long from, List<Entry> entries) {
         List<Entry> all = new ArrayList<>();
-        for (Object element : entries) {
-            if (element instanceof Entry entry) {
-                Voters repeated = repeats.get(List.of(entry.term(), from + all.size()));
-                all.add(
-                        repeated != null && Objects.equals(repeated, entry.voters())
-                                ? Entry.noOp(entry.term())
-                                : entry);
-            }
+        for (Entry entry : entries) {
+            Voters repeated = repeats.get(List.of(entry.term(), from + all.size()));
+            all.add(repeated != null && repeated.equals(entry.voters()) ? Entry.noOp(entry.term()) : entry);
         }
         return all;
     }

@@ -6,6 +6,7 @@ import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -104,9 +105,10 @@ public final class Ambiguity {
      */
     private static boolean mayHaveReplaced(EventValues values, TLCState before) {
         PackedMessage handled = values.handled;
+        LogSize size = values.reported().state().sizeOnly();
         return values.event.action().is(Action.HANDLE_APPEND_ENTRIES)
                 && handled != null
-                && values.event.state().get("log") instanceof LogSize size
+                && size != null
                 && size.lastTerm() == LogSize.UNKNOWN
                 && size.length() <= LogValue.length(Variables.log(before, values.node))
                 && reachesEnd(handled, size.length())
@@ -115,9 +117,9 @@ public final class Ambiguity {
 
     /** Records the fields omitted by an event that the replay has not reached. */
     public void readAhead(EventValues values) {
-        isCommitReported |= values.event.state().containsKey("commitIndex");
+        isCommitReported |= values.reportsCommit();
         isCommitUnknown |= MAY_COMMIT.contains(values.event.action()) && !isKnown(values, "commitIndex");
-        record(values, "Leader".equals(values.event.state().get("role")));
+        record(values, values.reported().state().leads());
     }
 
     /** Lists the fields that the trace should report to remove the ambiguity; null if there are none. */
@@ -202,20 +204,15 @@ public final class Ambiguity {
 
     /** Whether the response shows if the entries were appended: it rejects them, or acknowledges the last of them. */
     private static boolean isAppendKnown(EventValues values) {
-        Map<String, Object> sent = values.event.sent();
+        ReportedMessage sent = values.reported().sent();
         return values.event.msg() != null
-                && sent != null
-                && (sent.get("success") == Boolean.FALSE
-                        || (values.handled != null && reachesEnd(values.handled, sent.get("matchIndex"))));
+                && (sent.refuses() || (values.handled != null && reachesEnd(values.handled, sent.matchIndex())));
     }
 
-    private static boolean reachesEnd(PackedMessage handled, @Nullable Object matches) {
+    private static boolean reachesEnd(PackedMessage handled, long index) {
         int count = ParameterCandidates.entryCount(handled);
         int previous = handled.get(PackedMessage.PREV_LOG_INDEX);
-        return count != PackedMessage.UNKNOWN
-                && previous != PackedMessage.UNKNOWN
-                && matches instanceof Long index
-                && index == previous + count;
+        return count != PackedMessage.UNKNOWN && previous != PackedMessage.UNKNOWN && index == previous + count;
     }
 
     private boolean isKnown(EventValues values, String field) {

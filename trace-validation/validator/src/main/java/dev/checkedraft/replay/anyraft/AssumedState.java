@@ -1,5 +1,7 @@
 package dev.checkedraft.replay.anyraft;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.tlc.Agreement;
 import dev.checkedraft.replay.tlc.Entries;
@@ -9,6 +11,8 @@ import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -59,7 +63,7 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
                 Variables.set(state, field.label(), node, known);
             }
         }
-        if (values.isOfLeader() && !values.event.state().containsKey("role") && !maySendLate(values, state)) {
+        if (values.isOfLeader() && !values.reported().reports(StateField.ROLE) && !maySendLate(values, state)) {
             // Only a leader does this, so its election event may be missing.
             Variables.set(state, "role", node, Variables.LEADER);
         }
@@ -80,20 +84,20 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
      * Whether the event may be the delayed send of a former leader, which says nothing about the server's current role.
      */
     private static boolean maySendLate(EventValues values, TLCState state) {
-        Map<String, Object> msg = values.event.msg();
+        long term = values.reported().msg().term();
         boolean hasSteppedDown = Variables.role(state, values.node).equals(Variables.FOLLOWER)
                 && Variables.valueAt(state, "votedFor", values.node).equals(values.node);
-        return msg != null
-                && (hasSteppedDown
-                        || (msg.get("term") instanceof Long term && term < Variables.term(state, values.node)));
+        return values.event.msg() != null
+                && (hasSteppedDown || (term != UNKNOWN && term < Variables.term(state, values.node)));
     }
 
     private static void putMatches(TlcValues cluster, TLCState state, EventValues values, boolean leads) {
-        Map<?, ?> reported = values.event.state().get("matchIndex") instanceof Map<?, ?> map ? map : Map.of();
+        Map<String, Long> reported = values.reported().state().matchIndex();
         for (String server : cluster.servers()) {
+            Long index = reported.get(server);
             if (!leads) {
                 Variables.setMatchIndex(state, values.node, cluster.name(server), 0);
-            } else if (reported.get(server) instanceof Long index) {
+            } else if (index != null) {
                 Variables.setMatchIndex(state, values.node, cluster.name(server), index.intValue());
             }
         }
@@ -104,18 +108,20 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         Value old = Variables.log(before, node);
         Value log = Variables.log(state, node);
         Value entries = values.state[TraceEvent.STATE_FIELDS.indexOf("log")];
-        Object reported = values.event.state().get("log");
-        if (reported instanceof LogChange change && entries != null) {
+        ReportedState reported = values.reported().state();
+        LogChange change = reported.log();
+        LogSize size = reported.sizeOnly();
+        if (change != null && entries != null) {
             Value kept = withSize(old, new LogSize(change.from() - 1, LogSize.UNKNOWN), state, node);
             log = LogValue.concat(kept, entries);
-        } else if (reported instanceof LogSize size) {
+        } else if (size != null) {
             log = Entries.have(log, size) ? log : withSize(Entries.have(old, size) ? old : log, size, state, node);
         } else if (agreement.determines(values, "log")) {
             log = old;
         }
         Value disk = Variables.stored(state, node);
-        int stored = values.event.state().get(TraceEvent.STORED) instanceof Long index
-                ? (int) Math.min(index, LogValue.length(log))
+        int stored = reported.stored() != UNKNOWN
+                ? (int) Math.min(reported.stored(), LogValue.length(log))
                 : LogValue.commonPrefix(log, disk);
         Variables.set(state, "log", node, log);
         Variables.set(state, TraceEvent.STORED, node, LogValue.prefix(log, stored));
@@ -161,14 +167,10 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         if (kind == TraceMessage.APPEND_ENTRIES) {
             addEntries(fields, Variables.log(state, values.node));
         }
+        String to = ReportedMessage.of(kind, reported).to();
         List<PackedMessage> sent = new ArrayList<>();
         for (String server : cluster.servers()) {
-            boolean isAddressed = fields.containsKey("to")
-                    ? server.equals(fields.get("to"))
-                    : handled == null
-                            ? kind == TraceMessage.REQUEST_VOTE && !server.equals(values.event.node())
-                            : handled.get(PackedMessage.FROM) == cluster.indexOf(server);
-            if (isAddressed) {
+            if (to.isEmpty() ? isImplied(cluster, server, kind, values, handled) : to.equals(server)) {
                 PackedMessage message =
                         cluster.pattern(PackedMessage.Kind.of(kind), fields).to(cluster.indexOf(server));
                 boolean isPossible = kind != TraceMessage.APPEND_ENTRIES_RESPONSE
@@ -180,6 +182,14 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
             }
         }
         return sent;
+    }
+
+    /** Whether a message goes to this server, if the event names no receiver: a reply, or a candidate's request. */
+    private static boolean isImplied(
+            TlcValues cluster, String server, TraceMessage kind, EventValues values, @Nullable PackedMessage handled) {
+        return handled == null
+                ? kind == TraceMessage.REQUEST_VOTE && !server.equals(values.event.node())
+                : handled.get(PackedMessage.FROM) == cluster.indexOf(server);
     }
 
     private static Map<String, Object> derivedFields(TraceMessage kind, TLCState state, EventValues values) {
@@ -206,13 +216,15 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
     /** Adds unreported fields of an AppendEntries, taken from the leader's log. */
     private static void addEntries(Map<String, Object> fields, Value log) {
         int length = LogValue.length(log);
-        if (!(fields.get("prevLogIndex") instanceof Long previous) || previous > length) {
+        ReportedMessage reported = ReportedMessage.of(TraceMessage.APPEND_ENTRIES, fields);
+        long previous = reported.logIndex();
+        if (previous == UNKNOWN || previous > length) {
             return;
         }
-        fields.putIfAbsent("prevLogTerm", (long) Entries.lastTerm(LogValue.prefix(log, previous.intValue())));
-        long count = fields.get("entries") instanceof LogSize size ? size.length() : length - previous;
-        if (!(fields.get("entries") instanceof List<?>) && previous + count <= length) {
-            Value slice = LogValue.subSeq(log, previous.intValue() + 1, (int) (previous + count));
+        fields.putIfAbsent("prevLogTerm", (long) Entries.lastTerm(LogValue.prefix(log, (int) previous)));
+        long last = reported.size() == null ? length : reported.lastIndex();
+        if (reported.entries().isEmpty() && last <= length) {
+            Value slice = LogValue.subSeq(log, (int) previous + 1, (int) last);
             fields.put("entries", Entries.list(slice));
         }
     }

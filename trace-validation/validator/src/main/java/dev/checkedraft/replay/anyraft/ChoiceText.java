@@ -14,7 +14,12 @@ import tlc2.value.impl.Value;
 
 /** Describes how a step that {@code AnyRaft.tla} allows differs from what {@code Raft.tla} would do. */
 public final class ChoiceText {
-    private static final String REFUSED = "refused";
+    /**
+     * The description of a choice.
+     *
+     * @param refusesAppend whether the server rejects an AppendEntries that Raft.tla accepts
+     */
+    public record Described(String text, boolean refusesAppend) {}
 
     private final EventValues values;
     private final TraceAction action;
@@ -22,6 +27,7 @@ public final class ChoiceText {
     private final TLCState after;
     private final List<PackedMessage> sent;
     private final List<String> differences = new ArrayList<>();
+    private boolean refusesAppend;
 
     private ChoiceText(EventValues values, TLCState before, AnySteps.AnyStep step) {
         this.values = values;
@@ -37,20 +43,15 @@ public final class ChoiceText {
      * @param raft the state after Raft.tla's action of the same name; empty if that action is not enabled
      * @param raftSent the messages sent by that action
      */
-    public static @Nullable String of(
+    public static @Nullable Described of(
             EventValues values,
             TLCState before,
             AnySteps.AnyStep step,
             List<TLCState> raft,
             List<PackedMessage> raftSent) {
-        return new ChoiceText(values, before, step).describe(raft, raftSent);
-    }
-
-    /** Whether a description from {@link #of} says that a server rejected an AppendEntries that Raft.tla accepts. */
-    public static boolean isRefusedAppend(@Nullable String choice) {
-        return choice != null
-                && choice.startsWith(Action.HANDLE_APPEND_ENTRIES.label() + ":")
-                && choice.endsWith(REFUSED);
+        ChoiceText choice = new ChoiceText(values, before, step);
+        String text = choice.describe(raft, raftSent);
+        return text == null ? null : new Described(text, choice.refusesAppend);
     }
 
     private @Nullable String describe(List<TLCState> raft, List<PackedMessage> raftSent) {
@@ -148,10 +149,13 @@ public final class ChoiceText {
         PackedMessage mine = sent.get(0);
         PackedMessage theirs = raftSent.get(0);
         if (mine.get(PackedMessage.FLAG) != theirs.get(PackedMessage.FLAG)) {
-            boolean isVote = action.is(Action.HANDLE_REQUEST_VOTE);
             boolean yes = mine.get(PackedMessage.FLAG) == 1;
-            differences.add(
-                    isVote ? yes ? "a vote is granted again" : "a vote is refused" : yes ? "accepted" : REFUSED);
+            refusesAppend = !yes && action.is(Action.HANDLE_APPEND_ENTRIES);
+            if (action.is(Action.HANDLE_REQUEST_VOTE)) {
+                differences.add(yes ? "a vote is granted again" : "a vote is refused");
+            } else {
+                differences.add(yes ? "accepted" : "refused");
+            }
         } else if (action.is(Action.HANDLE_APPEND_ENTRIES)) {
             int more = mine.get(PackedMessage.MATCH_INDEX) - theirs.get(PackedMessage.MATCH_INDEX);
             if (more != 0) {

@@ -3,6 +3,7 @@ package dev.checkedraft.replay.anyraft;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.ReportedState;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -24,8 +25,9 @@ public final class ForgottenMatches {
      * The sender of the handled message is left out.
      */
     static TLCState apply(EventValues values, SpecEvaluator spec, TLCState before, @Nullable RecordValue message) {
+        ReportedState reported = values.reported().state();
         // A server that steps down resets matchIndex anyway.
-        return "Leader".equals(values.event.state().getOrDefault("role", "Leader"))
+        return reported.role().isEmpty() || reported.leads()
                 ? lower(
                         values,
                         spec,
@@ -40,17 +42,13 @@ public final class ForgottenMatches {
      * lower value.
      */
     public static TLCState lower(EventValues values, SpecEvaluator spec, TLCState before, Predicate<Value> servers) {
-        if (!(values.event.state().get("matchIndex") instanceof Map<?, ?> reported)) {
-            return before;
-        }
         TLCState state = before;
-        for (Map.Entry<?, ?> entry : reported.entrySet()) {
-            Value server = spec.cluster().name(String.valueOf(entry.getKey()));
-            if (entry.getValue() instanceof Long index
-                    && index < Variables.matchIndex(before, values.node, server)
-                    && servers.test(server)) {
-                TLCState after = spec.anyRaftStep(
-                        "ForgetMatch", state, null, values.node, server, IntValue.gen(index.intValue()));
+        for (Map.Entry<String, Long> entry :
+                values.reported().state().matchIndex().entrySet()) {
+            Value server = spec.cluster().name(entry.getKey());
+            int index = entry.getValue().intValue();
+            if (index < Variables.matchIndex(before, values.node, server) && servers.test(server)) {
+                TLCState after = spec.anyRaftStep("ForgetMatch", state, null, values.node, server, IntValue.gen(index));
                 state = after == null ? state : Variables.unbind(after);
             }
         }

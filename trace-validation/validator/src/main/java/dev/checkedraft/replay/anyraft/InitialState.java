@@ -5,6 +5,7 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class InitialState {
         });
         TLCState initial = state;
         for (Map.Entry<String, Map<String, Object>> server : header.initial().entrySet()) {
-            if ("Leader".equals(server.getValue().get("role"))) {
+            if (ReportedState.of(server.getValue()).leads()) {
                 initial = leading(spec, header, initial, server.getKey());
             }
         }

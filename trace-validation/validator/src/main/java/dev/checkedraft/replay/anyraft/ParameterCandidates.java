@@ -12,6 +12,8 @@ import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
@@ -19,7 +21,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -224,8 +225,8 @@ final class ParameterCandidates {
         if (stays.equals(FALSE)) {
             return List.of(highest);
         }
-        if (values.event.state().get("matchIndex") instanceof Map<?, ?> reported
-                && reported.get(Variables.text(from)) instanceof Long index) {
+        Long index = values.reported().state().matchIndex().get(Variables.text(from));
+        if (index != null) {
             return List.of(index.intValue());
         }
         return highest == known || query.agreement().knowsOmittedMatches(values)
@@ -299,8 +300,8 @@ final class ParameterCandidates {
     // ----------------------------------------------------------------------------------------------------------- disk
 
     int flushedIndex() {
-        long reported = values.event.state().get(TraceEvent.STORED) instanceof Long index ? index : query.logLength();
-        return (int) Math.min(reported, query.logLength());
+        long reported = values.reported().state().stored();
+        return reported == ReportedMessage.UNKNOWN ? query.logLength() : (int) Math.min(reported, query.logLength());
     }
 
     Collection<Value> termsAtRestart() {
@@ -312,14 +313,16 @@ final class ParameterCandidates {
     Collection<Value> logsAtRestart() {
         Value log = Variables.log(before, node);
         Value disk = Variables.stored(before, node);
-        Object reported = values.event.state().get("log");
+        ReportedState reported = values.reported().state();
+        LogChange change = reported.log();
+        LogSize size = reported.sizeOnly();
         List<Value> all = new ArrayList<>();
-        if (reported instanceof LogChange change) {
+        if (change != null) {
             Value entries = values.state[TraceEvent.STATE_FIELDS.indexOf("log")];
             if (entries != null && change.from() <= LogValue.length(log) + 1) {
                 all.add(LogValue.concat(LogValue.prefix(log, (int) change.from() - 1), entries));
             }
-        } else if (reported instanceof LogSize size) {
+        } else if (size != null) {
             for (Value whole : List.of(log, disk)) {
                 if (size.length() <= LogValue.length(whole)) {
                     all.add(LogValue.prefix(whole, (int) size.length()));

@@ -1,9 +1,14 @@
 package dev.checkedraft.replay.anyraft;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedEvent;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
@@ -11,7 +16,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -39,20 +43,19 @@ public final class UnknownValues {
 
     public UnknownValues(TraceHeader header) {
         witnesses = header.witnesses();
-        header.initial().forEach((server, state) -> {
-            Object log = header.witnesses().contains(server) && state.get("log") instanceof LogChange listed
-                    ? sizeAfter(listed)
-                    : state.get("log");
-            if (log instanceof LogSize size && size.length() > 0) {
-                lastTerms.merge(size.length(), size.lastTerm(), Math::max);
+        header.initial().forEach((server, fields) -> {
+            ReportedState state = ReportedState.of(fields);
+            LogSize size = state.logSize();
+            long length = size == null ? 0 : size.length();
+            if (size != null
+                    && length > 0
+                    && (state.log() == null || header.witnesses().contains(server))) {
+                lastTerms.merge(length, size.lastTerm(), Math::max);
             }
-            boolean leads = state.containsKey("role")
-                    ? "Leader".equals(state.get("role"))
-                    : Optional.of(server).equals(state.get("votedFor"));
-            if (leads && state.get("currentTerm") instanceof Long term) {
-                long length = log instanceof LogChange change ? change.entries().size() : 0;
+            boolean leads = state.role().isEmpty() ? server.equals(state.votedFor()) : state.leads();
+            if (leads && state.currentTerm() != UNKNOWN) {
                 // A server that lost the election may also look like the leader, so keep the longest log.
-                leaderLogLengths.merge(term, log instanceof LogSize size ? size.length() : length, Math::max);
+                leaderLogLengths.merge(state.currentTerm(), length, Math::max);
             }
         });
     }
@@ -66,18 +69,20 @@ public final class UnknownValues {
         if ((lastTerms.isEmpty() && witnesses.isEmpty()) || event.action().isRead()) {
             return event;
         }
+        ReportedEvent reported = new ReportedEvent(event);
+        ReportedMessage append = reported.msg();
         Map<String, Object> msg = event.msg();
-        if (msg != null && msg.get("entries") instanceof List<?> entries && !entries.isEmpty()) {
+        if (msg != null && !append.entries().isEmpty()) {
             msg = new LinkedHashMap<>(msg);
-            String receiver = event.action().isSend() ? String.valueOf(msg.get("to")) : event.node();
-            if (witnesses.contains(receiver) && entries.get(entries.size() - 1) instanceof Entry last) {
-                msg.put("entries", new LogSize(entries.size(), last.term()));
-            } else if (msg.get("prevLogIndex") instanceof Long previous) {
-                msg.put("entries", removeFrom(previous + 1, entries));
+            if (witnesses.contains(event.action().isSend() ? append.to() : event.node())) {
+                msg.put("entries", new LogSize(append.entries().size(), append.lastTerm()));
+            } else if (append.logIndex() != UNKNOWN) {
+                msg.put("entries", removeFrom(append.logIndex() + 1, append.entries()));
             }
         }
         Map<String, Object> state = event.state();
-        if (state.get("log") instanceof LogChange log) {
+        LogChange log = reported.state().log();
+        if (log != null) {
             state = new LinkedHashMap<>(state);
             state.put("log", removeFrom(event.node(), log));
         }
@@ -125,13 +130,11 @@ public final class UnknownValues {
                 entries.isEmpty() ? unlisted : entries.get(entries.size() - 1).term());
     }
 
-    private List<Entry> removeFrom(long from, List<?> entries) {
+    private List<Entry> removeFrom(long from, List<Entry> entries) {
         List<Entry> known = new ArrayList<>(entries.size());
-        for (Object each : entries) {
-            if (each instanceof Entry entry) {
-                boolean isUnknown = entry.voters() == null && isUnknown(from + known.size(), entry.term());
-                known.add(isUnknown ? new Entry(entry.term(), Entries.OMITTED) : entry);
-            }
+        for (Entry entry : entries) {
+            boolean isUnknown = entry.voters() == null && isUnknown(from + known.size(), entry.term());
+            known.add(isUnknown ? new Entry(entry.term(), Entries.OMITTED) : entry);
         }
         return known;
     }

@@ -4,6 +4,7 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -138,7 +139,8 @@ public final class ReadSafety {
     public ReadSafety(SpecEvaluator spec, TraceHeader header, boolean isMerged) {
         this.spec = spec;
         hasOrder = !isMerged;
-        startsWithLeader = header.initial().values().stream().anyMatch(state -> "Leader".equals(state.get("role")));
+        startsWithLeader = header.initial().values().stream()
+                .anyMatch(state -> ReportedState.of(state).leads());
         hasConfirmations = !header.omits().contains(TraceAction.CONFIRM_READ.label());
         commits = new ReportedCommits(header);
     }

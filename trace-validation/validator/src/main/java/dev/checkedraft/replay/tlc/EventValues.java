@@ -2,9 +2,9 @@ package dev.checkedraft.replay.tlc;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedEvent;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceMessage;
@@ -111,6 +111,11 @@ public final class EventValues {
         this.mostCommit = mostCommit;
     }
 
+    /** The event's fields as Java values. */
+    public ReportedEvent reported() {
+        return new ReportedEvent(event);
+    }
+
     /** A copy for which the commit index after the event is at most {@code index}. */
     public EventValues committingAtMost(int index) {
         return new EventValues(this, index);
@@ -137,11 +142,8 @@ public final class EventValues {
 
     /** The length of the server's log after the event; null if the event does not report it. */
     public @Nullable Integer logLength() {
-        Object log = event.state().get("log");
-        if (log instanceof LogChange change) {
-            return (int) change.from() - 1 + change.entries().size();
-        }
-        return log instanceof LogSize size ? Integer.valueOf((int) size.length()) : null;
+        LogSize size = reported().state().logSize();
+        return size == null ? null : Integer.valueOf((int) size.length());
     }
 
     /** Whether only a leader can take the event's action. */

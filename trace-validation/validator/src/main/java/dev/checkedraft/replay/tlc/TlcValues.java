@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
@@ -260,22 +261,18 @@ public final class TlcValues {
 
     /** A pattern with the known fields of a message. */
     public PackedMessage pattern(PackedMessage.Kind kind, @Nullable Map<String, Object> known) {
-        // Fields read from a trace are in order and have the right types.
-        KnownFields read = known instanceof KnownFields fields && fields.areOf(kind.message) ? fields : null;
-        if (read == null && known != null) {
-            known.forEach((field, value) -> checkField(kind, field, value));
-        }
+        IntFunction<@Nullable Object> fields = inOrder(kind, known == null ? Map.of() : known);
         int[] numbers = new int[PackedMessage.ENTRIES];
         Value entries = null;
         LogSize size = null;
         for (int k = 0; k < kind.slots.length; k++) {
-            Object value = read != null ? read.at(k + 1) : known == null ? null : known.get(kind.fields.get(k));
+            Object value = fields.apply(k);
             int slot = kind.slots[k];
             if (slot == PackedMessage.ENTRIES) {
                 entries = value instanceof List<?> list ? Entries.of(list) : null;
                 size = value instanceof LogSize logSize ? logSize : null;
             } else if (value instanceof Long number) {
-                numbers[slot] = read != null ? number.intValue() : number(number).val;
+                numbers[slot] = number(number).val;
             } else if (value instanceof Boolean flag) {
                 numbers[slot] = flag ? 1 : 0;
             } else {
@@ -283,6 +280,15 @@ public final class TlcValues {
             }
         }
         return new PackedMessage(kind, numbers, entries, size);
+    }
+
+    /** A message's fields by their position in {@code kind.fields}, after a check of their names and types. */
+    private static IntFunction<@Nullable Object> inOrder(PackedMessage.Kind kind, Map<String, Object> known) {
+        if (known instanceof KnownFields read && read.areOf(kind.message)) {
+            return k -> read.at(k + 1); // The parser has checked them. The first is the type.
+        }
+        known.forEach((field, value) -> checkField(kind, field, value));
+        return k -> known.get(kind.fields.get(k));
     }
 
     private static void checkField(PackedMessage.Kind kind, String field, Object value) {
