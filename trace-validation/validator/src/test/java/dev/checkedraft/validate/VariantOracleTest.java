@@ -219,11 +219,21 @@ class VariantOracleTest {
             Server # {}              | n2    | i = "n1" => Members!Config(log[i]) # {}
             Server # {}              | value | Members!Config(log[i]) # {}
             Server # {}              | entry | Members!Config(log[i]) # {}
+            Server # {}              | a     | log[i][k].value # "shutdown"
+            Server # {}              | a     | log[i][k].value # 7 /\\ log[i][k].value \\notin Nat /\\ log[i][k].value \\notin 1..2
+            Value \\subseteq STRING  | a     | log[i][k].value \\in STRING => Len(log[i][k].value) <= 4
             """)
     void valuesCanShareALogWithConfigurations(String assumed, String value, String property)
             throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(assumption("ASSUME " + assumed), ofEveryEntry(property));
         assertVerdict("accepted 3", validator, PROPOSAL_WITH_VOTERS.formatted(value) + ADD_VOTER);
+    }
+
+    @Test
+    void aValueMayBeTheFieldOfAHelperRecordWhereVotersChange() throws ReflectiveOperationException {
+        UnaryOperator<String> validator =
+                validator(ofEveryEntry("[index |-> k].index = k /\\ Members!Config(log[i]) # {}"));
+        assertVerdict("accepted 3", validator, PROPOSAL_WITH_VOTERS.formatted("index") + ADD_VOTER);
     }
 
     @Test
@@ -238,7 +248,6 @@ class VariantOracleTest {
                 trace);
     }
 
-    /** The property makes the value a string, but never compares it with the configuration. */
     @Test
     void aViolationIsReportedInALogWithAStringAndAConfiguration() throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(ofEveryEntry("k < 3 /\\ role[i] # \"a\""));
@@ -252,6 +261,8 @@ class VariantOracleTest {
             b         ; log[i][k].value \\notin DOMAIN [b |-> 1] /\\ [b |-> 1].b = 1
             value     ; log[i][k].value \\notin DOMAIN [value |-> 1, b |-> 2]
             n1        ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin Server
+            shut      ; log[i][k].value # SubSeq("shutdown", 1, 4)
+            term      ; log[i][k].value \\notin DOMAIN [term |-> 1, value |-> 2]
             remove n2 ; Members!Config(log[i]) # {} /\\ log[i][k].value \\notin {"remove " \\o j : j \\in Server}
             """)
     void aValueCanEqualAStringOfAPropertyWhereVotersChange(String value, String property)
