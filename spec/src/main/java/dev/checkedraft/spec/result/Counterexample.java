@@ -117,7 +117,11 @@ public record Counterexample(List<Step> steps, String ending) {
             boolean empty =
                     detail instanceof TlaValue.Tuple tuple && tuple.elements().isEmpty();
             return new Step(
-                    action.value(), node == null ? null : ModelState.name(node), empty ? null : detail, after, changes);
+                    action.value(),
+                    node == null ? null : TlaValue.plainText(node),
+                    empty ? null : detail,
+                    after,
+                    changes);
         }
         ModelState from = new ModelState(before);
         ModelState to = new ModelState(after);
@@ -182,7 +186,7 @@ public record Counterexample(List<Step> steps, String ending) {
             }
         });
         TlaValue from = message.fields().get("from");
-        return type.value() + (from == null ? "" : " from " + ModelState.name(from)) + ": " + rest;
+        return type.value() + (from == null ? "" : " from " + TlaValue.plainText(from)) + ": " + rest;
     }
 
     /** Formats a variable's initial value. A constant function is reduced to its single value. */

@@ -231,11 +231,11 @@ final class ImpliedSends {
         }
 
         String from() {
-            return ModelState.name(fields.get("from"));
+            return TlaValue.plainText(fields.get("from"));
         }
 
         String to() {
-            return ModelState.name(fields.get("to"));
+            return TlaValue.plainText(fields.get("to"));
         }
 
         List<TlaValue> entries() {

@@ -16,32 +16,14 @@ final class ModelState {
 
     ModelState(Map<String, TlaValue> state) {
         // Every model of Raft has this variable.
-        Set<String> servers = byArgument(state.get("currentTerm")).keySet();
+        Set<String> servers = TlaValue.byArgument(state.get("currentTerm")).keySet();
         state.forEach((variable, value) -> {
-            Map<String, TlaValue> values = byArgument(value);
+            Map<String, TlaValue> values = TlaValue.byArgument(value);
             if (values.keySet().equals(servers)) {
                 values.forEach((server, its) -> nodes.computeIfAbsent(server, first -> new LinkedHashMap<>())
                         .put(variable, its));
             }
         });
-    }
-
-    /** The values of a function by argument name, in any form in which TLC prints functions. */
-    private static Map<String, TlaValue> byArgument(@Nullable TlaValue value) {
-        Map<String, TlaValue> values = new LinkedHashMap<>();
-        if (value instanceof TlaValue.Function function) {
-            function.values().forEach((argument, its) -> values.put(name(argument), its));
-        } else if (value instanceof TlaValue.Struct struct) {
-            values.putAll(struct.fields());
-        } else if (value instanceof TlaValue.Tuple tuple) {
-            tuple.elements().forEach(element -> values.put(Integer.toString(values.size() + 1), element));
-        }
-        return values;
-    }
-
-    /** A server's name, which may be a model value, a string or a number; empty for null. */
-    static String name(@Nullable TlaValue server) {
-        return server instanceof TlaValue.Str string ? string.value() : Objects.toString(server, "");
     }
 
     /** The servers; empty if this is not a state of Raft. */
@@ -85,7 +67,7 @@ final class ModelState {
 
     /** Whether the server has voted for someone other than {@code candidate} in its current term. */
     boolean votedAgainst(String name, String candidate) {
-        String vote = name(node(name).get("votedFor"));
+        String vote = TlaValue.plainText(node(name).get("votedFor"));
         return nodes.containsKey(vote) && !vote.equals(candidate);
     }
 

@@ -5,8 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A TLA+ value as printed by TLC. Equality is that of TLA+, with one exception: a function over {@code 1..n} does not
@@ -23,6 +25,24 @@ public sealed interface TlaValue {
         } catch (IllegalArgumentException e) {
             return new Opaque(text.strip().replaceAll("\\s+", " "));
         }
+    }
+
+    /** The plain text of a server or a client's value, which may be a model value, a string or a number; empty for null. */
+    static String plainText(@Nullable TlaValue value) {
+        return value instanceof Str string ? string.value() : Objects.toString(value, "");
+    }
+
+    /** The values of a function by the {@link #plainText} of its arguments, in any form in which TLC prints functions. */
+    static Map<String, TlaValue> byArgument(@Nullable TlaValue value) {
+        Map<String, TlaValue> values = new LinkedHashMap<>();
+        if (value instanceof Function function) {
+            function.values().forEach((argument, its) -> values.put(plainText(argument), its));
+        } else if (value instanceof Struct struct) {
+            values.putAll(struct.fields());
+        } else if (value instanceof Tuple tuple) {
+            tuple.elements().forEach(element -> values.put(Integer.toString(values.size() + 1), element));
+        }
+        return values;
     }
 
     /** An integer; TLC uses 32 bits. */

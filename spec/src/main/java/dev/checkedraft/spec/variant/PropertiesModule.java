@@ -45,6 +45,11 @@ public final class PropertiesModule {
 
     /** Rewrites the module in {@code copy}, a copy of the folder {@code original}. */
     static PropertiesModule adapt(WalkedSpec walked, Path original, Path copy) throws IOException {
+        for (String needed : List.of(WalkedSpec.RAFT.properties(), walked.module, walked.properties())) {
+            if (!Files.exists(copy.resolve(needed + ".tla"))) {
+                throw new IOException(original + " has no " + needed + ".tla: copy it from the spec folder");
+            }
+        }
         SpecTree raft = SpecTree.read(copy, "Raft");
         PropertiesModule module = new PropertiesModule(walked, original, copy.resolve("RaftProperties.tla"));
         if (walked == WalkedSpec.MEMBERSHIP) {

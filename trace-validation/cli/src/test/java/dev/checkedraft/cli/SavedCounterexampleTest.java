@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.trace.TraceSink;
@@ -15,6 +16,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the files that {@code check --save} and {@code check --trace} write for a counterexample. */
 @Tag("long") // each test searches for a counterexample
@@ -63,6 +66,30 @@ class SavedCounterexampleTest {
         assertEquals(1, verdict.exit(), verdict.out());
         assertTrue(verdict.out().contains("matchIndex"), verdict.out());
         assertCorePassesSchedule();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"a\", \"b\"}", "{1, 2}", "{4, 7}"})
+    void serversAndValuesKeepTheirText(String servers) throws IOException {
+        Path spec = EditedSpecs.with(
+                "THEOREM Safety",
+                "ASSUME Server = " + servers + " /\\ Value = {\"x\"}\n"
+                        + "THEOREM Spec => [](\\A i \\in Server : \\A k \\in 1..commitIndex[i] : log[i][k].value = NoOp)\n"
+                        + "THEOREM Safety");
+        CommandRun run = check("hunt", "--spec=" + spec);
+        assertEquals(1, run.exit(), run.out() + run.err());
+        assertFalse(run.out().contains("The core skips"), run.out());
+        assertCorePassesSchedule();
+        assertTrue(
+                Schedule.load(folder.resolve("schedule")).decisions().stream()
+                        .anyMatch(one -> one instanceof Decision.Propose propose
+                                && propose.value().equals("x")),
+                Files.readString(folder.resolve("schedule")));
+        String trace = Files.readString(folder.resolve("trace"));
+        assertTrue(trace.contains("\"value\":\"x\"") && trace.contains("\"matchIndex\":{"), trace);
+        CommandRun verdict =
+                raft("validate", "--strict", folder.resolve("trace").toString());
+        assertEquals(0, verdict.exit(), verdict.toString());
     }
 
     @Test

@@ -85,12 +85,12 @@ public final class ModelSchedule {
         Map<String, TlaValue> message = step.message();
         return switch (step.action()) {
             case "StartElection" -> apply(new Decision.Timeout(node));
-            case "Propose" -> apply(new Decision.Propose(node, String.valueOf(step.value())));
+            case "Propose" -> apply(new Decision.Propose(node, TlaValue.plainText(step.value())));
             case "Restart" -> apply(new Decision.Crash(node)) && apply(new Decision.Restart(node));
             case "SendAppendEntries" ->
                 apply(new Decision.Send(
                         node,
-                        number(message.get("to")),
+                        node(message.get("to")),
                         number(message.get("prevLogIndex")),
                         number(message.get("entries")),
                         number(message.get("leaderCommit"))));
@@ -107,8 +107,8 @@ public final class ModelSchedule {
         List<Envelope<?>> onLink = sent.stream()
                 .filter(packet -> packet.message() instanceof Message own
                         && Objects.equals(new TlaValue.Str(own.type()), message.get("type"))
-                        && packet.from() == number(message.get("from"))
-                        && packet.to() == number(message.get("to")))
+                        && packet.from() == node(message.get("from"))
+                        && packet.to() == node(message.get("to")))
                 .toList();
         for (Envelope<?> packet : onLink) {
             if (isSame(packet, message)) {
@@ -130,10 +130,12 @@ public final class ModelSchedule {
         return applies;
     }
 
-    /** Whether a packet matches a spec message. Entries are compared by count, as the other fields determine them. */
+    /** Whether a packet matches a spec message on the same link. Entries are compared by count, as the other fields determine them. */
     private boolean isSame(Envelope<?> packet, Map<String, TlaValue> message) {
         return packet.message() instanceof Message own
                 && own.fields().entrySet().stream()
+                        .filter(field -> !field.getKey().equals("from")
+                                && !field.getKey().equals("to"))
                         .allMatch(field -> isSame(field.getValue(), message.get(field.getKey())));
     }
 
@@ -146,13 +148,15 @@ public final class ModelSchedule {
         return !(value instanceof Boolean flag) || Objects.equals(new TlaValue.Bool(flag), other);
     }
 
-    /** A number, the length of a sequence, or the number of a server. */
-    private int number(@Nullable TlaValue value) {
+    /** A number, or the length of a sequence. */
+    private static int number(@Nullable TlaValue value) {
         if (value instanceof TlaValue.Int number) {
             return number.value();
         }
-        return value instanceof TlaValue.Tuple sequence
-                ? sequence.elements().size()
-                : servers.indexOf(String.valueOf(value)) + 1;
+        return value instanceof TlaValue.Tuple sequence ? sequence.elements().size() : 0;
+    }
+
+    private int node(@Nullable TlaValue server) {
+        return servers.indexOf(TlaValue.plainText(server)) + 1;
     }
 }

@@ -74,7 +74,7 @@ final class RunText {
         }
         return new Counterexample.Step(
                 !name.isEmpty() ? name : leaf == null ? "Next" : unnamed(leaf),
-                server == null ? null : server.toString(),
+                server == null ? null : TlaValue.plainText(server),
                 detail,
                 after,
                 Change.between(before, after));
