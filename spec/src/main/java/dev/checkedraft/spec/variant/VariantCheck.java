@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.IntConsumer;
 
@@ -23,6 +24,9 @@ public final class VariantCheck {
 
     /** The name of the exhaustive search for {@code raft check}. */
     public static final String BOUNDED = "bounded";
+
+    /** An optional predicate in the spec, with which {@link #bounded} limits variables that would grow forever. */
+    public static final String CONSTRAINT = "StateConstraint";
 
     private static final String MODULE = "UserVariant";
 
@@ -58,7 +62,7 @@ public final class VariantCheck {
             boolean hasLemmas = walked == WalkedSpec.RAFT && properties.isAsWritten() && proofParses(folder);
             Search search = load(folder, hasLemmas ? ShippedNames.PROOF : walked.properties(), properties);
             VariantText text = new VariantText(spec, walked, walked == WalkedSpec.RAFT);
-            return account(search.run(properties, text, seed, steps, progress), properties, text, folder);
+            return account(search.run(properties, text, seed, steps, progress), walked, text.listed(), folder);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
@@ -80,7 +84,9 @@ public final class VariantCheck {
             PropertiesModule properties = PropertiesModule.adapt(WalkedSpec.RAFT, spec.root(), folder);
             Search search = load(folder, WalkedSpec.RAFT.properties(), properties);
             VariantText text = new VariantText(spec, WalkedSpec.RAFT, false);
-            return account(search.bounded(properties, text, limit, progress), properties, text, folder);
+            List<String> used = new ArrayList<>(text.listed());
+            used.add(CONSTRAINT);
+            return account(search.bounded(properties, text, limit, progress), WalkedSpec.RAFT, used, folder);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
@@ -112,16 +118,17 @@ public final class VariantCheck {
     /**
      * Applies the rule of {@link Edits} to a search that has found nothing.
      *
+     * @param used the definitions that the search uses besides those of the theorems
      * @param folder the searched copy of the spec, whose properties parse even if the user's do not
      */
     private static VariantVerdict account(
-            VariantVerdict verdict, PropertiesModule properties, VariantText text, Path folder) {
+            VariantVerdict verdict, WalkedSpec walked, Collection<String> used, Path folder) {
         if (verdict.kind() != VariantVerdict.Kind.NO_VIOLATION) {
             return verdict;
         }
         Edits edits = Substitutes.of(SpecFiles.in(folder)).edits();
-        List<String> roots = new ArrayList<>(properties.walked.roots());
-        text.listed().forEach(name -> roots.add(properties.walked.properties() + "!" + name));
+        List<String> roots = new ArrayList<>(walked.roots());
+        used.forEach(name -> roots.add(walked.properties() + "!" + name));
         return edits.replaced(roots)
                 .map(verdict::withDoubt)
                 .or(() -> edits.unused(roots).map(line -> verdict.withLine("  " + line)))

@@ -32,6 +32,13 @@ class BoundedCheckTest {
         assertEquals(1455, verdict.steps());
     }
 
+    /** Without symmetry, or without the model's Send, there would be more states. */
+    @Test
+    void boundNamesDoNotChangeTheModel() throws IOException, InterruptedException {
+        VariantVerdict verdict = assertVerdict("three-servers renamed", Duration.ofHours(1), Kind.NO_VIOLATION, "");
+        assertEquals(1455, verdict.steps());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             three-servers term1 refusals-count;                  VIOLATED;  ElectionSafety is violated
@@ -49,6 +56,10 @@ class BoundedCheckTest {
             three-servers unusual-theorems refusals-count;       VIOLATED;  ElectionSafety is violated
             tiny local-helper;                                   VIOLATED;  AllEarly is violated
             tiny false-unusual-theorem;                          VIOLATED;  NoCommits is violated
+            tiny binds-history-names;                            NO_VIOLATION; LET committed
+            tiny large-constant-and-nat;                         NO_VIOLATION; in place of Nat: TermsArePositive
+            tiny false-over-nat;                                 VIOLATED;  NoCommitAt is violated
+            tiny vote-slip;                                      UNDECIDED; gives votedFor a second value
             tiny other-role-names;                               NO_VIOLATION; No violation
             tiny term1 bootstrap-entry only-bootstrap-committed; UNDECIDED; no cluster of several servers ever committed
             """)

@@ -6,12 +6,12 @@ import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.Shape;
 import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.run.Literals;
 import dev.checkedraft.spec.variant.VariantCheck;
-import dev.checkedraft.spec.walk.WalkModel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -20,10 +20,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SubstInNode;
@@ -35,12 +37,13 @@ import util.UniqueString;
  * MCOneMessage.tla. This class adds what depends on the variant: its constants, its Init and Next, and its properties.
  */
 final class BoundedModel {
-    /** An optional predicate in the spec, for variables that would grow without bound. */
-    static final String CONSTRAINT = "StateConstraint";
-
     private static final String MODULE = "MCOneMessage";
 
-    /** The properties that {@link #write} could not put in a form that TLC accepts. */
+    /** The shapes of {@code x >= y} and {@code commitIndex'[x] >= commitIndex'[y]}, where x is chosen. */
+    private static final Set<String> GREATEST = Set.of(
+            "(\\geq ($0) ($1))", "(\\geq ($FcnApply (' (commitIndex)) ($0)) ($FcnApply (' (commitIndex)) ($1)))");
+
+    /** The properties that {@link #write} has not given to TLC, and that the caller must check on its states. */
     final List<Property> leftOut = new ArrayList<>();
 
     private final Walks walks;
@@ -82,22 +85,18 @@ final class BoundedModel {
         }
         define("MaxTerm_", String.valueOf(maxTerm));
         define("MaxLog_", String.valueOf(maxLog));
-        config.append("CONSTRAINT Within_ " + (spec.find(CONSTRAINT).isPresent() ? CONSTRAINT : "") + "\n");
+        config.append("CONSTRAINT Within_ "
+                + (spec.find(VariantCheck.CONSTRAINT).isPresent() ? VariantCheck.CONSTRAINT : "") + "\n");
         for (int k = 0; k < properties.size(); k++) {
             addProperty("Property" + k + "_", properties.get(k));
         }
-        if (properties.stream().anyMatch(one -> TlcBounds.isBounded(one.formula, spec.require("Numbers_")))
-                && !Nodes.uses(spec.behaviors(), List.of("Nat"))) {
-            define("Numbers_", WalkModel.NUMBERS);
-            config.append("CONSTANT Nat <- Numbers_\n");
-        }
-        if (spec.find("Send").map(this::line).orElse("").equals("messages' = messages \\cup new")) {
+        if (spec.find("Send").isPresent() && walks.text.isOriginal("Send")) {
             config.append("CONSTANT Send <- KeepOne_\n");
         }
         if (target.isEmpty() && isSymmetric(setting, properties)) {
             config.append("SYMMETRY Symmetry_\n");
         }
-        writeModule("BoundedVariant", "EXTENDS RaftProperties, BoundedConstants\n" + definitions);
+        writeModule("BoundedVariant", "EXTENDS RaftProperties, BoundedBehaviors, BoundedConstants\n" + definitions);
         try (InputStream model = VariantCheck.class.getResourceAsStream(MODULE + ".tla")) {
             if (model == null) {
                 throw new IOException("the resource " + MODULE + ".tla is missing: build or install raft again");
@@ -131,13 +130,11 @@ final class BoundedModel {
                 "BoundedConstants", "LOCAL INSTANCE Integers\nLOCAL INSTANCE TLC\n" + literals.declarations() + values);
     }
 
-    private void addBehaviors() {
+    /** Writes Init and Next. Those of Raft.tla get a module that sees no other names, which could clash with bound ones. */
+    private void addBehaviors() throws IOException {
         Stepper stepper = walks.stepper;
-        List<String> init = new ArrayList<>();
-        List<String> next = new ArrayList<>();
-        Stream.concat(stepper.raft.init().stream(), stepper.history.init().stream())
-                .forEach(part -> init.add(quote(part)));
-        stepper.raft.next().forEach(part -> next.add(quote(part)));
+        List<String> init = quoteAll(stepper.raft.init());
+        List<String> next = quoteAll(stepper.raft.next());
         for (SemanticNode constraint : stepper.raft.constraints()) {
             if (isAboutSteps(constraint)) {
                 next.add(withoutAlways(constraint));
@@ -146,9 +143,11 @@ final class BoundedModel {
                 next.add(withoutAlways(constraint) + "'");
             }
         }
-        stepper.history.next().forEach(part -> next.add(quote(part)));
-        define("Init_", String.join(" /\\ ", init));
-        define("VariantNext_", String.join(" /\\ ", next));
+        writeModule(
+                "BoundedBehaviors",
+                "EXTENDS Raft\nRaftInit_ == TRUE" + conjoined(init) + "\nRaftNext_ == TRUE" + conjoined(next) + "\n");
+        define("Init_", "RaftInit_" + conjoined(quoteAll(stepper.history.init())));
+        define("VariantNext_", "RaftNext_" + conjoined(quoteAll(stepper.history.next())));
         define(
                 "AllButMessages_",
                 spec.variables.stream()
@@ -164,36 +163,20 @@ final class BoundedModel {
             // This formula is about the constants or the initial states, on which BoundedCheck has evaluated it.
             return;
         }
+        // TLC gets a property by its name. A copy of its text, or another Nat, could change what the spec means.
         boolean isNamed = spec.find(property.name).filter(formula::equals).isPresent();
-        boolean isVisible = isNamed || canQuote(formula);
-        String text = isNamed ? spec.module.nameOf(property.name) : quote(formula);
-        SemanticNode inner = withoutQuantifiers(formula);
-        if (isVisible && !isTemporal) {
-            addAlways(name, text, formula);
-        } else if (isVisible && !property.isAlways && isPlainSafety(formula)) {
-            define(name, text);
-            config.append("PROPERTY " + name + "\n");
-        } else if (isAlways(inner) && canQuote(formula) && quote(formula).split("\\[]", -1).length == 2) {
-            // TLC would take \A i \in Server : [][A]_v for a liveness property.
-            addAlways(name, withoutAlways(formula), Nodes.arguments(inner)[0]);
-        } else {
+        String text = spec.module.nameOf(property.name);
+        if (!isNamed
+                || TlcBounds.isBounded(formula, spec.require("Numbers_"))
+                || (isTemporal && (property.isAlways || !isPlainSafety(formula)))) {
             leftOut.add(property);
+        } else if (((LevelNode) formula).getLevel() < LevelConstants.ActionLevel) {
+            define(name, text);
+            config.append("INVARIANT " + name + "\n");
+        } else {
+            define(name, isTemporal ? text : "[][" + text + "]_<<messages, AllButMessages_>>");
+            config.append("PROPERTY " + name + "\n");
         }
-    }
-
-    /** Has TLC check a text in every state, or in every step if {@code body} is an action. */
-    private void addAlways(String name, String text, SemanticNode body) {
-        boolean isInvariant = ((LevelNode) body).getLevel() < LevelConstants.ActionLevel;
-        define(name, isInvariant ? text : "[][" + text + "]_<<messages, AllButMessages_>>");
-        config.append((isInvariant ? "INVARIANT " : "PROPERTY ") + name + "\n");
-    }
-
-    /** Whether a formula's text has the same meaning in another module: it needs no LOCAL name and no substitution. */
-    private static boolean canQuote(SemanticNode formula) {
-        OpDefNode definition = Nodes.mentioned(formula);
-        return !(formula instanceof SubstInNode)
-                && (definition == null || !definition.isLocal())
-                && Nodes.children(formula).stream().allMatch(BoundedModel::canQuote);
     }
 
     /** Whether a formula is a conjunction of initial predicates, {@code []P} and {@code [][A]_v}, which TLC can split. */
@@ -214,17 +197,6 @@ final class BoundedModel {
         return Nodes.operator(formula).equals("[]") && !TlcFormulas.isTemporal(Nodes.arguments(formula)[0]);
     }
 
-    /** What follows a formula's leading {@code \A x \in S :} and constant conditions {@code C =>}. */
-    private static SemanticNode withoutQuantifiers(SemanticNode formula) {
-        String operator = Nodes.operator(formula);
-        if (operator.equals("$BoundedForall")) {
-            return withoutQuantifiers(Nodes.arguments(formula)[0]);
-        } else if (operator.equals("=>") && Property.isConstant(Nodes.arguments(formula)[0])) {
-            return withoutQuantifiers(Nodes.arguments(formula)[1]);
-        }
-        return formula;
-    }
-
     private static boolean isAboutSteps(SemanticNode formula) {
         return ((LevelNode) formula).getLevel() >= LevelConstants.ActionLevel
                 && Nodes.uses(formula, List.of("$SquareAct"));
@@ -237,7 +209,7 @@ final class BoundedModel {
     private boolean isSymmetric(Constants.Setting setting, List<Property> properties) {
         List<SemanticNode> formulas = new ArrayList<>(walks.stepper.history.next());
         formulas.add(spec.behaviors());
-        spec.find(CONSTRAINT).ifPresent(formulas::add);
+        spec.find(VariantCheck.CONSTRAINT).ifPresent(formulas::add);
         properties.forEach(property -> formulas.add(property.formula));
         List<String> servers = setting.servers.stream()
                 .map(TlcConversion::from)
@@ -251,13 +223,21 @@ final class BoundedModel {
                 && formulas.stream()
                         .flatMap(formula -> Subformulas.of(formula).stream())
                         .filter(node -> Nodes.operator(node).equals("$BoundedChoose"))
-                        .map(this::line)
-                        .allMatch(text -> text.endsWith(": index >= other")
-                                || text.endsWith(": commitIndex'[i] >= commitIndex'[j]"));
+                        .allMatch(BoundedModel::choosesGreatest);
     }
 
-    private String line(SemanticNode node) {
-        return sources.line(Nodes.range(node));
+    private static boolean choosesGreatest(SemanticNode choose) {
+        SemanticNode condition = Nodes.arguments(choose)[0];
+        return Nodes.operator(condition).equals("$BoundedForall")
+                && GREATEST.contains(Shape.within((OpApplNode) choose, Nodes.arguments(condition)[0]));
+    }
+
+    private List<String> quoteAll(List<SemanticNode> formulas) {
+        return formulas.stream().map(this::quote).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private static String conjoined(List<String> formulas) {
+        return formulas.stream().map(formula -> " /\\ " + formula).collect(Collectors.joining());
     }
 
     /** A formula's text in parentheses, and in its original columns, since these have a meaning in TLA+. */
@@ -268,7 +248,23 @@ final class BoundedModel {
 
     /** Like {@link #quote}, but leaves out the formula's first {@code []}. */
     private String withoutAlways(SemanticNode formula) {
-        return quote(formula).replaceFirst("\\[]", "  ");
+        String[] lines = quote(formula).split("\n", -1);
+        nodesIn(formula)
+                .filter(BoundedModel::isAlways)
+                .findFirst()
+                .map(Nodes::range)
+                .ifPresent(always -> {
+                    int k = always.line() - Nodes.range(formula).line() + 1;
+                    lines[k] = new StringBuilder(lines[k])
+                            .replace(always.column() - 1, always.column() + 1, "  ")
+                            .toString();
+                });
+        return String.join("\n", lines);
+    }
+
+    private static Stream<SemanticNode> nodesIn(SemanticNode formula) {
+        return Stream.concat(
+                Stream.of(formula), Nodes.children(formula).stream().flatMap(BoundedModel::nodesIn));
     }
 
     private void define(String name, String body) {
