@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Walks variants that differ from Raft.tla in form as well as in meaning. */
@@ -83,6 +84,25 @@ class VariantCheckTest {
         edit("CONSTANTS\n    Server,", "Server == {\"a\", \"b\", \"c\"}\nCONSTANTS\n");
         addAction(FORGET, "Forget(i)");
         assertVerdict(Kind.VIOLATED, "ElectionSafety is violated");
+    }
+
+    /** Each case adds a conjunct to Restart, before or after its {@code UNCHANGED durableVars}. */
+    @ParameterizedTest
+    @Tag("long") // walks a variant for each case
+    @CsvSource(delimiter = ';', textBlock = """
+            votedFor' = [votedFor EXCEPT ![i] = Nil];  TRUE; UNDECIDED; gives votedFor a second value
+            TRUE; votedFor' = [votedFor EXCEPT ![i] = Nil];  UNDECIDED; gives votedFor a second value
+            TRUE; [[a |-> 1] EXCEPT !.b = 2].a = 1;          UNDECIDED; changes nothing: no such field
+            TRUE; IF role[i] = "leader" THEN i # i ELSE TRUE; UNDECIDED; was never taken: check its condition
+            TRUE; IF role[i] = "Leader" THEN i = i ELSE TRUE; NO_VIOLATION; No violation
+            TRUE; (IF i \\in Server THEN 1 ELSE 0) = 1;       NO_VIOLATION; No violation
+            TRUE; (UNCHANGED commitIndex \\/ role[i] = Follower); NO_VIOLATION; No violation
+            """)
+    void anEditThatNeverTakesEffectIsUndecided(String before, String after, Kind kind, String text) throws IOException {
+        edit(
+                "/\\ UNCHANGED durableVars\n",
+                "/\\ " + before + "\n    /\\ UNCHANGED durableVars\n    /\\ " + after + "\n");
+        assertVerdict(kind, text);
     }
 
     private void assertFullSearchRefutes(String text) throws IOException {

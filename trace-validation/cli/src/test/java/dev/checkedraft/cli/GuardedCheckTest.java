@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -80,6 +81,11 @@ class GuardedCheckTest {
             RaftMembershipProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); membership-smoke; 1; is violated
             RaftMembership; IsQuorum(Config(entries), Holders(index)); TRUE; membership-smoke; 3; check hunt-members
             RaftMembership; IsQuorum(Config(entries), Holders(index)); TRUE; hunt-members; 1; is violated
+            RaftMembership; /\\ \\E k \\in 1..commitIndex[i] : log[i][k].term = currentTerm[i]; /\\ TRUE; hunt-members --steps=1000; 3; check membership-steps
+            RaftMembership; /\\ Propose(i, config); /\\ config # {} /\\ Propose(i, config); hunt-members --steps=1000; 0; membership-steps confirms
+            Raft; IsMajority(Holders(index)); Holders(index) = Server; hunt-members --steps=1000; 3; LeaderCommit in RaftMembership.tla
+            RaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); membership-smoke; 3; THEOREM MembersSpec
+            Raft; present  == ; present  == m.entries[1].term > 0 /\\; plain; 3; the initial state
             AnyRaftProperties; /\\ RefinesReplicatedLog; /\\ [](elected = {}); any-smoke; 3; not checked
             Reads; : Transfer(i); : Transfer(i) \\/ EndPromise(i); reads; 3; ReadStep
             Reads; : Transfer(i); : Transfer(i) \\/ EndPromise(i); plain; 0; every property holds
@@ -136,6 +142,12 @@ class GuardedCheckTest {
                 "commitIndex' = [commitIndex EXCEPT ![i] = 0]",
                 "\\E d \\in Int : d < 1 /\\ commitIndex' = [commitIndex EXCEPT ![i] = d]");
         assertCheck(spec, "hunt --steps=500", 2, "]: 0 -> -");
+    }
+
+    @Test
+    void aFolderWithOnlyRaftIsNamedInTheError(@TempDir Path spec) throws IOException {
+        Files.copy(SpecFiles.extract().root().resolve("Raft.tla"), spec.resolve("Raft.tla"));
+        assertCheck(spec, "hunt", 2, spec + ": it has Raft.tla, but no RaftProperties.tla");
     }
 
     @Test
