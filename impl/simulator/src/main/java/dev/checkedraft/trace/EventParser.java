@@ -94,7 +94,8 @@ final class EventParser extends StateParser {
         } catch (TraceFormatException e) {
             boolean listsSent = firstToken("sent") == JsonToken.START_ARRAY;
             TraceFormatException error = listsSent
-                    ? VariantReader.withNote(e, "only a variant's trace may list its messages: see docs/VARIANTS.md")
+                    ? VariantReader.withNote(
+                            e, "only a variant's trace may list its messages: see docs/VARIANT-REFERENCE.md")
                     : e;
             TraceAction action = event.action;
             error.hasVariantSyntax = listsSent

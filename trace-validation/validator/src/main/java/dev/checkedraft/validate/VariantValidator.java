@@ -76,8 +76,8 @@ public final class VariantValidator {
 
     /** The exception for a feature that {@link TraceValidator} supports, but a replay against Next does not. */
     public static NotEvaluated unsupported(String what) {
-        return new NotEvaluated(
-                "this edit needs a replay against Next, which does not support " + what + ": see docs/VARIANTS.md");
+        return new NotEvaluated("this edit needs a replay against Next, which does not support " + what
+                + ": see docs/VARIANT-REFERENCE.md");
     }
 
     /**
