@@ -30,45 +30,21 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Checks one server's use of PreVote, CheckQuorum, leadership transfer and membership changes: when it may campaign, grant a
- * PreVote, step down, send TimeoutNow or change the voters. The checker counts ticks itself, and records which messages arrived
- * and when.
+ * PreVote, step down, send TimeoutNow or change the voters. An {@link OptionMonitor} counts the ticks, and records which
+ * messages arrived and when.
  */
 final class OptionChecker {
-    private static final long NEVER = -1_000_000;
-
     private final Setup setup;
     private final String name;
 
     /** The number of the current decision. */
     private long step = 0;
 
-    /** The number of ticks since the server started. */
-    private long clock = 0;
+    /** What the server has heard since it started or last stepped down. */
+    private OptionMonitor monitor;
 
-    /** The leader last heard from since the server started (null if none), that leader's term, and the tick when it was heard. */
-    private @Nullable String leader = null;
-
-    private long leaderTerm = 0;
-    private long heardLeader = 0;
-
-    // For each other server, when its last message arrived, and its last response to an AppendEntries of this term.
-    private final Map<String, Long> lastMessage = new HashMap<>();
-    private final Map<String, Long> lastResponse = new HashMap<>();
-
-    /** The servers that granted a PreVote for {@code supportedTerm}. */
-    private final Set<String> supporters = new HashSet<>();
-
-    private long supportedTerm = 0;
-
-    /** The tick at which the server became leader. {@code ledTerm} is the term that it leads; 0 if it does not lead. */
-    private long leadsSince = 0;
-
+    /** The term that the server leads; 0 if it does not lead. */
     private long ledTerm = 0;
-
-    /** The targets of the leadership transfers requested in {@code successorsTerm}, with the tick of each request. */
-    private final Map<String, Long> successors = new HashMap<>();
-
-    private long successorsTerm = 0;
 
     /** The server's voters after its last input. */
     private Voters voters;
@@ -92,6 +68,7 @@ final class OptionChecker {
         this.setup = setup;
         this.name = NodeIds.name(node);
         this.voters = setup.firstVoters();
+        this.monitor = new OptionMonitor(name);
     }
 
     void started() {
@@ -101,13 +78,8 @@ final class OptionChecker {
 
     /** Resets all but {@code sentTimeoutNows}: a leader that steps down still knows whom it told to campaign. */
     void steppedDown() {
-        clock = 0;
-        leader = null;
-        lastMessage.clear();
-        lastResponse.clear();
-        supporters.clear();
+        monitor = new OptionMonitor(name);
         ledTerm = 0;
-        successors.clear();
         preVoteRequestTicks.clear();
     }
 
@@ -128,16 +100,16 @@ final class OptionChecker {
         step = atStep;
         cause = input instanceof Timeout ? "its election timeout elapsed" : null;
         if (input instanceof Tick) {
-            clock++;
+            monitor.tick();
         } else if (input instanceof Transfer transfer) {
             transferBegins(NodeIds.name(transfer.to()), before);
         } else if (input instanceof ChangeVoters change) {
             requested.add(Set.copyOf(change.names()));
         }
         if (inSpec != null) {
-            lastMessage.put(inSpec.from(), clock);
+            monitor.heardFrom(inSpec.from());
             if (inSpec instanceof AppendEntriesResponse m && m.term() == before.currentTerm()) {
-                lastResponse.put(m.from(), clock);
+                monitor.answeredBy(m.from());
                 acknowledged.merge(m.from(), m.success() ? m.matchIndex() : 0, Math::max);
             }
             if (inSpec instanceof RequestVote m
@@ -146,29 +118,20 @@ final class OptionChecker {
                 cause = "its transfer target campaigned too late and is missing entries";
             }
             if (inSpec instanceof AppendEntries && inSpec.term() >= before.currentTerm()) {
-                if (!mayBeDropped) {
-                    heardLeader = clock;
-                    supporters.clear();
+                if (mayBeDropped) {
+                    monitor.mayHaveHeardLeader(inSpec.from(), inSpec.term());
+                } else {
+                    monitor.heardLeader(inSpec.from(), inSpec.term());
                     preVoteRequestTicks.clear();
-                } else if (leaderTerm != inSpec.term() || leader == null) {
-                    heardLeader = NEVER;
                 }
-                leader = inSpec.from();
-                leaderTerm = inSpec.term();
             }
         } else if (message instanceof PreVoteResponse m) {
             // Responses to PreVotes of earlier terms do not count.
             if (m.voteGranted() && m.term() == before.currentTerm() + 1) {
-                if (supportedTerm != m.term()) {
-                    supporters.clear();
-                }
-                supportedTerm = m.term();
-                supporters.add(m.from());
+                monitor.receivedPreVote(m.from(), m.term());
             }
         } else if (message instanceof TimeoutNow m) {
-            boolean isFromLeader = m.term() == before.currentTerm()
-                    && leaderTerm == m.term()
-                    && m.from().equals(leader);
+            boolean isFromLeader = m.term() == before.currentTerm() && monitor.follows(m.from(), m.term());
             cause = isFromLeader ? "its leader transfers leadership" : null;
         }
     }
@@ -177,16 +140,12 @@ final class OptionChecker {
     private boolean isFromTransferTarget(RequestVote m, RaftState before) {
         return sentTimeoutNows.contains(new TimeoutNow(m.term() - 1, name, m.from()))
                 && before.currentTerm() <= m.term()
-                && (leader == null || leaderTerm < m.term());
+                && monitor.leaderTerm() < m.term();
     }
 
     /** Called when the server is asked to transfer leadership, or decides to do so itself. */
     void transferBegins(String to, RaftState now) {
-        if (successorsTerm != now.currentTerm()) {
-            successors.clear();
-        }
-        successorsTerm = now.currentTerm();
-        successors.put(to, clock);
+        monitor.transferRequested(to, now.currentTerm());
     }
 
     /** Checks that the server may start an election, in the term after {@code oldTerm}. */
@@ -195,8 +154,7 @@ final class OptionChecker {
             return;
         }
         Voters now = after.voters();
-        Set<String> supportersAndSelf = new HashSet<>(supportedTerm == oldTerm + 1 ? supporters : Set.of());
-        supportersAndSelf.add(name);
+        Set<String> supportersAndSelf = monitor.supporters(oldTerm + 1);
         if (now == null || !now.isQuorum(supportersAndSelf)) {
             throw violation("starts an election in term " + after.currentTerm() + ", although only " + supportersAndSelf
                     + " of the voters " + now + " granted a PreVote");
@@ -206,11 +164,12 @@ final class OptionChecker {
     /** Checks an outgoing PreVoteResponse or TimeoutNow, which the spec does not model. */
     void checkSent(@Nullable Object message, @Nullable Object handled, RaftState now) {
         if (message instanceof PreVoteResponse m && handled instanceof PreVote request) {
-            boolean knowsLeader = leader != null && leaderTerm == now.currentTerm();
-            long silence = clock - heardLeader;
+            boolean knowsLeader = !monitor.leader().isEmpty() && monitor.leaderTerm() == now.currentTerm();
+            long clock = monitor.now();
             long asksFor = clock - preVoteRequestTicks.computeIfAbsent(request.from(), first -> clock);
-            boolean hasGivenUp = silence >= setup.minElectionTimeout() - 1 || asksFor > 3L * setup.heartbeatInterval();
-            boolean hears = now.isLeader() || (knowsLeader && !hasGivenUp);
+            boolean hears = now.isLeader()
+                    || (monitor.hasActiveLeader(now.currentTerm(), setup.minElectionTimeout())
+                            && asksFor <= 3L * setup.heartbeatInterval());
             boolean isUpToDate = isUpToDate(request.lastLogIndex(), request.lastLogTerm(), now.log());
             if (m.voteGranted() && (hears || !isUpToDate)) {
                 throw violation(
@@ -220,9 +179,8 @@ final class OptionChecker {
                         + "'s PreVote, although that candidate's log is up to date and there is no leader");
             }
         } else if (message instanceof TimeoutNow m) {
-            boolean isRequested = successorsTerm == now.currentTerm()
-                    && now.isLeader()
-                    && clock - successors.getOrDefault(m.to(), NEVER) <= setup.maxElectionTimeout();
+            boolean isRequested = now.isLeader()
+                    && monitor.isTransferRequested(m.to(), now.currentTerm(), setup.maxElectionTimeout());
             boolean hasJustLeft = ledTerm == now.currentTerm()
                     && !now.isLeader()
                     && now.commitIndex() == now.log().size()
@@ -252,12 +210,12 @@ final class OptionChecker {
         }
         if (ledTerm != after.currentTerm()) {
             ledTerm = after.currentTerm();
-            leadsSince = clock;
+            monitor.becameLeader();
             requested.clear();
             acknowledged.clear();
         }
         int limit = setup.maxElectionTimeout() + 2;
-        if (ticked && clock - leadsSince > limit && !hasHeardQuorum(lastMessage, limit, after.voters())) {
+        if (ticked && monitor.mustStepDown(voters, limit)) {
             throw violation("is still leader, although it has not heard from a quorum for " + limit + " ticks");
         }
     }
@@ -322,22 +280,11 @@ final class OptionChecker {
 
     /** Checks that a leader's step-down is justified by CheckQuorum: no quorum has responded for a whole timeout. */
     void checkStepDown(RaftState after) {
-        if (ledTerm == 0
-                || clock - leadsSince < setup.maxElectionTimeout()
-                || hasHeardQuorum(lastResponse, setup.maxElectionTimeout() - 1, after.voters())) {
+        Voters now = after.voters();
+        if (ledTerm == 0 || now == null || !monitor.mayStepDown(now, setup.maxElectionTimeout())) {
             throw violation(
                     "steps down, although " + (ledTerm == 0 ? "it is not the leader" : "a quorum has answered it"));
         }
-    }
-
-    private boolean hasHeardQuorum(Map<String, Long> lastHeard, int ticks, @Nullable Voters voters) {
-        Set<String> recent = new HashSet<>(Set.of(name));
-        lastHeard.forEach((server, when) -> {
-            if (clock - when <= ticks) {
-                recent.add(server);
-            }
-        });
-        return voters == null || voters.isQuorum(recent);
     }
 
     private SafetyViolation violation(String what) {

@@ -14,13 +14,10 @@ import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.OptionMonitor;
 import dev.checkedraft.validate.ServerView;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Checks that the optional features ("options") of a port work, for one node between two restarts. Trace validation cannot test
@@ -36,9 +33,6 @@ import java.util.TreeSet;
  * </ul>
  */
 final class OptionChecks {
-    /** A time long before the node's start. */
-    private static final long NEVER = -1_000_000;
-
     final ReadChecks reads;
 
     private final ClusterRun run;
@@ -48,31 +42,13 @@ final class OptionChecks {
     /** Whether checking has stopped, because the node's spec state is unknown. */
     private boolean isStopped = false;
 
-    private long clock = 0;
-
-    // The last leader that the node heard from, its term, and when.
-    private String leader = "";
-    private long leaderTerm = 0;
-    private long leaderHeardAt = NEVER;
+    private final OptionMonitor monitor;
 
     /** When the node last heard from a leader or granted a vote, in any term. */
-    private long timerResetAt = NEVER;
+    private long timerResetAt = OptionMonitor.NEVER;
 
-    // The nodes that have granted a PreVote, and the term for which they did.
-    private final Set<String> preVotes = new HashSet<>();
-    private long preVoteTerm = 0;
-
-    /** For a leader: when its leadership began. */
-    private long leaderSince = 0;
-    /** For a leader: when each node last answered an AppendEntries. */
-    private final Map<String, Long> lastAppendResponse = new HashMap<>();
-    /** When each node last sent this node a response of any kind. */
-    private final Map<String, Long> lastResponse = new HashMap<>();
-
-    // The node to transfer leadership to, the term and time of the request, and whether a TimeoutNow was sent.
+    // The node to which leadership was last to be transferred, and whether a TimeoutNow was sent.
     private String successor = "";
-    private long transferTerm = 0;
-    private long transferStart = 0;
     private boolean isTimeoutNowSent = false;
 
     OptionChecks(ClusterRun run, int node) {
@@ -80,22 +56,12 @@ final class OptionChecks {
         this.setup = run.setup();
         this.name = NodeIds.name(node);
         this.reads = new ReadChecks(name);
+        this.monitor = new OptionMonitor(name);
     }
 
     /** Creates the failure for a broken feature. The text completes a sentence that begins with the node's name. */
     static RunAborted violation(String text) {
         return new RunAborted(Failure.Kind.PROMISE, text);
-    }
-
-    /** The sorted names of {@code self} and of each server whose timestamp in {@code times} is at least {@code since}. */
-    static Set<String> serversSince(String self, Map<String, Long> times, long since) {
-        Set<String> servers = new TreeSet<>(Set.of(self));
-        times.forEach((server, time) -> {
-            if (time >= since) {
-                servers.add(server);
-            }
-        });
-        return servers;
     }
 
     /** Stops checking, because the node's spec state is ambiguous. */
@@ -113,7 +79,7 @@ final class OptionChecks {
             return;
         }
         boolean mayBeTransferring =
-                transferTerm == before.currentTerm() && clock - transferStart <= 2L * setup.maxElectionTimeout();
+                monitor.isTransferRequested(successor, before.currentTerm(), 2L * setup.maxElectionTimeout());
         if (mustAcceptProposals
                 && exchange.isRejected()
                 && exchange.input() instanceof Propose
@@ -158,20 +124,19 @@ final class OptionChecks {
     }
 
     private void recordTimes(Exchange exchange, ServerView after) {
-        clock += exchange.isTick() ? 1 : 0;
-        timerResetAt = exchange.answer().grantsVote() ? clock : timerResetAt;
+        if (exchange.isTick()) {
+            monitor.tick();
+        }
+        timerResetAt = exchange.answer().grantsVote() ? monitor.now() : timerResetAt;
         if (exchange.received().type().endsWith("Response")) {
-            lastResponse.put(exchange.from(), clock);
+            monitor.heardFrom(exchange.from());
         }
         boolean isCurrentTerm = exchange.receivedNumber("term") == after.currentTerm();
         if (isCurrentTerm && exchange.kind() == MessageKind.APPEND_ENTRIES) {
-            leader = exchange.from();
-            leaderTerm = after.currentTerm();
-            leaderHeardAt = clock;
-            timerResetAt = clock;
-            preVotes.clear();
+            monitor.heardLeader(exchange.from(), after.currentTerm());
+            timerResetAt = monitor.now();
         } else if (isCurrentTerm && exchange.kind() == MessageKind.APPEND_ENTRIES_RESPONSE) {
-            lastAppendResponse.put(exchange.from(), clock);
+            monitor.answeredBy(exchange.from());
         }
     }
 
@@ -198,17 +163,12 @@ final class OptionChecks {
         exchange.sent(OptionMessages.PRE_VOTE).forEach(request -> checkPreVoteRequest(request, exchange, after));
         boolean isResponse = exchange.receives(OptionMessages.PRE_VOTE_RESPONSE);
         if (isResponse && exchange.received().grantsVote()) {
-            if (exchange.receivedNumber("term") != preVoteTerm) {
-                preVotes.clear();
-                preVoteTerm = exchange.receivedNumber("term");
-            }
-            preVotes.add(exchange.from());
+            monitor.receivedPreVote(exchange.from(), exchange.receivedNumber("term"));
         }
         if (after.currentTerm() > before.currentTerm()
                 && (exchange.isTick() || isResponse)
                 && run.hasOption(Extra.PRE_VOTE)) {
-            Set<String> supporters = new TreeSet<>(preVoteTerm == after.currentTerm() ? preVotes : Set.of());
-            supporters.add(name);
+            Set<String> supporters = monitor.supporters(after.currentTerm());
             run.counts.used(Extra.PRE_VOTE);
             if (!voters(before).isQuorum(supporters)) {
                 throw violation("starts an election in term " + after.currentTerm() + " with PreVotes only from "
@@ -244,20 +204,19 @@ final class OptionChecks {
         boolean isUpToDate = exchange.receivedNumber("lastLogTerm") == lastTerm
                 ? exchange.receivedNumber("lastLogIndex") >= before.lastIndex()
                 : exchange.receivedNumber("lastLogTerm") > lastTerm;
-        long silentTicks = clock - leaderHeardAt;
         String prefix = "grants a PreVote to " + exchange.from() + ", although ";
         if (!responses.get(0).grantsVote()) {
-            if (isUpToDate && !before.leads() && clock - timerResetAt >= setup.minElectionTimeout()) {
+            if (isUpToDate && !before.leads() && monitor.now() - timerResetAt >= setup.minElectionTimeout()) {
                 throw violation("rejects a PreVote from " + exchange.from()
                         + ", although it has no active leader and its own log is not more up-to-date");
             }
         } else if (!isUpToDate || before.leads()) {
             throw violation(prefix + (isUpToDate ? "it is the leader" : "its own log is more up-to-date"));
-        } else if (leaderTerm == before.currentTerm()
-                && silentTicks < setup.minElectionTimeout() - 1
+        } else if (monitor.hasActiveLeader(before.currentTerm(), setup.minElectionTimeout())
                 // The known leader's own PreVote may be granted: a node that sends one no longer leads.
-                && !leader.equals(exchange.from())) {
-            throw violation(prefix + "it heard from " + leader + ", its leader, " + silentTicks + " ticks ago");
+                && !monitor.leader().equals(exchange.from())) {
+            throw violation(prefix + "it heard from " + monitor.leader() + ", its leader, " + monitor.ticksSinceLeader()
+                    + " ticks ago");
         }
     }
 
@@ -265,8 +224,7 @@ final class OptionChecks {
 
     private void checkQuorum(Exchange exchange, ServerView before, ServerView after) {
         if (after.leads() && !(before.leads() && before.currentTerm() == after.currentTerm())) {
-            leaderSince = clock;
-            lastAppendResponse.clear();
+            monitor.becameLeader();
         }
         if (!exchange.isTick() || !before.leads() || !run.hasOption(Extra.CHECK_QUORUM)) {
             return;
@@ -275,13 +233,11 @@ final class OptionChecks {
         int maxTicks = 2 * setup.maxElectionTimeout();
         if (!after.leads()) {
             run.counts.used(Extra.CHECK_QUORUM);
-            if (clock - leaderSince < minTicks
-                    || voters(before).isQuorum(serversSince(name, lastAppendResponse, clock - minTicks + 1))) {
+            if (!monitor.mayStepDown(voters(before), minTicks)) {
                 throw violation("steps down too early: CheckQuorum requires " + minTicks
                         + " ticks without responses from a quorum");
             }
-        } else if (clock - leaderSince > maxTicks
-                && !voters(before).isQuorum(serversSince(name, lastResponse, clock - maxTicks))) {
+        } else if (monitor.mustStepDown(voters(before), maxTicks)) {
             throw violation("is still leader, although no quorum has answered it for " + maxTicks + " ticks");
         }
     }
@@ -300,14 +256,14 @@ final class OptionChecks {
                                 : "accepts a leadership transfer to " + to + ", which it must reject");
             } else if (isValid) {
                 successor = to;
-                transferTerm = before.currentTerm();
-                transferStart = clock;
+                monitor.transferRequested(to, before.currentTerm());
                 isTimeoutNowSent = false;
             }
         }
-        boolean isTransferring = !successor.isEmpty() && after.leads() && transferTerm == after.currentTerm();
+        boolean isTransferring =
+                after.leads() && monitor.isTransferRequested(successor, after.currentTerm(), Long.MAX_VALUE);
         for (PortMessage message : exchange.sent(OptionMessages.TIMEOUT_NOW)) {
-            if (!isTransferring || !successor.equals(message.to()) || message.term() != transferTerm) {
+            if (!isTransferring || !successor.equals(message.to()) || message.term() != after.currentTerm()) {
                 throw violation("sent a TimeoutNow to " + message.to() + " without a request to transfer leadership");
             } else if (!after.knowsWhole(successor)) {
                 throw violation(
@@ -318,7 +274,7 @@ final class OptionChecks {
         if (isTransferring
                 && exchange.isTick()
                 && !isTimeoutNowSent
-                && clock - transferStart < setup.minElectionTimeout()
+                && monitor.isTransferRequested(successor, after.currentTerm(), setup.minElectionTimeout() - 1L)
                 && voters(after).include(successor)
                 && after.knowsWhole(successor)) {
             throw violation("is transferring leadership to " + successor
@@ -334,11 +290,10 @@ final class OptionChecks {
             }
             run.counts.used(Extra.TRANSFER);
         } else if (term == before.currentTerm()
-                && leaderTerm == term
-                && leader.equals(exchange.from())
+                && monitor.follows(exchange.from(), term)
                 && !before.leads()
                 && voters(before).include(name)) {
-            throw violation("received a TimeoutNow from its leader, " + leader + ", but does not campaign");
+            throw violation("received a TimeoutNow from its leader, " + exchange.from() + ", but does not campaign");
         }
     }
 }

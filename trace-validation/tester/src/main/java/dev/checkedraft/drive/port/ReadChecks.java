@@ -7,6 +7,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.port.OptionMessages;
 import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.sim.OptionMonitor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,12 +86,12 @@ final class ReadChecks {
             throw violation("did not answer a Confirm of its term with one ConfirmResponse of the same term and round");
         }
         // The configuration may change before the answer is given, so remove the reads that are confirmed now.
-        unconfirmed.values().removeIf(arrival -> voters.isQuorum(OptionChecks.serversSince(name, confirmed, arrival)));
+        unconfirmed.values().removeIf(arrival -> voters.isQuorum(OptionMonitor.since(name, confirmed, arrival)));
         for (long read : exchange.answer().reads()) {
             Long arrival = unconfirmed.get(read);
             if (arrival != null) {
                 throw violation("served a read without a quorum: of " + voters + ", only "
-                        + String.join(", ", OptionChecks.serversSince(name, confirmed, arrival))
+                        + String.join(", ", OptionMonitor.since(name, confirmed, arrival))
                         + " confirmed its leadership after the read arrived");
             }
         }
