@@ -195,41 +195,8 @@ final class ValidateCommand implements Callable<Integer> {
         }
         List<String> traces = TraceArguments.traces(files, parts);
         boolean isLive = follow || traces.contains("-");
-        if (traces.indexOf("-") != traces.lastIndexOf("-")) {
-            throw new IllegalArgumentException("standard input can be read only once");
-        }
-        if (merge && traces.size() > MAX_SERVERS) {
-            throw new IllegalArgumentException(
-                    "--merge takes one file per server, at most " + MAX_SERVERS + ", not " + traces.size());
-        }
-        if (html != null && (merge || isLive || byTheBook || traces.size() != 1)) {
-            throw new IllegalArgumentException(
-                    "--html renders one trace file, and cannot be combined with several traces, -, --merge,"
-                            + " --follow or --by-the-book");
-        }
         goOn |= summary || !known.isEmpty();
-        if (goOn && (isLive || byTheBook)) {
-            throw new IllegalArgumentException(
-                    "--go-on and --known take complete files, and cannot be combined with -, --follow or"
-                            + " --by-the-book");
-        }
-        if (!without.isEmpty() && (isLive || byTheBook || html != null)) {
-            throw new IllegalArgumentException(
-                    "--without takes complete files, and cannot be combined with -, --follow, --by-the-book or --html");
-        }
-        if (failsOnlyIfUnsafe() && (follow || byTheBook || (isLive && traces.size() > 1))) {
-            throw new IllegalArgumentException("--fail-on takes complete files, or standard input alone, and cannot be"
-                    + " combined with --follow or --by-the-book");
-        }
-        if (summary && format == Format.JSON) {
-            throw new IllegalArgumentException(
-                    "--summary prints text: use --go-on for the divergences of each trace in --format json");
-        }
-        if (invariant != null && (isLive || byTheBook || html != null || !without.isEmpty())) {
-            throw new IllegalArgumentException(
-                    "--invariant takes complete files with all servers, and cannot be combined"
-                            + " with -, --follow, --by-the-book, --without or --html");
-        }
+        rejectConflicts(traces, isLive);
         AtomicFile.check(junitXml);
         CoverageFile.check(coverage);
         AtomicFile.check(html);
@@ -237,11 +204,6 @@ final class ValidateCommand implements Callable<Integer> {
             spec = TraceSpec.of(SpecLoader.modulesIn(folder));
         }
         if (byTheBook) {
-            if (merge || isLive || format == Format.JSON || junitXml != null || coverage != null) {
-                throw new IllegalArgumentException(
-                        "--by-the-book prints one line per trace file, and cannot be combined"
-                                + " with -, --merge, --follow, --format json, --junit-xml or --coverage");
-            }
             given.noteIgnored("with --by-the-book", "--verbose", "--frontier");
             return TlcOnlyReport.run(traces, spec);
         }
@@ -268,6 +230,51 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--html renders a trace, not a message log");
         }
         return finish(withInvariant(formulas, List.of(report), traces), false);
+    }
+
+    /** A combination of arguments that cannot work, and the error message for it. */
+    private record Conflict(boolean isGiven, String message) {}
+
+    /** @param isLive whether a trace is standard input, or is followed */
+    private void rejectConflicts(List<String> traces, boolean isLive) {
+        boolean isLiveOrByTheBook = isLive || byTheBook;
+        boolean writesReports = format == Format.JSON || junitXml != null || coverage != null;
+        List<Conflict> conflicts = List.of(
+                new Conflict(traces.indexOf("-") != traces.lastIndexOf("-"), "standard input can be read only once"),
+                new Conflict(
+                        merge && traces.size() > MAX_SERVERS,
+                        "--merge takes one file per server, at most " + MAX_SERVERS + ", not " + traces.size()),
+                new Conflict(
+                        html != null && (merge || isLiveOrByTheBook || traces.size() != 1),
+                        "--html renders one trace file, and cannot be combined with several traces, -, --merge,"
+                                + " --follow or --by-the-book"),
+                new Conflict(
+                        goOn && isLiveOrByTheBook,
+                        "--go-on and --known take complete files, and cannot be combined with -, --follow or"
+                                + " --by-the-book"),
+                new Conflict(
+                        !without.isEmpty() && (isLiveOrByTheBook || html != null),
+                        "--without takes complete files, and cannot be combined with -, --follow, --by-the-book or --html"),
+                new Conflict(
+                        failsOnlyIfUnsafe() && (follow || byTheBook || (isLive && traces.size() > 1)),
+                        "--fail-on takes complete files, or standard input alone, and cannot be"
+                                + " combined with --follow or --by-the-book"),
+                new Conflict(
+                        summary && format == Format.JSON,
+                        "--summary prints text: use --go-on for the divergences of each trace in --format json"),
+                new Conflict(
+                        invariant != null && (isLiveOrByTheBook || html != null || !without.isEmpty()),
+                        "--invariant takes complete files with all servers, and cannot be combined"
+                                + " with -, --follow, --by-the-book, --without or --html"),
+                new Conflict(
+                        byTheBook && (merge || isLive || writesReports),
+                        "--by-the-book prints one line per trace file, and cannot be combined"
+                                + " with -, --merge, --follow, --format json, --junit-xml or --coverage"));
+        for (Conflict conflict : conflicts) {
+            if (conflict.isGiven) {
+                throw new IllegalArgumentException(conflict.message);
+            }
+        }
     }
 
     private TraceFormulas formulas(FormulaArgument argument, List<String> traces) throws IOException {
