@@ -127,9 +127,8 @@ public final class TranslatedSpec {
         });
         for (String quorum : List.of("ElectionQuorum", "CommitQuorum")) {
             if (tree.knows(quorum)) {
-                // quorumFunction extends the function to all integers. An ASSUME about its whole domain may be
-                // contradictory
-                // for the added sizes.
+                // quorumFunction extends the function to all integers. An ASSUME about its whole domain
+                // may be contradictory for the added sizes.
                 samples.add(Term.apply(quorum, Term.INT, Term.number(0)));
                 samples.add(Term.apply(quorum, Term.INT, Term.number(-1)));
             }
