@@ -246,6 +246,19 @@ class RenderCommandTest {
     }
 
     @Test
+    void showsTheMembershipModuleIfVotersCanChange() throws IOException {
+        Path file = write(
+                "members.ndjson",
+                List.of(
+                        "{\"format\":\"checked-raft-trace\",\"version\":3,\"servers\":[\"a\",\"b\"],"
+                                + "\"voters\":[[\"a\",\"b\"]],\"votersTakeEffect\":\"appended\"}",
+                        "{\"event\":\"Propose\",\"node\":\"a\",\"value\":\"x\"}"));
+        String page = render(file, 1);
+        assertTrue(page.contains("<h3>Propose in RaftMembership.tla</h3>"));
+        assertTrue(page.contains("role[i] = Raft!Leader"));
+    }
+
+    @Test
     void marksFalseConditionInSpec() throws IOException {
         String propose = lines.stream()
                 .filter(line -> line.contains("\"Propose\""))

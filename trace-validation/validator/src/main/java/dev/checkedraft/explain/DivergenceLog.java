@@ -137,15 +137,11 @@ public final class DivergenceLog {
             return sender != null && mayFollow ? sender.where : null;
         }
         Reason reason = why.reasons().get(0);
-        if (divergedElection != null && reason.condition().contains("role[i] # Leader")) {
+        FalseGuard guard = reason.falseGuard();
+        if (divergedElection != null && guard != null && guard.excludesLeader()) {
             return divergedElection;
         }
         Uncertainty own = uncertain.get(event.node());
-        if (own == null) {
-            return null;
-        }
-        boolean isUncertain = own.fields.stream()
-                .anyMatch(field -> reason.differsIn(field) || reason.condition().contains(field + "["));
-        return isUncertain ? own.where : null;
+        return own != null && own.fields.stream().anyMatch(reason::concerns) ? own.where : null;
     }
 }

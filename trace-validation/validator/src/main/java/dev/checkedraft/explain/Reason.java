@@ -13,17 +13,17 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param falseGuard the condition that does not hold; null if the action had a step, or there was no message to handle
  * @param differences the fields in which the step differs from the event; empty if there was no step
  * @param definitions the action's local definitions and their values, in the spec's notation
- * @param left the numbers of the lines in Raft.tla that belong to branches of IF or CASE not taken
+ * @param left the lines that belong to branches of IF or CASE not taken
  */
 public record Reason(
         @Nullable SentMessage handled,
         @Nullable FalseGuard falseGuard,
         List<Difference> differences,
         Map<String, String> definitions,
-        Set<Integer> left) {
-    /** The text of the false condition; empty if there is none. */
-    String condition() {
-        return falseGuard == null ? "" : falseGuard.text();
+        Set<SpecLine> left) {
+    /** Whether the step differs from the event in this state field, or the false condition names the field. */
+    boolean concerns(String field) {
+        return differsIn(field) || (falseGuard != null && falseGuard.variables().contains(field));
     }
 
     /** Whether the step differs from the event in this field, or in a part of it. */

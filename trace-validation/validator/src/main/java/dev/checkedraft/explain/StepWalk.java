@@ -4,25 +4,25 @@ import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
 import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
+import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceAction;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.Subst;
@@ -59,14 +59,14 @@ final class StepWalk {
     private final TLCState before;
     private final Map<String, String> definitions = new LinkedHashMap<>();
 
-    /** The lines of Raft.tla in branches that were not taken. */
-    private final Set<Integer> notTaken = new TreeSet<>();
+    /** The lines in branches that were not taken. */
+    private final Set<SpecLine> notTaken = new HashSet<>();
 
-    /** The text of each definition, by its name. */
-    private final Map<String, String> definitionTexts = new HashMap<>();
+    /** The names of the definitions that the expressions evaluated so far use, directly or through a LET definition. */
+    private final Set<String> used = new HashSet<>();
 
-    /** The text of every expression evaluated so far, one per line. It shows which definitions were used. */
-    private final StringBuilder evaluated = new StringBuilder();
+    /** The body of each of the {@link #definitions}. */
+    private final Map<String, SemanticNode> bodies = new HashMap<>();
 
     private @Nullable OpDefNode action;
 
@@ -79,20 +79,7 @@ final class StepWalk {
         tool = spec.tool();
         before = attempt.before();
         falseGuard = walk(spec, event);
-        removeUnusedDefinitions();
-    }
-
-    /** Removes definitions that the evaluation did not use. Their values would be misleading. */
-    private void removeUnusedDefinitions() {
-        List<String> names = new ArrayList<>(definitions.keySet());
-        Collections.reverse(names);
-        for (String name : names) {
-            if (Pattern.compile("\\b" + name + "\\b").matcher(evaluated).find()) {
-                evaluated.append(definitionTexts.get(name)).append('\n');
-            } else {
-                definitions.remove(name);
-            }
-        }
+        definitions.keySet().retainAll(used); // The values of the others would be misleading.
     }
 
     private @Nullable FalseGuard walk(SpecEvaluator spec, TraceAction event) {
@@ -171,6 +158,7 @@ final class StepWalk {
                     if (action == null && isRaft(definition.getLocation())) {
                         action = definition;
                     }
+                    Stream.of(args).forEach(this::addEvaluated);
                     return walk(definition.getBody(), tool.getOpContext(definition, args, context, true));
                 }
                 return meaning instanceof LazyValue lazy ? walk(lazy.expr, lazy.con) : null;
@@ -219,16 +207,28 @@ final class StepWalk {
     }
 
     private void addEvaluated(SemanticNode node) {
-        evaluated.append(modules.text(node.getLocation())).append('\n');
+        applications(node).map(Nodes::definition).forEach(definition -> {
+            String name = definition == null ? "" : definition.getName().toString();
+            SemanticNode body = bodies.get(name);
+            if (body != null && used.add(name)) {
+                addEvaluated(body);
+            }
+        });
     }
 
-    /** Records the Raft.tla lines of an untaken branch, except for lines that it shares with the taken branch. */
+    /** The applications of operators in an expression, including the expression itself. */
+    private static Stream<OpApplNode> applications(SemanticNode node) {
+        Stream<OpApplNode> inner = Nodes.children(node).stream().flatMap(StepWalk::applications);
+        return node instanceof OpApplNode application ? Stream.concat(Stream.of(application), inner) : inner;
+    }
+
+    /** Records the lines of an untaken branch, except for lines that it shares with the taken branch. */
     private void markNotTaken(SemanticNode arm, SemanticNode taken) {
         Location at = arm.getLocation();
-        for (int line = at.beginLine(); at.source().equals("Raft") && line <= at.endLine(); line++) {
-            Location other = taken.getLocation();
+        Location other = taken.getLocation();
+        for (int line = at.beginLine(); line <= at.endLine(); line++) {
             if (line < other.beginLine() || line > other.endLine()) {
-                notTaken.add(line);
+                notTaken.add(new SpecLine(at.source(), line));
             }
         }
     }
@@ -277,8 +277,30 @@ final class StepWalk {
             collect(condition, context, values);
         }
         Location at = condition.getLocation();
+        Set<String> variables = applications(condition)
+                .filter(part -> part.getOperator() instanceof OpDeclNode)
+                .map(StepWalk::operator)
+                .collect(Collectors.toSet());
+        boolean excludesLeader = applications(condition).anyMatch(StepWalk::excludesLeader);
         return new FalseGuard(
-                modules.text(at), at.source() + ".tla:" + at.beginLine() + ":" + at.beginColumn(), values);
+                modules.text(at),
+                new SpecLine(at.source(), at.beginLine()),
+                at.beginColumn(),
+                values,
+                variables,
+                excludesLeader);
+    }
+
+    /** Whether an expression has the form {@code ... # Leader}. */
+    private static boolean excludesLeader(OpApplNode application) {
+        return operator(application).equals("/=")
+                && operator(application.getArgs()[1]).equals("Leader");
+    }
+
+    private static String operator(SemanticNode node) {
+        return node instanceof OpApplNode application
+                ? application.getOperator().getName().toString()
+                : "";
     }
 
     /** Collects the values of a condition's operands, below all logical and arithmetic operators. */
@@ -318,7 +340,7 @@ final class StepWalk {
             if (value != null && isShort(value)) {
                 String name = definition.getName().toString();
                 definitions.put(name, shown(value));
-                definitionTexts.put(name, modules.text(definition.getBody().getLocation()));
+                bodies.put(name, definition.getBody());
             }
         }
     }

@@ -4,6 +4,7 @@ import dev.checkedraft.explain.Difference;
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.explain.FalseGuard;
 import dev.checkedraft.explain.Reason;
+import dev.checkedraft.explain.SpecLine;
 import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.Verdict;
 import java.util.ArrayList;
@@ -161,16 +162,17 @@ final class FindingPanel {
      * the values of its LET definitions.
      */
     private void spec(String action, Reason reason) {
-        SpecText spec = SpecText.of(action, false, false);
+        SpecText spec = SpecText.of(action, false, picture.header.membership() != null);
         if (spec == null) {
             return;
         }
-        add("<h3>%s in Raft.tla</h3>\n<pre class=\"spec\">", action);
+        add("<h3>%s in %s.tla</h3>\n<pre class=\"spec\">", action, spec.module());
         FalseGuard guard = reason.falseGuard();
         List<Difference> unplaced = new ArrayList<>(reason.differences());
         for (int k = 0; k < spec.lines().size(); k++) {
             String line = spec.lines().get(k);
-            boolean isSkipped = reason.left().contains(spec.first() + k);
+            SpecLine place = new SpecLine(spec.module(), spec.first() + k);
+            boolean isSkipped = reason.left().contains(place);
             List<Difference> here = isSkipped
                     ? List.of()
                     : unplaced.stream().filter(each -> assigns(line, each)).toList();
@@ -178,7 +180,7 @@ final class FindingPanel {
             int indent = line.length() - line.stripLeading().length();
             add("<span class=\"%s\" style=\"--in:%sch\">", isSkipped ? "left" : "", indent + 4);
             add("%s", line.substring(0, indent));
-            if (guard != null && guard.location().startsWith("Raft.tla:" + (spec.first() + k) + ":")) {
+            if (guard != null && guard.line().equals(place)) {
                 add("<mark>%s</mark> <em>false: %s</em>", line.strip(), values(guard.values()));
             } else if (!here.isEmpty()) {
                 add(
