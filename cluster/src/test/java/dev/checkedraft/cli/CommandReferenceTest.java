@@ -66,18 +66,22 @@ class CommandReferenceTest {
                     .map(command -> "[`%1$s`](#raft-%1$s)".formatted(command.name()))
                     .collect(Collectors.joining(", ", "- " + group.heading() + ": ", "\n")));
             sections.append("\n## ").append(group.heading()).append('\n');
-            commands.forEach(command -> sections.append(section(command)));
+            commands.forEach(command -> sections.append(section(command, List.of())));
         }
         return index.append(sections).toString();
     }
 
-    private static String section(CommandSpec command) {
+    /** @param siblings the subcommands of the command's parent, whose options need not be repeated */
+    private static String section(CommandSpec command, List<CommandSpec> siblings) {
+        List<CommandSpec> subcommands = command.subcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .toList();
         return "\n### " + command.qualifiedName() + "\n"
                 + paragraphs(command.usageMessage().description())
-                + arguments(command)
+                + arguments(command, siblings)
                 + paragraphs(command.usageMessage().footer())
-                + command.subcommands().values().stream()
-                        .map(subcommand -> section(subcommand.getCommandSpec()))
+                + subcommands.stream()
+                        .map(subcommand -> section(subcommand, subcommands))
                         .collect(Collectors.joining());
     }
 
@@ -91,13 +95,27 @@ class CommandReferenceTest {
                 .replace("```\n\n```\n", "");
     }
 
-    private static String arguments(CommandSpec command) {
-        Stream<OptionSpec> options = command.options().stream()
-                .filter(option ->
-                        !option.hidden() && !option.inherited() && !option.usageHelp() && !option.versionHelp());
-        return Stream.concat(command.positionalParameters().stream(), options)
+    private static String arguments(CommandSpec command, List<CommandSpec> siblings) {
+        String options = options(command);
+        String first = siblings.stream()
+                .filter(sibling -> !options.isEmpty() && options(sibling).equals(options))
+                .findFirst()
+                .orElse(command)
+                .qualifiedName();
+        String table = command.positionalParameters().stream()
                 .map(CommandReferenceTest::row)
                 .collect(Collectors.joining("", "\n| Argument | Description |\n| --- | --- |\n", ""));
+        return first.equals(command.qualifiedName())
+                ? table + options
+                : table + "\nThe options are those of [`%s`](#%s).\n".formatted(first, first.replace(' ', '-'));
+    }
+
+    private static String options(CommandSpec command) {
+        return command.options().stream()
+                .filter(option ->
+                        !option.hidden() && !option.inherited() && !option.usageHelp() && !option.versionHelp())
+                .map(CommandReferenceTest::row)
+                .collect(Collectors.joining());
     }
 
     private static String row(ArgSpec argument) {
