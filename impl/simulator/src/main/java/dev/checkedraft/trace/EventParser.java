@@ -28,6 +28,7 @@ final class EventParser extends StateParser {
             .key("value", in -> in.event.value = in.string("the proposed value, a string"))
             .key("index", in -> in.event.index = in.integer())
             .key("state", in -> in.event.state = in.state())
+            .key("time", StateParser::timestamp)
             .key("unknown", ANY_RAFT, in -> in.event.unknown = in.names(in.observes, "those in \"observes\", "))
             .key(TraceEvent.VOTERS, MEMBERS, in -> in.event.voters = in.voters());
 

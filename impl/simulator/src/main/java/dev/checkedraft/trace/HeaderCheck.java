@@ -4,8 +4,6 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -37,13 +35,8 @@ public final class HeaderCheck {
         }
     }
 
-    /**
-     * Removes what only a file's syntax forbids. The result has the version that its other fields need, no {@code about},
-     * and no implied fields in its initial states.
-     */
+    /** Removes what only a file's syntax forbids. The result has the version that its other fields need, and no {@code about}. */
     private static TraceHeader asInFile(TraceHeader header) {
-        Map<String, Map<String, Object>> initial = new LinkedHashMap<>(header.initial());
-        initial.replaceAll((server, state) -> withoutImpliedFields(state));
         return new TraceHeader(
                 header.membership() == null ? TraceHeader.ANY_RAFT : TraceHeader.MEMBERS,
                 header.servers(),
@@ -51,22 +44,9 @@ public final class HeaderCheck {
                 Map.of(),
                 header.omits(),
                 header.quorums(),
-                initial,
+                header.initial(),
                 header.membership(),
                 header.late(),
                 header.witnesses());
-    }
-
-    /** Removes empty votes and a matchIndex of zeros, which {@link StateFields#of} reports for every follower. */
-    private static Map<String, Object> withoutImpliedFields(Map<String, Object> state) {
-        Map<String, Object> rest = new LinkedHashMap<>(state);
-        rest.remove("votesGranted", List.of());
-        rest.remove("votesRefused", List.of());
-        if (!"Leader".equals(rest.get("role"))
-                && rest.get("matchIndex") instanceof Map<?, ?> indexes
-                && indexes.values().stream().allMatch(index -> index instanceof Long number && number == 0)) {
-            rest.remove("matchIndex");
-        }
-        return rest;
     }
 }

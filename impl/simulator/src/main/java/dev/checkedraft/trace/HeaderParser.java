@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Parses the first line of a trace as its header. */
 final class HeaderParser extends StateParser {
@@ -31,9 +32,10 @@ final class HeaderParser extends StateParser {
 
     private static final int MAX_ABOUT = 100;
 
-    /** The fields allowed in a server's initial state: all but the votes, since no server starts as a candidate. */
-    private static final List<String> INITIAL =
-            List.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "log", TraceEvent.STORED);
+    /** The fields allowed in a server's initial state. */
+    private static final List<String> INITIAL = Stream.concat(
+                    TraceEvent.STATE_FIELDS.stream(), Stream.of(TraceEvent.STORED))
+            .toList();
 
     private static final List<String> EFFECTS = List.of(Membership.effect(true), Membership.effect(false));
 
@@ -308,15 +310,19 @@ final class HeaderParser extends StateParser {
     private void checkInitial(String server, Map<String, Object> state) throws IOException {
         long term = state.get("currentTerm") instanceof Long reported ? reported : 0;
         boolean leads = "Leader".equals(state.get("role"));
-        if ("Candidate".equals(state.get("role"))) {
+        boolean campaigns = "Candidate".equals(state.get("role"));
+        if ((leads || campaigns) && term == 0) {
             throw problem(
-                    "expected \"Leader\" or \"Follower\" as the initial \"role\": begin the trace before or after an"
-                            + " election");
+                    "expected a \"currentTerm\" of at least 1 for the " + (leads ? "leader " : "candidate ") + server);
         }
-        if (leads && term == 0) {
-            throw problem("expected a \"currentTerm\" of at least 1 for the leader " + server);
+        for (String votes : List.of("votesGranted", "votesRefused")) {
+            if (!campaigns && state.get(votes) instanceof List<?> voters && !voters.isEmpty()) {
+                throw problem("expected \"role\":\"Candidate\" with \"" + votes + "\"");
+            }
         }
-        if (!leads && state.containsKey("matchIndex")) {
+        if (!leads
+                && state.get("matchIndex") instanceof Map<?, ?> indexes
+                && !indexes.values().stream().allMatch(index -> index instanceof Long number && number == 0)) {
             throw problem("expected \"role\":\"Leader\" with \"matchIndex\"");
         }
         long commit = state.get("commitIndex") instanceof Long reported ? reported : 0;

@@ -10,9 +10,6 @@ import java.util.stream.Stream;
 
 /** Parses a line of a log of messages, and checks that it has the fields of its type. */
 final class MessageParser extends StateParser {
-    /** The most characters in the time of a line. */
-    private static final int MAX_TIME = 64;
-
     /** The fields of all kinds of messages, since the type may come last in a line. */
     private static final List<String> FIELDS = Stream.of(TraceMessage.values())
             .flatMap(kind -> kind.fields().stream())
@@ -33,7 +30,7 @@ final class MessageParser extends StateParser {
                         case ENTRIES -> MessageParser::requiredEntries;
                     });
         }
-        MESSAGE.key("time", MessageParser::readTime);
+        MESSAGE.key("time", in -> in.time = in.timestamp());
     }
 
     private String time = "";
@@ -62,16 +59,6 @@ final class MessageParser extends StateParser {
                     + " (leave out PreVote and other messages)");
         }
         return kind;
-    }
-
-    private String readTime() throws IOException {
-        boolean isScalar =
-                is(JsonToken.VALUE_STRING) || is(JsonToken.VALUE_NUMBER_INT) || is(JsonToken.VALUE_NUMBER_FLOAT);
-        if (!isScalar || in.getText().length() > MAX_TIME) {
-            throw expected("a number, or a string of at most " + MAX_TIME + " characters");
-        }
-        time = in.getText();
-        return time;
     }
 
     private ReportedMessage checked(KnownFields fields) throws IOException {

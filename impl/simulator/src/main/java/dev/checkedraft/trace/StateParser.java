@@ -17,6 +17,9 @@ import java.util.Optional;
 abstract class StateParser extends TreeParser {
     private static final List<String> ROLES = StateField.ROLES;
 
+    /** The most characters in the time of a line. */
+    private static final int MAX_TIME = 64;
+
     private static final ObjectFormat<StateParser> STATE = stateFormat();
 
     private static final ObjectFormat<StateParser> LOG = new ObjectFormat<StateParser>("a log change, an object")
@@ -71,6 +74,16 @@ abstract class StateParser extends TreeParser {
             case INDEXES -> byServer("an object of server names and indexes", server -> integer());
             case LOG -> log();
         };
+    }
+
+    /** Reads the "time" of a message or an event, which no check uses. */
+    String timestamp() throws IOException {
+        boolean isScalar =
+                is(JsonToken.VALUE_STRING) || is(JsonToken.VALUE_NUMBER_INT) || is(JsonToken.VALUE_NUMBER_FLOAT);
+        if (!isScalar || in.getText().length() > MAX_TIME) {
+            throw expected("a number, or a string of at most " + MAX_TIME + " characters");
+        }
+        return in.getText();
     }
 
     String server() throws IOException {

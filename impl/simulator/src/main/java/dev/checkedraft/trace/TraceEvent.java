@@ -27,7 +27,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param msg the fields of the message handled, or of the AppendEntries sent; null if there is none or it was not
  *     observed
  * @param sent the fields that all messages sent by this action share; null if not observed
- * @param value the proposed value; null if not observed, and in all actions but {@code Propose}
+ * @param value the proposed value, or the ID of a read or a lost disk; null if not observed, and in all other actions
  * @param voters the configuration that the leader appended; null in all actions but {@code ChangeVoters}
  * @param state the fields of the server's state after the action
  * @param unknown the fields that the header lists under {@code observes} but that were not observed here

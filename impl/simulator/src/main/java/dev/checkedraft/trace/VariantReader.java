@@ -23,6 +23,7 @@ public final class VariantReader extends StateParser {
             .key("sent", in -> in.is(JsonToken.START_ARRAY) ? in.list("messages", in::message) : in.message())
             .key("value", in -> in.tree(false))
             .key("state", in -> in.object("a state, an object", in.names.variables(), StateField.NAMES))
+            .key("time", StateParser::timestamp)
             .key("unknown", in -> in.names(in.header.observes(), "those in \"observes\", "));
 
     private static final Set<String> BUILT_IN_FIELDS = Stream.of(TraceMessage.values())

@@ -77,7 +77,7 @@ final class StartingRoles implements Assumption {
 
     /**
      * For a vote response to a server that was already a candidate when the trace began: returns the states in which it has
-     * counted every vote that it may have received before the trace. Empty for other events.
+     * counted every vote that it may have received before the trace. Empty for other events, and if the header lists its votes.
      */
     @Override
     public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
@@ -85,7 +85,11 @@ final class StartingRoles implements Assumption {
         ReportedState initial = initial(values.event.node());
         if (!values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
                 || !Variables.role(states.get(0).vars(), values.node).equals(Variables.CANDIDATE)
-                || itsTerm != initial.currentTerm()) {
+                || itsTerm != initial.currentTerm()
+                || (!initial.role().isEmpty()
+                        && header.initial()
+                                .getOrDefault(values.event.node(), Map.of())
+                                .containsKey("votesGranted"))) {
             return List.of();
         }
         List<Value> voters = new ArrayList<>(List.of(values.node));

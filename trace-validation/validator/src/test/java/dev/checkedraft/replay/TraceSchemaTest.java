@@ -54,7 +54,7 @@ class TraceSchemaTest {
                 "{}",
                 "{\"event\":\"Reboot\",\"node\":\"n1\"}",
                 "{\"event\":\"Restart\"}",
-                "{\"event\":\"Restart\",\"node\":\"n1\",\"time\":5}",
+                "{\"event\":\"Restart\",\"node\":\"n1\",\"host\":5}",
                 "{\"event\":\"Restart\",\"node\":\"n1\",\"msg\":{}}",
                 "{\"event\":\"Propose\",\"node\":\"n1\"}",
                 "{\"event\":\"Restart\",\"node\":\"n1\",\"value\":\"x\"}",

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
@@ -39,6 +40,11 @@ public final class InitialState {
                 } else if (!Set.of("matchIndex", TraceEvent.STORED).contains(field.getKey())) {
                     Variables.set(state, field.getKey(), name, spec.cluster().value(field.getKey(), field.getValue()));
                 }
+            }
+            if ("Candidate".equals(fields.get("role"))
+                    && !fields.containsKey("votesGranted")
+                    && Optional.of(server).equals(fields.get("votedFor"))) {
+                Variables.set(state, "votesGranted", name, spec.cluster().value("votesGranted", List.of(server)));
             }
         });
         TLCState initial = state;

@@ -40,6 +40,11 @@ public final class InitialStateCheck {
         if (leads(a) && leads(b) && term(a) == term(b)) {
             return violation(Property.ELECTION_SAFETY, a + " and " + b + " both lead term " + term(a));
         }
+        if (hasFalseVote(a, b) || hasFalseVote(b, a)) {
+            return violation(
+                    Property.ONE_VOTE_A_TERM,
+                    "one of " + a + " and " + b + " counts a vote that the other has not given it");
+        }
         List<Entry> mine = log(a);
         List<Entry> theirs = log(b);
         if (mine == null || theirs == null) {
@@ -68,6 +73,15 @@ public final class InitialStateCheck {
         }
         SafetyViolation ofA = checkMatchIndex(a, b, same);
         return ofA == null ? checkMatchIndex(b, a, same) : ofA;
+    }
+
+    private boolean hasFalseVote(String candidate, String voter) {
+        boolean mayHaveVoted = term(voter) > term(candidate)
+                || (term(voter) == term(candidate)
+                        && candidate.equals(state(voter).votedFor()));
+        return !mayHaveVoted
+                && header.initial().getOrDefault(candidate, Map.of()).get("votesGranted") instanceof List<?> votes
+                && votes.contains(voter);
     }
 
     /**
