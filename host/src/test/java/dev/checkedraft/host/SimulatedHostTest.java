@@ -72,6 +72,18 @@ class SimulatedHostTest {
         assertEquals(applied, host.read("").join());
     }
 
+    @Test
+    void heldWriteLandsAfterAllOthers() {
+        SimulatedHost host = host(Step.HOLD);
+        CompletableFuture<String> held = host.write("a");
+        host.write("b").join();
+        host.write("c").join();
+        assertEquals(Reason.UNKNOWN, Hosts.reason(held));
+        assertEquals("b2c4", host.read("").join());
+        host.run();
+        assertEquals("b2c4a6", host.read("").join());
+    }
+
     /** Like the steps, this order must never change. */
     @Test
     void clientsTakeTurnsWhenTheyWait() {
