@@ -3,11 +3,13 @@ package example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.core.RaftState;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.testkit.Schedules;
 import dev.checkedraft.testkit.SimulatedCore;
 import java.util.List;
+import java.util.Map;
+import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
@@ -19,20 +21,23 @@ import net.jqwik.api.ShrinkingMode;
 class LeaderCrashTest {
     @Provide
     Arbitrary<Schedule> schedules() {
-        return Schedules.forCore(300);
+        return Arbitraries.oneOf(
+                Schedules.forCore(300), Schedules.forCore(Schedule.parse("nodes 5\nwith snapshots"), 400));
     }
 
     @Property(tries = 100, shrinking = ShrinkingMode.FULL)
     void committedEntriesSurvive(@ForAll("schedules") Schedule schedule) {
-        List<RaftNode> leaders = SimulatedCore.run(schedule).nodes().stream()
-                .filter(node -> node.isLeader() && node.commitIndex() > 0)
+        Map<String, RaftState> before = SimulatedCore.run(schedule).states().get(schedule.size());
+        List<String> leaders = before.keySet().stream()
+                .filter(node -> before.get(node).isLeader() && before.get(node).commitIndex() > 0)
                 .toList();
         Assume.that(!leaders.isEmpty());
-        RaftNode leader = leaders.get(0);
+        RaftState leader = before.get(leaders.get(0));
         List<Entry> committed = leader.log().subList(0, (int) leader.commitIndex());
 
-        Schedule crash = Schedule.parse(schedule.text() + "crash " + leader.id() + "\nrecover 2000");
-        for (RaftNode node : SimulatedCore.run(crash).nodes()) {
+        Schedule crash = Schedule.parse(schedule.text() + "crash " + leaders.get(0) + "\nrecover 2000");
+        for (RaftState node :
+                SimulatedCore.run(crash).states().get(crash.size()).values()) {
             assertEquals(committed, node.log().subList(0, committed.size()));
         }
     }

@@ -17,8 +17,9 @@ class ListNodeTest {
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT;
 
     @Example
+    @Tag("long") // 500 runs
     void conforms() {
-        Conformance.drive(ListNodeAdapter::new, OPTIONS.withRuns(50, 200)).mustConform();
+        Conformance.drive(ListNodeAdapter::new, OPTIONS).mustConform();
     }
 
     @Provide

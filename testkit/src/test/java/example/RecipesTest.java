@@ -25,6 +25,7 @@ import net.jqwik.api.statistics.Statistics;
 class RecipesTest {
     private static final String ELECTION = """
             nodes 3
+            require all
             timeout n1
             deliver n1 n2 RequestVote
             deliver n2 n1 RequestVoteResponse
@@ -104,7 +105,6 @@ class RecipesTest {
                 deliver n3 n2 RequestVoteResponse     # n2 leads term 2
                 deliver n2 n1 AppendEntries
                 """));
-        assertEquals(List.of(), run.skipped(), run::toString);
         List<Map<String, RaftState>> states = run.states();
         assertEquals(
                 List.of(Entry.noOp(1), new Entry(1, "lost")),
@@ -115,7 +115,8 @@ class RecipesTest {
     @Example
     void electionTimeoutsVary() {
         // The simulator compares the timeouts of nodes that hear nothing for 30 terms.
-        SimulatedCore run = SimulatedCore.run(Schedule.parse("nodes 3\n" + "tick n1\ntick n2\n".repeat(700)));
+        SimulatedCore run =
+                SimulatedCore.run(Schedule.parse("nodes 3\nrequire all\n" + "tick n1\ntick n2\n".repeat(700)));
         assertTrue(run.nodes().get(0).currentTerm() > 30);
     }
 }

@@ -21,8 +21,9 @@ class TinyRaftTest {
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT;
 
     @Example
+    @Tag("long") // 500 runs
     void conforms() {
-        Conformance.check(TinyRaft::new, OPTIONS.withRuns(50, 200)).mustConform();
+        Conformance.check(TinyRaft::new, OPTIONS).mustConform();
     }
 
     @Provide
@@ -43,6 +44,7 @@ class TinyRaftTest {
     void rejectsCandidateWithStaleLog() {
         Schedule saved = Schedule.parse("""
                 nodes 2
+                require all
                 timeout n1
                 deliver n1 n2 RequestVote 1
                 deliver n2 n1 RequestVoteResponse 1
@@ -50,7 +52,6 @@ class TinyRaftTest {
                 deliver n2 n1 RequestVote 1
                 """);
         ConformReport report = Conformance.replay(TinyRaft::new, OPTIONS, saved).mustConform();
-        assertEquals(5, report.schedule().size(), () -> "the schedule is stale: " + report.details());
         TraceEvent last = report.events().get(report.events().size() - 1);
         assertEquals(Map.of("term", 2L, "voteGranted", false), last.sent());
     }

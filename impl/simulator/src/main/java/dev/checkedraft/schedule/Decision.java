@@ -362,4 +362,23 @@ public sealed interface Decision {
             }
         }
     }
+
+    /**
+     * Ends all faults, and checks that a bare quorum commits, that an idle cluster keeps its leader, and that the cluster
+     * commits after late duplicates.
+     *
+     * @param ticks the maximum time for each commit, in ticks of every clock
+     */
+    record CheckProgress(int ticks) implements Decision {
+        public CheckProgress {
+            if (ticks < 0) {
+                throw new IllegalArgumentException("the number of ticks must not be negative: " + ticks);
+            }
+        }
+
+        @Override
+        public String text() {
+            return "check-progress " + ticks;
+        }
+    }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.schedule;
 
 import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.CheckProgress;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.CrashDuring;
@@ -28,6 +29,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Describes a schedule's decisions in plain English for reports, such as "n1's election timer fires". */
 public final class DecisionText {
     private DecisionText() {}
+
+    /** Says that a run has skipped the required decision with this number, counted from 1, and what to do. */
+    public static String ofUnmet(Schedule schedule, int number) {
+        return "decision " + number + ", \""
+                + schedule.decisions().get(number - 1).text()
+                + "\", is required but does not apply. Correct the schedule, or change its line to \"require "
+                + (number - 1) + "\"";
+    }
 
     /**
      * Describes a decision.
@@ -88,6 +97,8 @@ public final class DecisionText {
                     + "'s log, on behalf of " + NodeIds.name(send.node());
         } else if (decision instanceof Recover recover) {
             return "all faults end, and the cluster has " + recover.ticks() + " ticks to recover";
+        } else if (decision instanceof CheckProgress) {
+            return "the cluster must make progress with a bare quorum, while idle, and after late duplicates";
         } else if (decision instanceof Crash crash) {
             return NodeIds.name(crash.node()) + " crashes";
         } else if (decision instanceof Restart restart) {

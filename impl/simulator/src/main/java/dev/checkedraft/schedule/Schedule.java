@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The script of a simulated run: a cluster's setup, and the decisions that drive it, such as deliveries, timeouts and
@@ -11,10 +12,35 @@ import java.util.List;
  *
  * @param setup the cluster
  * @param decisions the decisions, in order
+ * @param required the number of leading decisions that must apply, from the {@code require} line; -1 if there is none. A
+ *     run that skips one of these decisions is undecided, unless it fails. Equality ignores this number
  */
-public record Schedule(Setup setup, List<Decision> decisions) {
+public record Schedule(Setup setup, List<Decision> decisions, int required) {
+    /** The value of {@link #required} for {@code require all}. */
+    public static final int ALL = Integer.MAX_VALUE;
+
     public Schedule {
         decisions = List.copyOf(decisions);
+    }
+
+    /** Creates a schedule without a {@code require} line. */
+    public Schedule(Setup setup, List<Decision> decisions) {
+        this(setup, decisions, -1);
+    }
+
+    /** Returns a copy in which this many leading decisions must apply. */
+    public Schedule withRequired(int count) {
+        return new Schedule(setup, decisions, count);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Schedule that && setup.equals(that.setup) && decisions.equals(that.decisions);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * setup.hashCode() + decisions.hashCode();
     }
 
     /** The number of decisions. */

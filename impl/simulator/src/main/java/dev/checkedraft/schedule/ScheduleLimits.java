@@ -1,6 +1,7 @@
 package dev.checkedraft.schedule;
 
 import dev.checkedraft.schedule.Decision.Append;
+import dev.checkedraft.schedule.Decision.CheckProgress;
 import dev.checkedraft.schedule.Decision.CrashDuring;
 import dev.checkedraft.schedule.Decision.CrashWithin;
 import dev.checkedraft.schedule.Decision.Propose;
@@ -63,11 +64,17 @@ public final class ScheduleLimits {
         } else if (input instanceof Append append) {
             addEntries(append.value(), append.count(), baseLog);
         } else if (input instanceof Recover recover) {
-            recoveryTicks += recover.ticks() + (long) TIMEOUTS_OF_RECOVERY * maxElectionTimeout;
-            String what = "the total recovery time in ticks, counting " + TIMEOUTS_OF_RECOVERY
-                    + " election timeouts per recovery,";
-            check(what, recoveryTicks, RECOVERY_TICKS);
+            addRecovery(recover.ticks(), maxElectionTimeout);
+        } else if (input instanceof CheckProgress progress) {
+            addRecovery(progress.ticks(), maxElectionTimeout);
         }
+    }
+
+    private void addRecovery(int ticks, int maxElectionTimeout) {
+        recoveryTicks += ticks + (long) TIMEOUTS_OF_RECOVERY * maxElectionTimeout;
+        String what = "the total recovery time in ticks, counting " + TIMEOUTS_OF_RECOVERY
+                + " election timeouts per recovery,";
+        check(what, recoveryTicks, RECOVERY_TICKS);
     }
 
     private void addEntries(String value, long count, int baseLog) {

@@ -3,6 +3,7 @@ package dev.checkedraft.schedule;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.CheckProgress;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.CrashDuring;
@@ -53,8 +54,9 @@ final class ScheduleText {
     /**
      * Matches a space that was a line break: one before a setting, a decision without a node, or a verb and its node.
      */
-    private static final Pattern FORMER_LINE_BREAK = Pattern.compile(" (?=(election-timeout|heartbeat-interval"
-            + "|max-entries|seed|base-term|base-log|names|voters|with|heal|recover|[a-z-]+ n\\d)( |$))");
+    private static final Pattern FORMER_LINE_BREAK = Pattern.compile(
+            " (?=(election-timeout|heartbeat-interval"
+                    + "|max-entries|seed|base-term|base-log|names|voters|with|require|heal|recover|check-progress|[a-z-]+ n\\d)( |$))");
 
     private final ScheduleLimits limits = new ScheduleLimits();
     private int nodes = 0;
@@ -67,6 +69,7 @@ final class ScheduleText {
     private int baseLog = 0;
     private @Nullable List<String> names;
     private int voters = 0;
+    private int required = -1;
     private final Set<String> options = new LinkedHashSet<>();
     private final List<Decision> decisions = new ArrayList<>();
 
@@ -94,6 +97,9 @@ final class ScheduleText {
         }
         if (!setup.options().isEmpty()) {
             lines.add("with " + String.join(" ", setup.options()));
+        }
+        if (schedule.required() >= 0) {
+            lines.add("require " + (schedule.required() == Schedule.ALL ? "all" : String.valueOf(schedule.required())));
         }
         for (int k = 0; k < schedule.size(); k++) {
             String note = k < notes.size() ? notes.get(k).lines().findFirst().orElse("") : "";
@@ -128,7 +134,7 @@ final class ScheduleText {
         if (parser.nodes == 0) {
             throw new ScheduleFormatException(Math.max(1, number) + ": " + NO_NODES, null);
         }
-        return new Schedule(parser.setup(), parser.decisions);
+        return new Schedule(parser.setup(), parser.decisions, parser.required);
     }
 
     private Setup setup() {
@@ -158,6 +164,7 @@ final class ScheduleText {
                     "base-log",
                     "names",
                     "voters",
+                    "require",
                     "with" -> setting(verb, words);
             default -> {
                 Decision decision = decision(verb, words);
@@ -185,6 +192,8 @@ final class ScheduleText {
             case "voters" -> voters = words.integer("a number of initial voters");
             case "names" -> names = words.rest("the name of a node");
             case "with" -> options.addAll(words.rest("an option"));
+            case "require" ->
+                required = words.skip("all") ? Schedule.ALL : words.count("\"all\" or a number of decisions");
             default -> seed = words.number("a seed");
         }
         ScheduleLimits.check(
@@ -222,6 +231,7 @@ final class ScheduleText {
             case "partition" -> new Partition(side(words));
             case "crash" -> new Crash(node(words));
             case "restart" -> new Restart(node(words));
+            case "check-progress" -> new CheckProgress(words.count("a number of ticks"));
             case "recover" -> new Recover(words.count("a number of ticks"));
             default ->
                 throw new IllegalArgumentException("unknown decision \"" + verb + "\""
@@ -318,6 +328,13 @@ final class ScheduleText {
 
         boolean moreBeforeCrash() {
             return more() && !peek().startsWith("crash-");
+        }
+
+        /** Consumes the next word if it is this one. */
+        boolean skip(String word) {
+            boolean matches = more() && peek().equals(word);
+            next += matches ? 1 : 0;
+            return matches;
         }
 
         String peek() {

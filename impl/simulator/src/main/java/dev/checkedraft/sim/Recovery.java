@@ -35,6 +35,9 @@ final class Recovery {
     private final ProgressCheck progress;
     private final Consumer<Decision> steps;
 
+    /** Like {@link #steps}, but also counts the {@link #traffic}. */
+    private final Consumer<Decision> counting;
+
     private final Traffic traffic = new Traffic();
 
     /** Counts the AppendEntries that arrive, and the entries in them. */
@@ -56,12 +59,13 @@ final class Recovery {
         this.setup = cluster.setup();
         this.others = setup.nodes() - 1;
         this.steps = steps;
-        this.progress = new ProgressCheck(cluster, decision -> {
+        this.counting = decision -> {
             if (decision instanceof Deliver deliver) {
                 traffic.count(cluster.links().find(deliver.message()));
             }
             steps.accept(decision);
-        });
+        };
+        this.progress = new ProgressCheck(cluster, counting);
     }
 
     /**
@@ -96,12 +100,10 @@ final class Recovery {
         traffic.appends = 0;
         traffic.entries = 0;
         int quietTicks = 2 * setup.maxElectionTimeout();
-        for (int quiet = 0; quiet < quietTicks; quiet++) {
-            progress.round();
-            if (!cluster.leads(leader) || cluster.currentTerm(leader) != term || !progress.isSettled()) {
-                throw failed("there was another election " + quiet + " ticks after " + name + " was seen to lead term "
-                        + term + ", although there were no faults");
-            }
+        String election = new SimulatedAvailability(cluster, counting).keepsLeader();
+        if (election != null || cluster.currentTerm(leader) != term) {
+            throw failed(
+                    name + " was seen to lead term " + term + ", but " + (election == null ? "was deposed" : election));
         }
         int heartbeats = quietTicks / setup.heartbeatInterval() + 1;
         if (traffic.entries > 0 || traffic.appends > 2 * heartbeats * others) {

@@ -23,11 +23,14 @@ public final class RunChecksum {
     }
 
     /**
-     * Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply.
+     * Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply. The
+     * checksum ends before the last required decision, which in a saved failure is the first one that a fix changes.
      *
      * @param hasErrorMessages whether it also covers error messages, as the checksums of earlier versions do
      */
-    private static String of(Schedule schedule, boolean hasErrorMessages) {
+    private static String of(Schedule whole, boolean hasErrorMessages) {
+        int end = whole.required() > 0 && whole.required() <= whole.size() ? whole.required() - 1 : whole.size();
+        Schedule schedule = new Schedule(whole.setup(), whole.decisions().subList(0, end));
         CRC32 checksum = new CRC32();
         long skipped;
         try (TraceWriter events =
@@ -42,26 +45,22 @@ public final class RunChecksum {
     }
 
     /**
-     * Whether the schedule produces the same run in every released version. That holds for the core without options, unless the
-     * learner delay matters: the versions differ only in when a non-voter campaigns.
-     */
-    private static boolean isSameInAllVersions(Schedule schedule) {
-        if (!schedule.setup().options().isEmpty()) {
-            return false;
-        }
-        try (Simulation simulation = new Simulation(schedule.setup())) {
-            RunOutcome.run(schedule, simulation);
-            return !simulation.hasLearnerDelay();
-        }
-    }
-
-    /**
-     * Why a saved schedule may now give a different run than when it was saved, with advice; null if it is the same.
+     * Why a schedule may now give a different run than when it was written, with advice; null if it is the same.
      */
     public static @Nullable String doubt(ScheduleFile file) {
+        Schedule schedule = file.schedule();
         String saved = file.checksum();
-        if (saved == null && isSameInAllVersions(file.schedule())) {
-            return null;
+        try (Simulation simulation = new Simulation(schedule.setup())) {
+            RunOutcome.run(schedule, simulation);
+            String unmet = simulation.unmetRequirement(schedule);
+            // The released versions differ in their optional features, and in when a non-voter campaigns.
+            boolean needsChecksum =
+                    simulation.hasLearnerDelay() || (!schedule.setup().options().isEmpty() && !file.isScript());
+            if (unmet != null) {
+                return file.path() + ": undecided: " + unmet;
+            } else if (saved == null && (!needsChecksum || schedule.required() >= 0)) {
+                return null;
+            }
         }
         String now = of(file.schedule(), false);
         if (now.equals(saved)) {

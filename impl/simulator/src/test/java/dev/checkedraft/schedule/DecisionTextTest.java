@@ -35,6 +35,9 @@ class DecisionTextTest {
             Map.entry("heal", "all links are restored"),
             Map.entry("crash n1", "n1 crashes"),
             Map.entry("restart n1", "n1 restarts from its persisted state"),
+            Map.entry(
+                    "check-progress 600",
+                    "the cluster must make progress with a bare quorum, while idle, and after late duplicates"),
             Map.entry("recover 600", "all faults end, and the cluster has 600 ticks to recover")));
 
     private static Stream<Class<?>> kinds(Class<?> type) {

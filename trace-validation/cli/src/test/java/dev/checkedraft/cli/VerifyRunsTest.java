@@ -62,6 +62,17 @@ class VerifyRunsTest {
         assertTrue(drawn.contains("<h2 class=\"other\">FAILED: " + failure.what()), drawn);
     }
 
+    @Test
+    void savedFailureRequiresItsDecisionsUpToTheFirstWrongStep() throws IOException {
+        CheckedRun run = CheckedRun.of(Schedule.parse("nodes 3\nrecover 5\n"));
+        Path file = FailingRun.of(run, run.failure(), dir, "this test").file();
+        assertEquals(1, Schedule.load(file).required());
+        // More time stands in for a fix.
+        Files.writeString(file, Files.readString(file).replace("recover 5", "recover 500"));
+        assertEquals(
+                0, raft("simulate", "--schedule", file.toString(), "-o", "-").exit());
+    }
+
     /** "send" injects a message in a node's name. The node handles no input, so it cannot crash meanwhile. */
     @Test
     void rejectsCrashDuringSend() throws IOException {

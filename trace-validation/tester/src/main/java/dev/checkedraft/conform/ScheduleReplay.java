@@ -5,6 +5,7 @@ import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.DecisionText;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.Schedule;
 import java.util.HashSet;
@@ -22,7 +23,7 @@ final class ScheduleReplay {
     private static final int MAX_REPLAYS = 50;
 
     private final Schedule schedule;
-    private final boolean requiresAllDecisions;
+    private final boolean isThorough;
     private final Set<List<?>> distinctTraces = new HashSet<>();
     private int replays = 1;
     private RunResult result;
@@ -30,12 +31,12 @@ final class ScheduleReplay {
     /**
      * Replays the schedule once.
      *
-     * @param requiresAllDecisions whether every decision must apply. If false, there are also fewer replays, since
-     *     property tests replay many schedules
+     * @param isThorough whether every delivery and request must apply if the schedule has no {@code require} line. If
+     *     false, there are also fewer replays, since property tests replay many schedules
      */
-    ScheduleReplay(Schedule schedule, boolean requiresAllDecisions, TestCluster cluster) throws InterruptedException {
+    ScheduleReplay(Schedule schedule, boolean isThorough, TestCluster cluster) throws InterruptedException {
         this.schedule = schedule;
-        this.requiresAllDecisions = requiresAllDecisions;
+        this.isThorough = isThorough;
         result = cluster.replay(LinkedSchedule.of(schedule), /* fresh= */ true);
         distinctTraces.add(trace(result));
     }
@@ -46,7 +47,7 @@ final class ScheduleReplay {
         while (result.failure() == null
                 && !result.findings().isOver()
                 && (replays <= cluster.maxAttempts()
-                        || (requiresAllDecisions && isNondeterministic() && replays < MAX_REPLAYS))) {
+                        || (isThorough && isNondeterministic() && replays < MAX_REPLAYS))) {
             RunResult next = isExisting
                     ? cluster.replay(LinkedSchedule.of(schedule), /* fresh= */ true)
                     : cluster.repeat(result, /* fresh= */ true);
@@ -79,7 +80,7 @@ final class ScheduleReplay {
             String text = "an accepted finding ended the run after " + done + " of " + schedule.size() + " decisions";
             return undecided(result, text);
         }
-        return requiresAllDecisions ? firstSkippedDecision(result) : null;
+        return firstSkippedDecision(result);
     }
 
     private static Failure undecided(RunResult run, String text) {
@@ -117,18 +118,18 @@ final class ScheduleReplay {
     }
 
     /**
-     * The failure for the first decision that did not apply, such as delivering an unsent message; null if there is
-     * none. Ignored timeouts and heartbeats, and redundant partitions, crashes and restarts, do not count.
+     * The failure for the first required decision that did not apply; null if there is none. Without a {@code require}
+     * line, ignored timeouts and heartbeats, and redundant partitions, crashes and restarts, do not count.
      */
     private @Nullable Failure firstSkippedDecision(RunResult run) {
         for (LinkedSchedule.Item item : skippedItems(run)) {
             Decision decision = item.decision();
             Decision.Input input = ClusterRun.input(decision);
-            boolean mustApply = decision.message() != null
+            boolean isDeliveryOrRequest = decision.message() != null
                     || (input != null
                             && !(input instanceof Decision.Timeout)
                             && !(input instanceof Decision.Heartbeat));
-            if (mustApply) {
+            if (item.id() <= schedule.required() || (schedule.required() < 0 && isThorough && isDeliveryOrRequest)) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
                 if (run.counts().isExisting()
                         && decision instanceof Decision.ChangeVoters change
@@ -139,7 +140,8 @@ final class ScheduleReplay {
                 }
                 String text = "the schedule cannot be replayed: \"" + decision.text() + "\", decision " + item.id()
                         + " of " + schedule.size() + ", has no effect" + why;
-                return undecided(run, text);
+                return undecided(run, text)
+                        .with(schedule.required() < 0 ? List.of() : List.of(DecisionText.ofUnmet(schedule, item.id())));
             }
         }
         return null;

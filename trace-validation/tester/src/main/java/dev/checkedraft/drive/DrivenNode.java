@@ -96,6 +96,11 @@ public abstract class DrivenNode implements NodeView {
         return true;
     }
 
+    /** The number of servers, out of this many voters, that can both elect a leader and commit. */
+    protected int largestQuorum(int voters) {
+        return voters / 2 + 1;
+    }
+
     /** Whether a read accepted in the current step is still unanswered. */
     protected boolean hasPendingRead() {
         return false;

@@ -2,6 +2,7 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Append;
+import dev.checkedraft.schedule.Decision.CheckProgress;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.CrashDuring;
 import dev.checkedraft.schedule.Decision.Heartbeat;
@@ -30,6 +31,7 @@ public enum Level {
                         || decision instanceof Append
                         || decision instanceof Heartbeat
                         || decision instanceof Send
+                        || decision instanceof CheckProgress
                         || decision instanceof Recover);
     }
 

@@ -74,10 +74,9 @@ public final class Invariant {
 
     /**
      * Checks the invariant in the run of a schedule, such as one that {@code Schedules} of the test kit generates.
-     * Decisions that do not apply are skipped without notice. For a script, also assert that
-     * {@code SimulatedCore.run(schedule).skipped()} is empty.
+     * Decisions that do not apply are skipped, so give a script the line {@code require all}.
      *
-     * @throws AssertionError as {@link #mustHoldInRandomRun} does; and if the run hides state that a formula reads,
+     * @throws AssertionError as {@link #mustHoldInRandomRun} does; if a required decision is skipped; and if the run hides state that a formula reads,
      *     such as the entries of a log after a snapshot
      * @throws IllegalArgumentException if the schedule has membership changes, and this invariant is not
      *     {@link #ofMembers}; if it lacks a server that a formula names; or if it has a {@code base-term}, since its

@@ -6,9 +6,11 @@ import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.ShellCommand;
 import dev.checkedraft.report.picture.FoundRun;
 import dev.checkedraft.report.verify.CheckedRun.Failure;
+import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.RunOutcome;
+import dev.checkedraft.sim.Simulation;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.Minimizer;
 import dev.checkedraft.sim.search.Minimizer.Minimal;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A failed run whose schedule has been shrunk and saved.
@@ -62,8 +65,24 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
                                 + " and its seed");
         Path file = folder.resolve(String.format(
                 Locale.ROOT, "failure-%08x.schedule", minimal.text().hashCode()));
-        minimal.save(file, what + "\nFound by " + foundBy + "\n" + RunChecksum.comment(minimal));
+        Schedule saved = repeats ? minimal.withRequired(firstWrongStep(minimal, again.events())) : minimal;
+        saved.save(file, what + "\nFound by " + foundBy + "\n" + RunChecksum.comment(saved));
         return new FailingRun(found.size(), minimal, !shortest.isReduced(), again, what, file);
+    }
+
+    /** The number of the decision whose event follows the conforming ones, or else of the last decision. */
+    private static int firstWrongStep(Schedule failing, long conformingEvents) {
+        AtomicLong events = new AtomicLong();
+        try (Simulation cluster =
+                new Simulation(failing.setup(), event -> events.incrementAndGet(), StepChecker.NONE)) {
+            for (int step = 1; step < failing.size(); step++) {
+                cluster.step(failing.decisions().get(step - 1));
+                if (events.get() > conformingEvents) {
+                    return step;
+                }
+            }
+        }
+        return failing.size();
     }
 
     /** The shell command that runs a saved schedule. */

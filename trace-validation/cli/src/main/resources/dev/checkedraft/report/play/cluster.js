@@ -120,6 +120,7 @@ const Play = (() => {
         case "restart":
           return !this.host(node).up;
         case "recover":
+        case "check-progress":
           return true;
         case "timeout":
           return this.host(node).up && !this.leads(node);
@@ -170,6 +171,7 @@ const Play = (() => {
           return { applies: true, action: "Restart" };
         }
         case "recover":
+        case "check-progress":
           return { applies: true, message: this.recover(d.numbers[0]) };
         case "send": {
           const [after, count, leaderCommit] = d.numbers;

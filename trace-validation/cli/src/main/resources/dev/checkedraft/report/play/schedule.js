@@ -6,7 +6,8 @@
  *     baseLog: number, with: string[], lines: string[] }} Setup lines is its text; `voters` is 0 if all servers vote and the voters never change
  * @typedef {{ text: string, verb: string, node: number, to: number, side: number[], kind: string | null, value: string, numbers: number[],
  *     crash: number | null }} Decision crash is the number of messages sent before the server crashes; -1 if it crashes before it saves its state
- * @typedef {{ note: string, setup: Setup, decisions: Decision[], lines: number[] }} Schedule note is the comment in its first line
+ * @typedef {{ note: string, setup: Setup, decisions: Decision[], lines: number[], required: number }} Schedule note is the comment in its
+ *     first line; required is the number of leading decisions that must apply
  * @typedef {{ title: string, steps: { text: string, decisions: Decision[] }[], tries: string[], setup: Setup }} Lesson
  */
 
@@ -35,6 +36,7 @@ const Schedules = (() => {
     crash: ["node"],
     restart: ["node"],
     recover: ["number"],
+    "check-progress": ["number"],
   };
 
   // Parses a decision. Calls fail with the reason if it is invalid.
@@ -82,7 +84,7 @@ const Schedules = (() => {
     /** @type {Setup} */
     const setup = { nodes: 0, maxEntries: 16, voters: 0, seed: 0n, timeouts: [10, 20], heartbeat: 3, baseTerm: 0, baseLog: 0, with: [], lines: [] };
     /** @type {Schedule} */
-    const schedule = { note: "", setup, decisions: [], lines: [] };
+    const schedule = { note: "", setup, decisions: [], lines: [], required: 0 };
     text.replace(/^\ufeff/, "").split(/\r?\n/).forEach((line, k) => {
       const code = line.replace(/#.*/, "").trim();
       if (!code && !setup.nodes && !schedule.note) schedule.note = line.replace(/^#\s*/, "").trim();
@@ -93,6 +95,11 @@ const Schedules = (() => {
       };
       const [setting, ...words] = code.split(/\s+/);
       const count = /^\d{1,15}$/.test(words[0] ?? "") ? Number(words[0]) : NaN;
+      if (setting === "require") {
+        schedule.required = words[0] === "all" ? Infinity : count;
+        if (Number.isNaN(schedule.required)) fail('expected "all" or a number after "require"');
+        return;
+      }
       if (setting === "nodes") setup.nodes = count >= 1 && count <= 9 ? count : fail(`expected 1 to 9 nodes, not "${words.join(" ")}"`);
       else if (setting === "max-entries") setup.maxEntries = count;
       else if (setting === "voters") setup.voters = count;

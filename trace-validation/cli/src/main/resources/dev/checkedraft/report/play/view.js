@@ -274,6 +274,8 @@
       byId("lessons").value = String(known ? lessons.indexOf(known) : lessons.length + (setup.voters ? 1 : 0));
       const left = read.decisions.length - taken.length;
       if (left) status = `${left} of ${read.decisions.length} decisions had no effect, because these servers conform to the spec: ${missing(read.decisions)}`;
+      const unmet = read.decisions.slice(0, read.required).find((d, k) => taken[k] !== d);
+      if (unmet) status = `undecided: "${unmet.text}" is required but does not apply`;
       show();
     } catch (e) {
       byId("status").textContent = e instanceof Error ? e.message : String(e);

@@ -103,6 +103,7 @@ class PlayPageTest {
                 new Decision.HealAll(),
                 new Decision.Crash(1),
                 new Decision.Restart(1),
+                new Decision.CheckProgress(600),
                 new Decision.Recover(600));
         assertEquals(
                 kinds(Decision.class),
