@@ -185,9 +185,6 @@ final class ValidateCommand implements Callable<Integer> {
 
     private final PartFinder parts = new PartFinder();
 
-    /** The verdict if there is only one run; null for a message log or an unreadable trace. */
-    private @Nullable Verdict singleVerdict;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (frontier < 1) {
@@ -224,12 +221,17 @@ final class ValidateCommand implements Callable<Integer> {
             return finish(withInvariant(formulas, complete.each(traces), traces), false);
         }
         TraceReport report = complete.run(traces);
-        singleVerdict = complete.decided();
-        boolean isMessageLog = singleVerdict == null && report.exit() <= ExitCode.FAILED;
+        Verdict verdict = complete.decided();
+        boolean isMessageLog = verdict == null && report.exit() <= ExitCode.FAILED;
         if (html != null && isMessageLog) {
             throw new IllegalArgumentException("--html renders a trace, not a message log");
         }
-        return finish(withInvariant(formulas, List.of(report), traces), false);
+        int exit = finish(withInvariant(formulas, List.of(report), traces), false);
+        Path page = html;
+        if (page != null && verdict != null) {
+            render(page, report, verdict);
+        }
+        return exit;
     }
 
     /** A combination of arguments that cannot work, and the error message for it. */
@@ -388,23 +390,23 @@ final class ValidateCommand implements Callable<Integer> {
         if (junitXml != null) {
             JUnitXml.write(junitXml, reports);
         }
-        Path page = html;
-        Verdict verdict = singleVerdict;
-        if (page != null && verdict != null && !verdict.evidence().ofNext().isEmpty()) {
-            System.err.println("raft: " + page + " was not written: --html cannot render a variant's events");
-        } else if (page != null && verdict != null) {
-            TraceReport only = reports.get(0);
-            List<String> accepted =
-                    only.hasFindings() ? only.explanation().lines().skip(1).toList() : List.of();
-            new Picture(Path.of(only.name()), verdict)
-                    .withAcceptedFindings(accepted)
-                    .withGrade(only.grading())
-                    .write(page);
-        }
         if (coverage != null) {
             CoverageFile.add(coverage, evidence(reports), spec);
         }
         return TraceReport.exit(reports);
+    }
+
+    private static void render(Path page, TraceReport report, Verdict verdict) throws IOException {
+        if (!verdict.evidence().ofNext().isEmpty()) {
+            System.err.println("raft: " + page + " was not written: --html cannot render a variant's events");
+            return;
+        }
+        List<String> accepted =
+                report.hasFindings() ? report.explanation().lines().skip(1).toList() : List.of();
+        new Picture(Path.of(report.name()), verdict)
+                .withAcceptedFindings(accepted)
+                .withGrade(report.grading())
+                .write(page);
     }
 
     private void printOneOfMany(TraceReport report) {

@@ -109,15 +109,8 @@ public final class Explanation {
         String ruleText = "";
         for (TriedStep attempt : attempts) {
             StepWalk walk = new StepWalk(divergence.spec(), attempt, event.action());
-            if (ruleText.isEmpty()) {
-                ruleText = walk.rule();
-            }
-            if (attempt.after().isEmpty()) {
-                byReason.put(walk.reason(List.of()), attempt);
-            }
-            for (TLCState after : attempt.after()) {
-                byReason.put(walk.reason(Differences.of(divergence, attempt.before(), after, isComplete)), attempt);
-            }
+            ruleText = ruleText.isEmpty() ? walk.rule() : ruleText;
+            reasonsOf(divergence, attempt, walk, isComplete).forEach(reason -> byReason.put(reason, attempt));
         }
         reasons.addAll(byReason.keySet());
         // Fewest differences first; attempts in which the action had no step come last.
@@ -134,16 +127,29 @@ public final class Explanation {
         best = reasons.get(0);
         neverSent = event.action().label().startsWith("Handle")
                 && attempts.stream().allMatch(attempt -> attempt.handled() == null);
-        // The spec's comment on an Ignore is about newer terms, so it is not quoted for other differences.
-        boolean staysInTerm = event.action() == TraceAction.IGNORE && !best.differsIn("currentTerm");
-        // Likewise, if an action outside elections only changes votedFor, its comment does not explain that.
-        boolean isOnlyVote = !event.action().label().contains("RequestVote")
-                && !event.action().is(Action.START_ELECTION)
-                && !event.action().is(Action.RESTART)
-                && best.differences().size() == 1
-                && best.differsIn("votedFor");
-        rule = neverSent || staysInTerm || isOnlyVote ? "" : ruleText;
+        rule = neverSent || !isRuleRelevant(event.action(), best) ? "" : ruleText;
         hints = Hints.of(new Hints.Case(divergence, diagnosis.values, likeliest, best));
+    }
+
+    /** Why an attempt fails: a reason for each of its steps, or the false condition if it has none. */
+    private static List<Reason> reasonsOf(Divergence divergence, TriedStep attempt, StepWalk walk, boolean isComplete) {
+        return attempt.after().isEmpty()
+                ? List.of(walk.reason(List.of()))
+                : attempt.after().stream()
+                        .map(after -> walk.reason(Differences.of(divergence, attempt.before(), after, isComplete)))
+                        .toList();
+    }
+
+    /** Whether the spec's comment on an action explains this reason. */
+    private static boolean isRuleRelevant(TraceAction action, Reason reason) {
+        if (action == TraceAction.IGNORE) {
+            return reason.differsIn("currentTerm"); // The comment is about newer terms.
+        }
+        boolean isAboutVotes = switch (action) {
+            case START_ELECTION, HANDLE_REQUEST_VOTE, HANDLE_REQUEST_VOTE_RESPONSE, RESTART -> true;
+            default -> false;
+        };
+        return isAboutVotes || reason.differences().size() != 1 || !reason.differsIn("votedFor");
     }
 
     /** Explains a divergence. */

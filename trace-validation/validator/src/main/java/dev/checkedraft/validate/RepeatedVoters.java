@@ -26,15 +26,13 @@ final class RepeatedVoters {
     /** The redundant configuration entries found so far, keyed by term and index. */
     private final Map<List<Long>, Voters> repeats = new HashMap<>();
 
-    /** Whether the event last passed to {@link #note} appends a redundant configuration entry. */
-    private boolean isRepeat;
-
     /**
      * Records the event's entry if it repeats the current voters while the spec allows no membership change.
      *
      * @param leader the state of the event's server before the event; null if unknown
+     * @return whether it does
      */
-    void note(TraceEvent event, Membership membership, @Nullable ServerView leader) {
+    boolean note(TraceEvent event, Membership membership, @Nullable ServerView leader) {
         Voters voters = event.voters();
         if (leader != null && voters != null && voters.equals(leader.voters(membership.voters()))) {
             int commit = leader.commitIndex();
@@ -42,17 +40,22 @@ final class RepeatedVoters {
                     || commit > leader.lastIndex()
                     || leader.termAt(commit) != leader.currentTerm()) {
                 repeats.put(List.of(leader.currentTerm(), leader.lastIndex() + 1L), voters);
-                isRepeat = true;
+                return true;
             }
         }
+        return false;
     }
 
     boolean exist() {
         return !repeats.isEmpty();
     }
 
-    /** The event with no-ops in place of the redundant configuration entries. */
-    TraceEvent asNoOps(TraceEvent event) {
+    /**
+     * The event with no-ops in place of the redundant configuration entries.
+     *
+     * @param appendsRepeat whether the event itself appends such an entry
+     */
+    TraceEvent asNoOps(TraceEvent event, boolean appendsRepeat) {
         ReportedEvent reported = new ReportedEvent(event);
         ReportedMessage append = reported.msg();
         Map<String, Object> msg = event.msg();
@@ -65,9 +68,7 @@ final class RepeatedVoters {
         if (log != null) {
             state.put("log", new LogChange(log.from(), asNoOps(log.from(), log.entries())));
         }
-        boolean proposes = isRepeat;
-        isRepeat = false;
-        return proposes
+        return appendsRepeat
                 ? new TraceEvent(TraceAction.PROPOSE, event.node(), null, null, Entry.NO_OP, state, event.unknown())
                 : new TraceEvent(
                         event.action(),

@@ -298,12 +298,14 @@ public final class TraceValidator {
             return false;
         }
         Membership membership = header.membership();
-        if (membership != null && given.event.action() == TraceAction.CHANGE_VOTERS && !options.strict()) {
-            repeatedVoters.note(given.event, membership, server(given.event.node()));
-        }
+        boolean isRepeat = membership != null
+                && given.event.action() == TraceAction.CHANGE_VOTERS
+                && !options.strict()
+                && repeatedVoters.note(given.event, membership, server(given.event.node()));
         addToRules(given.event, where);
-        EventValues values =
-                repeatedVoters.exist() ? new EventValues(repeatedVoters.asNoOps(given.event), cluster) : given;
+        EventValues values = repeatedVoters.exist()
+                ? new EventValues(repeatedVoters.asNoOps(given.event, isRepeat), cluster)
+                : given;
         if (!retry.add(values, where) && resumption != null) {
             resumption.release();
         }

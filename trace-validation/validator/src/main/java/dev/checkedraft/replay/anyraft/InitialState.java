@@ -5,6 +5,7 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -15,8 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
-import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.SetEnumValue;
@@ -62,17 +63,16 @@ public final class InitialState {
      * that the server has committed or that a leader's {@code matchIndex} covers.
      */
     private static int stored(TraceHeader header, String server) {
-        if (reported(header, server, TraceEvent.STORED) instanceof Long reported) {
-            return reported.intValue();
+        ReportedState own = reported(header, server);
+        if (own.stored() != ReportedMessage.UNKNOWN) {
+            return (int) own.stored();
         }
         if (header.observes().contains(TraceEvent.STORED)) {
             return Integer.MAX_VALUE;
         }
-        long known = reported(header, server, "commitIndex") instanceof Long commit ? commit : 0;
-        for (Map<String, Object> leader : header.initial().values()) {
-            if (leader.get("matchIndex") instanceof Map<?, ?> indexes && indexes.get(server) instanceof Long match) {
-                known = Math.max(known, match);
-            }
+        long known = Math.max(0, own.commitIndex());
+        for (String leader : header.initial().keySet()) {
+            known = Math.max(known, reported(header, leader).matchIndex().getOrDefault(server, 0L));
         }
         return (int) known;
     }
@@ -87,7 +87,7 @@ public final class InitialState {
      * is then assumed to be on the follower's disk, unless the header reports {@code stored}.
      */
     public static TLCState leading(SpecEvaluator spec, TraceHeader header, TLCState before, String leader) {
-        Map<?, ?> reported = reported(header, leader, "matchIndex") instanceof Map<?, ?> indexes ? indexes : Map.of();
+        Map<String, Long> reported = reported(header, leader).matchIndex();
         TLCState state = before.copy();
         Value name = spec.cluster().name(leader);
         Value log = Variables.log(state, name);
@@ -96,13 +96,14 @@ public final class InitialState {
             if (server.equals(leader)) {
                 continue;
             }
-            if (reported.get(server) instanceof Long match) {
+            Long match = reported.get(server);
+            if (match != null) {
                 Variables.setMatchIndex(state, name, other, match.intValue());
                 continue;
             }
             Value theirs = Variables.log(state, other);
             Value disk = Variables.stored(state, other);
-            if (reported(header, server, TraceEvent.STORED) == null
+            if (reported(header, server).stored() == ReportedMessage.UNKNOWN
                     && LogValue.commonPrefix(theirs, disk) == LogValue.length(disk)) {
                 disk = prefix(theirs, Math.max(LogValue.commonPrefix(log, theirs), LogValue.length(disk)));
                 Variables.flush(state, other, disk);
@@ -133,25 +134,26 @@ public final class InitialState {
                 .thenComparingLong(server -> size(header, server).length()));
         Map<String, Value> logs = new LinkedHashMap<>();
         for (String server : servers) {
+            LogChange change = reported(header, server).log();
             logs.put(
                     server,
-                    reported(header, server, "log") instanceof LogChange change
+                    change != null
                             ? LogValue.concat(TupleValue.EmptyTuple, Entries.of(change.entries()))
                             : assumed(size(header, server), logs.values()));
         }
         return logs;
     }
 
-    private static @Nullable Object reported(TraceHeader header, String server, String field) {
-        return header.initial().getOrDefault(server, Map.of()).get(field);
+    private static ReportedState reported(TraceHeader header, String server) {
+        return ReportedState.of(header.initial().getOrDefault(server, Map.of()));
     }
 
     private static boolean isKnown(TraceHeader header, String server) {
-        return reported(header, server, "log") instanceof LogChange;
+        return reported(header, server).log() != null;
     }
 
     private static LogSize size(TraceHeader header, String server) {
-        return reported(header, server, "log") instanceof LogSize size ? size : new LogSize(0, 0);
+        return Objects.requireNonNullElse(reported(header, server).sizeOnly(), new LogSize(0, 0));
     }
 
     /**
