@@ -105,10 +105,10 @@ final class MissedFiles implements Closeable {
      * The name of a watched sibling that has lines of the followed trace; null if none has.
      *
      * @param hasHeader whether the followed trace has its header, so that a sibling with a header is another trace
-     * @param opened the files that are being read, oldest first
+     * @param renamed the open files that no longer have the followed name
      */
     @Nullable
-    String withLines(BooleanSupplier hasHeader, List<OpenLog> opened) throws IOException {
+    String withLines(BooleanSupplier hasHeader, List<OpenLog> renamed) throws IOException {
         for (Suspect suspect : List.copyOf(suspects)) {
             suspect.file.poll();
             FirstLine start = suspect.file.firstLine();
@@ -116,7 +116,7 @@ final class MissedFiles implements Closeable {
             boolean isOurs = suspect.name.startsWith(name)
                     ? suspect.file.size() > 0 && !(start == FirstLine.HEADER && hasHeader.getAsBoolean())
                     : start == FirstLine.EVENT;
-            if (isOurs && !dismissAsCopy(suspect, opened)) {
+            if (isOurs && !dismissAsCopy(suspect, renamed)) {
                 return suspect.name;
             }
         }
@@ -124,9 +124,9 @@ final class MissedFiles implements Closeable {
     }
 
     /** Stops watching a sibling if it is the copy of an open file. Returns whether it is. */
-    private boolean dismissAsCopy(Suspect suspect, List<OpenLog> opened) throws IOException {
+    private boolean dismissAsCopy(Suspect suspect, List<OpenLog> renamed) throws IOException {
         Object identity = suspect.file.identity;
-        for (OpenLog original : opened) {
+        for (OpenLog original : renamed) {
             if (identity.equals(rotatedTo.getOrDefault(original.identity, identity))
                     && suspect.file.isCopyOf(original)) {
                 rotatedTo.put(original.identity, identity);

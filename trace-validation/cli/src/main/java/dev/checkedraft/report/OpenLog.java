@@ -108,6 +108,16 @@ final class OpenLog implements Closeable {
         size = 0;
     }
 
+    /** Whether a discarded file ends with a new line of JSON, because the server still writes to it. */
+    boolean isWrittenAfterDiscard() throws IOException {
+        if (!isDiscarded) {
+            return false;
+        }
+        long now = file.size();
+        String end = new String(bytesAt(Math.max(0, now - 3), 3), ISO_8859_1);
+        return now != readBeforeTruncation && (end.endsWith("}\n") || end.endsWith("}\r\n"));
+    }
+
     /** Whether this file is a copy of another, or of its first lines. Compares only samples from both ends. */
     boolean isCopyOf(OpenLog original) throws IOException {
         long tail = Math.max(0, size - SAMPLE);

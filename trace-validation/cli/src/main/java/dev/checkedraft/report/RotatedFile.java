@@ -34,6 +34,9 @@ final class RotatedFile implements GrowingFile {
 
     private static final long MAX_FINISHED_BYTES = 1L << 30;
 
+    private static final String DESTROYED =
+            "a renamed file was truncated or overwritten, so lines may be missing: keep it longer, as with delaycompress";
+
     private final Path path;
     private final Consumer<String> gaps;
     private final MissedFiles missed;
@@ -76,23 +79,23 @@ final class RotatedFile implements GrowingFile {
             isNewestRenamed = true; // and the new file does not exist yet
         }
         // Newest first: once a file has data, the older ones are complete, so the sizes taken after that are final.
-        if (isNewestRenamed) {
-            newest().pollRenamed();
-        } else {
+        if (!isNewestRenamed) {
             newest().poll();
         }
-        for (int k = files.size() - 2; k >= 0; k--) {
-            files.get(k).pollRenamed();
+        List<OpenLog> renamed = isNewestRenamed ? files : files.subList(0, files.size() - 1);
+        for (int k = renamed.size() - 1; k >= 0; k--) {
+            renamed.get(k).pollRenamed();
         }
-        checkForMissedLines();
+        checkForMissedLines(renamed);
     }
 
     private void lookForSiblings() throws IOException {
         missed.lookForSiblings(files.stream().map(file -> file.identity).toList());
     }
 
-    private void checkForMissedLines() throws IOException {
-        String name = gapAhead != null ? null : missed.withLines(this::hasHeader, files);
+    /** @param renamed the open files that no longer have the followed name */
+    private void checkForMissedLines(List<OpenLog> renamed) throws IOException {
+        String name = gapAhead != null ? null : missed.withLines(this::hasHeader, renamed);
         if (name != null) {
             gapAhead = name + " was rotated away before it was read: validate the concatenated files";
         }
@@ -112,6 +115,11 @@ final class RotatedFile implements GrowingFile {
             if (hasLateLines()) {
                 report("a renamed file grew after its successor had begun, so its last lines were skipped:"
                         + " validate the concatenated files");
+            }
+            for (OpenLog each : files) {
+                if (each.isWrittenAfterDiscard()) {
+                    report(DESTROYED);
+                }
             }
             OpenLog file = files.get(current);
             if (file.takeTruncation()) {
@@ -143,8 +151,7 @@ final class RotatedFile implements GrowingFile {
             return;
         }
         if (!file.wasReadToEnd(missed.lastCompressedSize())) {
-            report("a renamed file was truncated or overwritten, so lines may be missing: keep it longer, as with"
-                    + " delaycompress");
+            report(DESTROYED);
         }
         file.discard();
         canRewind = false;
@@ -190,7 +197,7 @@ final class RotatedFile implements GrowingFile {
             poll();
             if (!Files.exists(path)) {
                 lookForSiblings();
-                checkForMissedLines();
+                checkForMissedLines(files);
             }
             files.forEach(file -> file.end(Long.MAX_VALUE));
             newest().end(limit);
