@@ -36,6 +36,9 @@ public final class WalkSearch {
      */
     private record Situation(Walk walk, int length, int visits) {}
 
+    /** How a walk begins: the steps that it shares with an earlier walk, and then a script to play exactly, if any. */
+    private record Opening(Walk walk, @Nullable TlaValue script) {}
+
     private final WalkModel model;
     private final List<Formula> formulas;
     private final List<String> suspects;
@@ -113,36 +116,54 @@ public final class WalkSearch {
         return best;
     }
 
+    /** Makes the next walk. The first walks play each script once, which gives the most readable counterexamples. */
     private Walk walk() {
-        // The first walks play each script once, which gives the most readable counterexamples.
         List<TlaValue> scripts = WalkModel.elements(model.starts.get(0).state().value("WalkScripts"));
         int number = made++;
         boolean isFirst = number < scripts.size();
-        Walk continued = isFirst || number % 3 != 0 ? null : lead;
-        WalkModel.Start start = continued != null
-                ? continued.start
-                : model.starts.get(isFirst ? 0 : (number - scripts.size()) % model.starts.size());
-        Map<TlaValue, Situation> seen = situations.computeIfAbsent(start, first -> new LinkedHashMap<>());
-        boolean isScripted = isFirst || random.nextInt(start.servers().size() > 3 ? 2 : 8) == 0;
+        Opening opening = isFirst
+                ? new Opening(Walk.from(model.starts.get(0), formulas), scripts.get(number))
+                : randomOpening(number, scripts);
+        Walk walk = opening.walk;
+        int shared = walk.steps.size();
+        TlaValue script = opening.script;
+        if (script != null) {
+            RandomMoves.playExactly(walk, script);
+        }
+        int moves = walk.steps.isEmpty() ? 3 * MOVES : MOVES;
+        extend(walk, isFirst ? 0 : moves);
+        countCoverage(walk, shared);
+        return walk;
+    }
+
+    private Opening randomOpening(int number, List<TlaValue> scripts) {
+        Walk continued = number % 3 == 0 ? lead : null;
+        WalkModel.Start start =
+                continued != null ? continued.start : model.starts.get((number - scripts.size()) % model.starts.size());
+        Map<TlaValue, Situation> seen = situationsFrom(start);
+        boolean isScripted = random.nextInt(start.servers().size() > 3 ? 2 : 8) == 0;
         Walk walk;
         if (continued != null) {
             walk = continued.prefix(continued.steps.size(), formulas);
         } else {
             walk = isScripted || seen.isEmpty() || random.nextInt(5) == 0 ? Walk.from(start, formulas) : toRarest(seen);
         }
-        int shared = walk.steps.size();
-        if (isScripted) {
-            RandomMoves.playExactly(walk, scripts.get(isFirst ? number : random.nextInt(scripts.size())));
-        }
+        return new Opening(walk, isScripted ? scripts.get(random.nextInt(scripts.size())) : null);
+    }
+
+    private Map<TlaValue, Situation> situationsFrom(WalkModel.Start start) {
+        return situations.computeIfAbsent(start, first -> new LinkedHashMap<>());
+    }
+
+    /** Extends a walk by about this many scripted moves, and then by unscripted ones. */
+    private void extend(Walk walk, int count) {
         List<String> actions = model.evaluator.actions();
         RandomMoves moves = new RandomMoves(walk, actions, suspects, random);
-        for (int left = isFirst ? 0 : walk.steps.isEmpty() ? 3 * MOVES : MOVES;
-                left > 0 && walk.failure() == null;
-                left--) {
+        for (int left = count; left > 0 && walk.failure() == null; left--) {
             int before = walk.steps.size();
             left -= moves.playScript();
             if (walk.steps.size() > before && walk.failure() == null) {
-                visit(walk, seen);
+                visit(walk, situationsFrom(walk.start));
             }
         }
         for (int k = 0; k < LAST_MOVES; k++) {
@@ -150,12 +171,15 @@ public final class WalkSearch {
             moves.insert(actions);
         }
         walk.checkInvariants();
+    }
+
+    /** Records the actions and premises of a walk's steps, except for the {@code shared} ones of an earlier walk. */
+    private void countCoverage(Walk walk, int shared) {
         for (int k = shared; k < walk.steps.size(); k++) {
             actionsTaken.add(walk.steps.get(k).action());
             tracksPremises =
                     tracksPremises && !walk.after(k).premises(formulas.get(0).name(), walk.after(k + 1), metPremises);
         }
-        return walk;
     }
 
     private Walk toRarest(Map<TlaValue, Situation> seen) {
