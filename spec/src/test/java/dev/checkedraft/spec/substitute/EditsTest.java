@@ -120,6 +120,29 @@ class EditsTest {
     }
 
     @Test
+    void aTheoremAfterTheEndOfAModuleIsListed() {
+        String text = spec.read("RaftProperties.tla") + "\\* Modification History\n";
+        assertTrue(new Edits(spec.with("RaftProperties.tla", text)).isEmpty());
+        Edits edits = new Edits(spec.with("RaftProperties.tla", text + "THEOREM HistorySpec => [](elected = {})\n"));
+        assertSays(edits.unused(Edits.FIXED), "the text after the end (RaftProperties.tla:");
+    }
+
+    @Test
+    void anEditOfAnInstantiatedDefinitionIsNoEditOfItsUsers() {
+        edit("RaftMembership", "EXTENDS", "\\* A comment.\nEXTENDS");
+        assertFalse(
+                edit("Raft", "IF a > b THEN a ELSE b", "IF b > a THEN b ELSE a").hasEditIn("RaftMembership"));
+    }
+
+    @Test
+    void aConditionInSpecIsNotCheckedWithMembershipChanges() {
+        assertSays(
+                edit("Raft", "Spec == Init", "Spec == [](messages = {}) /\\ Init")
+                        .replaced(Edits.MEMBERS),
+                "Spec in");
+    }
+
+    @Test
     void aSubstitutionOfAnInstanceIsAnEdit() {
         Edits edits = edit("RaftProperties", "SubSeq(log[i], 1, commitIndex[i])]", "log[i]]");
         assertFalse(edits.unused(Edits.FIXED).isPresent());

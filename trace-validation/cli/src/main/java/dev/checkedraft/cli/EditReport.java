@@ -2,6 +2,7 @@ package dev.checkedraft.cli;
 
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.RunPart;
 import dev.checkedraft.spec.proof.code.CodeProof;
 import dev.checkedraft.spec.substitute.Edits;
@@ -38,10 +39,15 @@ final class EditReport {
     /** The roots of the validation of a workload's runs. */
     static List<String> rootsOf(RunPart part) {
         return LongStream.rangeClosed(1, SAMPLED_RUNS)
-                .mapToObj(seed -> part.plan(seed).setup().traceHeader(Map.of()))
-                .flatMap(header -> (header.membership() == null ? Edits.FIXED : Edits.MEMBERS).stream())
+                .mapToObj(seed -> rootsOf(part.plan(seed).setup()))
+                .flatMap(List::stream)
                 .distinct()
                 .toList();
+    }
+
+    /** The roots of the validation of one run. */
+    static List<String> rootsOf(Setup setup) {
+        return setup.traceHeader(Map.of()).membership() == null ? Edits.FIXED : Edits.MEMBERS;
     }
 
     /** The roots of the proofs of these modules. The core's proof has no module with the suffix. */

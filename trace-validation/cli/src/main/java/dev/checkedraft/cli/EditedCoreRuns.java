@@ -158,6 +158,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         if (doubt != null) {
             System.out.println(doubt);
         }
-        return failure != null ? ExitCode.FAILED : doubt == null ? ExitCode.OK : ExitCode.UNDECIDED;
+        int code = failure != null ? ExitCode.FAILED : doubt == null ? ExitCode.OK : ExitCode.UNDECIDED;
+        return EditReport.account(code, EditReport.rootsOf(schedule.setup()));
     }
 }
