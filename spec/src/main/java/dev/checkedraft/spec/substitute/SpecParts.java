@@ -88,14 +88,19 @@ final class SpecParts {
                 .filter(one ->
                         module.getName().equals(one.getSource().getLocation().source()))
                 .forEach(this::addDefinition);
-        for (Object stating : Stream.concat(Stream.of(module), ((Set<?>) module.getExtendedModuleSet()).stream())
-                .toList()) {
-            ModuleNode each = (ModuleNode) stating;
-            addRoot(each, "THEOREM");
-            addRoot(each, "FORMULAS");
-            TheoremProperty.of(each).forEach(this::addProperty);
-            TheoremProperty.statements(each).forEach(this::addUses);
+        addStatements(module);
+        for (Object extended : module.getExtendedModuleSet()) {
+            if (extended instanceof ModuleNode other) {
+                addStatements(other);
+            }
         }
+    }
+
+    private void addStatements(ModuleNode module) {
+        addRoot(module, "THEOREM");
+        addRoot(module, "FORMULAS");
+        TheoremProperty.of(module).forEach(this::addProperty);
+        TheoremProperty.statements(module).forEach(this::addUses);
     }
 
     private void addProperty(TheoremProperty property) {
