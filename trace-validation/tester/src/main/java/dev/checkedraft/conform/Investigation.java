@@ -205,7 +205,7 @@ final class Investigation {
     private boolean canSearch(FailedRun worst) {
         Failure failure = worst.failure();
         return budget > 0
-                && failure.grade() != null
+                && (failure.grade() != null || failure.mayLeadToViolation())
                 && failure.kind() != Failure.Kind.LATE
                 && failure.kind() != Failure.Kind.NOT_DETERMINISTIC;
     }

@@ -83,7 +83,7 @@ final class ViolationSearch {
                 .filter(item -> !(ClusterRun.input(item.decision()) instanceof Send))
                 .toList();
         boolean isUnsafe = finding.grade() == Grade.UNSAFE && items.equals(schedule.items());
-        if (items.isEmpty() || !isTarget.test(finding.name()) || !(isUnsafe || finding.grade() == Grade.DEVIATES)) {
+        if (items.isEmpty() || !isTarget.test(finding.name()) || !(isUnsafe || finding.mayLeadToViolation())) {
             return;
         }
         List<LinkedSchedule> prefixes = (isUnsafe ? unsafePrefixes : deviatingPrefixes)

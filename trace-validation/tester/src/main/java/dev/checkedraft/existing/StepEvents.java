@@ -143,9 +143,13 @@ final class StepEvents {
         if (isDurable) {
             emitter.flushed();
         }
-        traceMissingResponse(step);
+        boolean hasPlaceholder = traceMissingResponse(step);
+        int firstEvent = specChecker.events().size();
         emitter.state(step.after());
         emitter.end((onlyRaisesTerm || step.outcome() == Step.Outcome.LEARNS_COMMIT_INDEX) ? TraceAction.IGNORE : null);
+        if (hasPlaceholder) {
+            specChecker.markPlaceholders(firstEvent);
+        }
         lastTraced = step.after();
     }
 
@@ -230,8 +234,9 @@ final class StepEvents {
     /**
      * Traces a placeholder response with matchIndex 0 for a follower that waits for its disk before it responds.
      * Without a response in the event, the validator would have to consider every response the follower might send.
+     * Returns whether it has traced one.
      */
-    private void traceMissingResponse(Step step) {
+    private boolean traceMissingResponse(Step step) {
         ReportedMessage input = step.input();
         if (input != null
                 && input.isFromLeader()
@@ -245,7 +250,9 @@ final class StepEvents {
                     && (step.outcome() == Step.Outcome.UNFINISHED || !disk.hasEntries(input));
             emitter.send(
                     MessageFields.appendEntriesResponse(input.term(), name, input.from(), !onlyTruncates, 0), () -> {});
+            return true;
         }
+        return false;
     }
 
     /** Traces read events. They change no state, so they come after the step. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import java.util.List;
 import java.util.Set;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a known name accepts no other finding. */
 class RunFindingsTest {
-    private final RunFindings findings = new RunFindings(Set.of("unasked"), failure -> false);
+    private final RunFindings findings =
+            new RunFindings(new Acceptance(Set.of("unasked"), Grade.DEVIATES), failure -> false);
     private final Failure stray = new Failure(Failure.Kind.UNASKED, null, 2, null, "unasked", "a line", List.of());
 
     @Test

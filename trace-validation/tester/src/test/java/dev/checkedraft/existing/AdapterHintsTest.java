@@ -8,13 +8,13 @@ import dev.checkedraft.drive.RunContext;
 import dev.checkedraft.drive.RunFindings;
 import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.words.CaseFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class AdapterHintsTest {
 
     /** The text of the first finding, and whether it blames the port. */
     private static void assertReport(String title, boolean blamesPort, String trace) throws IOException {
-        RunFindings findings = new RunFindings(Set.of(), failure -> true);
+        RunFindings findings = new RunFindings(Acceptance.NOTHING, failure -> true);
         RunContext context = new RunContext(findings);
         SpecChecker checker = new SpecChecker(SpecChecker.Spec.ANY_RAFT, context);
         byte[] bytes = trace.replace('\'', '"').getBytes(UTF_8);

@@ -1,13 +1,12 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.safety.recorded.TraceRules;
-import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceInput;
-import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.trace.TraceSource;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -30,21 +29,30 @@ final class FileGrading {
             }
         }
         sources.forEach(TraceSource::stop);
-        for (TraceSource source : sources) {
-            try (TraceInput input = TraceInput.open(source)) {
-                TraceReader reader = input.trace();
-                reader.leaveOut(ignored);
-                for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
-                    rules.add(event, new TraceLocation(reader.name(), reader.line()));
-                }
-            } catch (IOException e) {
-                // The other files would seem to lack the causes of their events.
-                TraceRules readable =
-                        sources.size() == 1 ? rules : new TraceRules(header, name, true, !ignored.isEmpty());
-                readable.leaveOut("the rest, which cannot be read: " + e.getMessage());
-                return readable;
-            }
+        try {
+            read(sources, ignored, new ArrayList<>(), rules);
+            return rules;
+        } catch (IOException e) {
+            // The other files would seem to lack the causes of their events.
+            TraceRules readable = sources.size() == 1 ? rules : new TraceRules(header, name, true, !ignored.isEmpty());
+            readable.leaveOut("the rest, which cannot be read: " + e.getMessage());
+            return readable;
         }
-        return rules;
+    }
+
+    /** Opens the sources that have no reader yet, and reads all of them together. */
+    private static void read(
+            List<TraceSource> sources, Set<String> ignored, List<TraceReader> readers, TraceRules rules)
+            throws IOException {
+        if (readers.size() == sources.size()) {
+            rules.addAll(readers);
+            return;
+        }
+        try (TraceInput input = TraceInput.open(sources.get(readers.size()))) {
+            TraceReader reader = input.trace();
+            reader.leaveOut(ignored);
+            readers.add(reader);
+            read(sources, ignored, readers, rules);
+        }
     }
 }

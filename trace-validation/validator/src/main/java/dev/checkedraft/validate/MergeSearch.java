@@ -373,8 +373,16 @@ final class MergeSearch {
         if (skipped > 0) {
             delays = with(delays, trace, Delay.NONE);
         }
-        finalVerdict = merging.replay().finalVerdict();
-        keepWithinLimits();
+        Verdict ended = merging.replay().finalVerdict();
+        if (ended == null || !untried().hasMessages() || !ReplayRetry.mayRestOnGuess(ended, validator.options())) {
+            finalVerdict = ended;
+            keepWithinLimits();
+        } else if (replayedBefore > 0) {
+            finalVerdict =
+                    new Verdict.Undecided(next.where(), Untried.ONLY_LIKELIEST_MESSAGES, ended.evidence(), Cause.LIMIT);
+        } else {
+            restartWithAllMessages();
+        }
     }
 
     private static List<Delay> with(List<Delay> delays, int trace, Delay delay) {

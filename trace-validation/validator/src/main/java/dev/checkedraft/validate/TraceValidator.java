@@ -114,7 +114,7 @@ public final class TraceValidator {
         if (!header.initial().isEmpty()) {
             spec.modules().require("message-rules");
         }
-        rules = header.initial().isEmpty() ? null : new TraceRules(header, name, false, lacksServers);
+        rules = header.initial().isEmpty() ? null : TraceRules.ofInitialStates(header, name, false, lacksServers);
         edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
         clientValues = new TraceValues(spec, header, edited.checkAssumptions(spec));
         doubt = reportsTheorems ? edited.doubt() : null;
@@ -311,6 +311,12 @@ public final class TraceValidator {
         }
         Replay.FeedResult outcome = replay.feed(values, where);
         if (outcome == Replay.FeedResult.RETRY_ALL || retry.isNeeded(replay)) {
+            if (rules != null && replay.finalVerdict() instanceof Verdict.Unsafe) {
+                // The retry may be too ambiguous to check the violated property, so the rules must be confirmed.
+                TraceRules confirming = new TraceRules(header, name, false, lacksServers);
+                retry.after(0).forEach(earlier -> confirming.add(earlier.values().event, earlier.where()));
+                rules = confirming;
+            }
             replay = retry.replayAll(replay, new ReplayRetry.LocatedEvent(values, where), this::replay);
         }
         isDecided = replay.finalVerdict() != null;
@@ -338,7 +344,7 @@ public final class TraceValidator {
 
     /** Declares that events are merged from several files, so their order is not known. Call before the first event. */
     void expectSeveralFiles() {
-        rules = rules == null ? null : new TraceRules(header, name, true, lacksServers);
+        rules = rules == null ? null : TraceRules.ofInitialStates(header, name, true, lacksServers);
     }
 
     /** Passes an event to the checks that see each event once, however often it is replayed. */

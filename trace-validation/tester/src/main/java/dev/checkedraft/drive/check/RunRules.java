@@ -7,6 +7,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Promises;
+import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.safety.rules.RuleMonitor;
 import dev.checkedraft.safety.rules.RuleTranslator;
 import dev.checkedraft.safety.rules.RuleViolation;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -39,7 +41,7 @@ public final class RunRules implements Promises {
     @SuppressWarnings({"nullness:assignment", "nullness:argument"}) // its constructor does not use the promises
     private final RuleTranslator translator = new RuleTranslator(this, false);
 
-    private final Consumer<String> contradictions;
+    private final BiConsumer<Rule, String> contradictions;
 
     private final Map<Position, String> sentValues = new HashMap<>();
     /** The terms that have log entries, but whose leader has sent no message that the adapter described. */
@@ -132,7 +134,7 @@ public final class RunRules implements Promises {
             @Nullable Quorums quorums,
             boolean hasStates,
             Consumer<RuleViolation> violations,
-            Consumer<String> contradictions) {
+            BiConsumer<Rule, String> contradictions) {
         this.hasStates = hasStates;
         this.contradictions = contradictions;
         changesVoters = quorums == null;
@@ -245,9 +247,23 @@ public final class RunRules implements Promises {
     }
 
     public void onLogGap(NodeView node) {
-        contradictions.accept(node.name() + " writes entries after a gap: its log has only "
-                + node.log().size() + " entries");
+        contradictions.accept(
+                Rule.LOG,
+                node.name() + " writes entries after a gap: its log has only "
+                        + node.log().size() + " entries");
         server(node.name()).hasLog = false;
+    }
+
+    /** Checks, after an input, that a node's writes have removed no entry that it must keep. */
+    public void checkKept(NodeView node) {
+        Server server = server(node.name());
+        if (server.isLastCertain() && !holds(server.log(), monitor.mustKeep(node.name()))) {
+            learnBases(server); // the node's own log may be the first evidence of a leader that lacks the entry
+            Position owed = monitor.mustKeep(node.name());
+            if (owed.index() > node.snapshotEnd() && !holds(server.log(), owed)) {
+                contradict(Rule.UP_TO_DATE, node.name() + " must keep " + owed + ", but is reported to lack it");
+            }
+        }
     }
 
     /** Checks that a crash has lost no entry that the node must keep; {@code before} is its log before the crash. */
@@ -290,10 +306,10 @@ public final class RunRules implements Promises {
     }
 
     @Override
-    public void contradict(String text) {
+    public void contradict(Rule rule, String text) {
         if (hasDescribedWrites
                 || servers.stream().anyMatch(server -> server.node.log().size() != server.initialLength)) {
-            contradictions.accept(text);
+            contradictions.accept(rule, text);
         } else {
             monitor.forgetLogs();
         }

@@ -42,6 +42,12 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
             return new Violation(rule, at, shownBy, true);
         }
 
+        /** This violation with a further line of evidence, which may help to find the cause. */
+        Violation alsoShownBy(Line line) {
+            return new Violation(
+                    rule, at, Stream.concat(shownBy.stream(), Stream.of(line)).toList(), needsWholeRecord);
+        }
+
         @Override
         public String name() {
             return rule.label();

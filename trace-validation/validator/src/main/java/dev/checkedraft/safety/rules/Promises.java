@@ -56,6 +56,6 @@ public interface Promises {
      */
     void unclear(String server, long term);
 
-    /** A message contradicts what is reported of its sender's log. */
-    void contradict(String text);
+    /** A message contradicts what is reported of its sender's log, which puts this rule in doubt. */
+    void contradict(Rule rule, String text);
 }

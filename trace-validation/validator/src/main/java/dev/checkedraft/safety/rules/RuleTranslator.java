@@ -122,7 +122,7 @@ public final class RuleTranslator {
             promises.ask(server.name(), term, told);
         }
         if (told != null && own != null && (own.isKnown() ? !own.equals(told) : own.index() != told.index())) {
-            promises.contradict(misdescribed(server.name(), told, own));
+            promises.contradict(Rule.LOG, misdescribed(server.name(), told, own));
         }
         if (own != null && own.isKnown() && (told != null || server.isLastCertain()) && !own.equals(told)) {
             promises.ask(server.name(), term, own);
@@ -213,9 +213,11 @@ public final class RuleTranslator {
             Position end = new Position(request.lastTerm(), upTo);
             if (last.index() < upTo) {
                 promises.contradict(
+                        Rule.UP_TO_DATE,
                         server.name() + " acknowledges index " + upTo + ", but is reported to have " + last.asLog());
             } else if (upTo == covered && end.term() > 0 && server.hasOtherEntry(end)) {
                 promises.contradict(
+                        Rule.UP_TO_DATE,
                         server.name() + " acknowledges " + end + ", but is reported to have another entry there");
             }
         }
