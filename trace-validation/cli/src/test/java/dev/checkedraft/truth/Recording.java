@@ -33,7 +33,7 @@ record Recording(Map<String, Object> header, List<Map<String, Object>> lines) {
         return length;
     }
 
-    private static Object entries(List<Entry> entries, boolean asSize) {
+    static Object entries(List<Entry> entries, boolean asSize) {
         if (asSize) {
             return object(
                     "length",

@@ -36,12 +36,16 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
+import net.jqwik.api.statistics.Statistics;
 
 /**
  * Judges every way from a run to its exit code by the truth. A safe run is never unsafe, unless lines are missing or
  * repeated, and the verdict says so. An input that shows harm never passes, unless exactly that is accepted.
  *
- * <p>A failure names a file with its {@link Sample}. To keep it as a regression test, add it to the folder {@code truth}.
+ * <p>There are two generators. A {@link LabRun} has known bugs and harmless habits, and its recordings may be damaged. An
+ * {@link ErringRun} makes random mistakes, and is judged from its true states ({@link GradeCheck}).
+ *
+ * <p>A failure of the first names a file with its {@link Sample}. To keep it as a regression test, add it to the folder {@code truth}.
  */
 class TruthTest {
     private static final Path SAVED = Path.of("cli/src/test/resources/truth");
@@ -76,6 +80,30 @@ class TruthTest {
     @Tag("long") // thousands of runs
     void verdictsOfManyRunsAgreeWithTheTruth(@ForAll("seeds") long seed) throws IOException {
         verdictsAgreeWithTheTruth(seed);
+    }
+
+    @Property(tries = 10, shrinking = ShrinkingMode.OFF)
+    void gradesOfRandomMistakesAgreeWithTheTruth(@ForAll("seeds") long seed) throws IOException {
+        // Only one run in six breaks a rule, so the small sample skips most of the others.
+        Random random = new Random(seed);
+        ErringRun run = ErringRun.from(random.nextLong());
+        for (int k = 0; k < 5 && run.hasErred() && !new RunOracle(run).isBad(); k++) {
+            run = ErringRun.from(random.nextLong());
+        }
+        new GradeCheck(run, random).checkAllForms();
+    }
+
+    @Property(tries = 4000, shrinking = ShrinkingMode.OFF)
+    @Tag("long") // thousands of runs
+    void gradesOfManyRandomMistakesAgreeWithTheTruth(@ForAll("seeds") long seed) throws IOException {
+        String outcome = new GradeCheck(ErringRun.from(seed), new Random(seed)).checkAllForms();
+        Statistics.collect(outcome);
+        Statistics.coverage(outcomes -> {
+            outcomes.check(GradeCheck.LOSES_DATA).percentage(share -> share > 4);
+            outcomes.check(GradeCheck.BREAKS_A_RULE).percentage(share -> share > 6);
+            // A checker that confirms nothing would satisfy every other assertion.
+            outcomes.check(GradeCheck.DEVIATES).percentage(share -> share > 25);
+        });
     }
 
     /** Runs that once got a wrong verdict. */

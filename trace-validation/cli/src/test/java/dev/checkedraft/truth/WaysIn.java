@@ -63,12 +63,18 @@ final class WaysIn {
     private WaysIn() {}
 
     static Result validate(List<String> files, List<String> options) throws IOException {
+        Result result = validateOrRefuse(files, options);
+        assertNotEquals(2, result.exit, result::toString);
+        return result;
+    }
+
+    /** Like {@link #validate}, for files in which a faulty server may have broken the format. */
+    static Result validateOrRefuse(List<String> files, List<String> options) throws IOException {
         List<String> line = new ArrayList<>(List.of("validate", "--format=json", FRONTIER));
         line.addAll(files.size() > 1 ? List.of("--merge") : List.of());
         line.addAll(options);
         line.addAll(files);
         CommandRun run = raft(line.toArray(String[]::new));
-        assertNotEquals(2, run.exit(), run::toString);
         Result result = new Result(run.exit(), JSON.readTree(run.out()));
         assertFalse(result.exit != 0 && result.json.path("verdict").asText().equals("accepted"), result::toString);
         return result;

@@ -1,0 +1,93 @@
+package dev.checkedraft.truth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.ConformReport;
+import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.truth.ErringRecording.Omission;
+import dev.checkedraft.truth.Sample.Input;
+import dev.checkedraft.truth.WaysIn.Result;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Compares what {@code --fail-on unsafe} says of an {@link ErringRun}, in each form, with its oracles. A run that breaks
+ * a rule never passes, unless the recording hides that. A run without a mistake is never unsafe.
+ */
+final class GradeCheck {
+    static final String LOSES_DATA = "loses data";
+    static final String BREAKS_A_RULE = "breaks a rule";
+    static final String DEVIATES = "keeps the rules, and is graded deviates";
+
+    private final ErringRun run;
+    private final RunOracle oracle;
+    private final Random random;
+
+    GradeCheck(ErringRun run, Random random) {
+        this.run = run;
+        this.random = random;
+        oracle = new RunOracle(run);
+    }
+
+    /** Returns the kind of run, for statistics. */
+    String checkAllForms() throws IOException {
+        Result complete = check(ErringRecording.trace(run, Set.of(), false), oracle.isBad(), true);
+        Set<Omission> omitted = Omission.draw(random);
+        boolean showsAll = Omission.HIDE_NOTHING.containsAll(omitted);
+        check(ErringRecording.trace(run, omitted, false), oracle.isBad() && showsAll, false);
+        // In another interleaving, a commit may have its quorum, or a lost entry may have been replaced first.
+        Result split = check(ErringRecording.trace(run, Set.of(), true), !oracle.harm.isEmpty(), true);
+        check(ErringRecording.messages(run), !new MessageOracle(run).broken.isEmpty(), true);
+        checkConform();
+        if (oracle.isBad()) {
+            return oracle.harm.isEmpty() ? BREAKS_A_RULE : LOSES_DATA;
+        }
+        String grade = complete.json().path("grade").asText("none");
+        return complete.exit() == 0 && split.exit() != 0
+                ? "keeps the rules, but passes only as one file"
+                : "keeps the rules, and is graded " + grade;
+    }
+
+    /**
+     * @param showsViolation whether the recording must not pass
+     * @param isComplete whether the recording must pass if the run has no mistake
+     */
+    private Result check(Input input, boolean showsViolation, boolean isComplete) throws IOException {
+        Path folder = Files.createTempDirectory("truth");
+        List<String> files = input.write(run.servers, folder);
+        Result result = WaysIn.validateOrRefuse(files, List.of("--fail-on=unsafe"));
+        String text = files + " of " + run + ", " + oracle + ": " + result;
+        assertFalse(showsViolation && result.exit() == 0, text);
+        if (!run.hasErred()) {
+            assertFalse(oracle.isBad() || showsViolation || result.isUnsafe(), text);
+            assertFalse(result.exit() == 2 || (isComplete && result.exit() != 0), text);
+        }
+        for (String file : files) {
+            Files.delete(Path.of(file)); // they stay after a failure
+        }
+        Files.delete(folder);
+        return result;
+    }
+
+    private void checkConform() {
+        ConformReport report = Conformance.redrive(
+                ReenactingServer.of(run),
+                ConformOptions.DEFAULT.withFailOn(Grade.UNSAFE),
+                Schedule.parse(ReenactingServer.schedule(run)));
+        String text = run + ", " + oracle + ": " + report.text();
+        if (oracle.isBad()) {
+            assertNotEquals(ConformReport.Verdict.CONFORMS, report.verdict(), text);
+        } else if (!run.hasErred()) {
+            assertEquals(ConformReport.Verdict.CONFORMS, report.verdict(), text);
+        }
+    }
+}

@@ -1,0 +1,274 @@
+package dev.checkedraft.truth;
+
+import static dev.checkedraft.truth.ErringRaft.join;
+import static dev.checkedraft.truth.ErringRaft.slice;
+import static dev.checkedraft.truth.ErringRaft.termAt;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.truth.ErringRaft.Message;
+import dev.checkedraft.truth.ErringRaft.State;
+import dev.checkedraft.truth.ErringRun.Step;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Judges an {@link ErringRun} from its true states, by the definitions in RaftMessages.tla. It shares no code with the
+ * validator.
+ *
+ * <p>It lists only violations that no reading of the run excuses. A commit is excused if any quorum held the entry when
+ * it answered the leader, and then kept it, whatever the fields of the responses say.
+ */
+final class RunOracle {
+    /** How the run loses or changes committed data. */
+    final Set<String> harm = new TreeSet<>();
+
+    /** How the run breaks a rule. */
+    final Set<String> broken = new TreeSet<>();
+
+    /** @param base the log with which the leader was elected */
+    private record Leader(String name, int electedAt, List<Entry> base, List<Entry> log) {}
+
+    /** @param terms those of the request and of the response, either of which a candidate may go by */
+    private record Vote(int at, String voter, Set<Integer> terms, String candidate) {}
+
+    /** @param highestTerm the highest term that the server has been in, or heard of */
+    private record Moment(int at, List<Entry> log, int highestTerm) {}
+
+    private record Candidate(String name, int term) {}
+
+    private record Committed(int index, Entry entry) {}
+
+    private final ErringRun run;
+    private final Map<Integer, Leader> leaders = new TreeMap<>();
+    private final List<Vote> votes = new ArrayList<>();
+    private final Map<String, List<Moment>> moments = new HashMap<>();
+
+    /** The most up-to-date log that each candidate has advertised, as a {@link #rank}. */
+    private final Map<Candidate, Long> advertised = new HashMap<>();
+
+    /** For each term, the steps of its leader and the steps that respond to it. */
+    private final Map<Integer, List<Integer>> answers = new HashMap<>();
+
+    RunOracle(ErringRun run) {
+        this.run = run;
+        for (int now = 0; now < run.steps.size(); now++) {
+            read(run.steps.get(now), now);
+        }
+        checkVotes();
+        for (int now = 0; now < run.steps.size(); now++) {
+            checkAcknowledgement(run.steps.get(now), now);
+        }
+        checkCommits();
+    }
+
+    boolean isBad() {
+        return !harm.isEmpty() || !broken.isEmpty();
+    }
+
+    /** A number that orders logs by how up to date they are. */
+    static long rank(int lastTerm, int length) {
+        return 1_000_000L * lastTerm + length;
+    }
+
+    private void read(Step step, int now) {
+        State state = step.after();
+        Message received = step.received();
+        Message sent = step.sent();
+        List<Moment> own = moments.computeIfAbsent(step.node(), first -> new ArrayList<>());
+        int earlier = own.isEmpty() ? 0 : own.get(own.size() - 1).highestTerm;
+        int heard = received == null ? 0 : received.term();
+        own.add(new Moment(now, state.log(), Math.max(earlier, Math.max(state.term(), heard))));
+        if (state.leads()) {
+            readLeader(state, now);
+        }
+        if (sent == null) {
+            return;
+        }
+        Set<Integer> terms = new HashSet<>(List.of(sent.term(), received == null ? sent.term() : heard));
+        if (sent.has("lastLogTerm")) {
+            long rank = rank(sent.number("lastLogTerm"), sent.number("lastLogIndex"));
+            advertised.merge(new Candidate(step.node(), sent.term()), rank, Math::max);
+        } else if (sent.is("voteGranted")) {
+            votes.add(new Vote(now, step.node(), terms, sent.text("to")));
+        } else if (sent.has("success")) {
+            terms.forEach(term -> answersIn(term).add(now));
+        }
+    }
+
+    private List<Integer> answersIn(int term) {
+        return answers.computeIfAbsent(term, first -> new ArrayList<>());
+    }
+
+    private void readLeader(State state, int now) {
+        int term = state.term();
+        List<Entry> log = state.log();
+        answersIn(term).add(now);
+        Leader leader = leaders.get(term);
+        if (leader == null) {
+            List<Entry> base =
+                    log.stream().takeWhile(entry -> entry.term() < term).toList();
+            leaders.put(term, new Leader(state.id(), now, base, log));
+            long others = votes.stream()
+                    .filter(vote -> vote.candidate.equals(state.id()) && vote.terms.contains(term))
+                    .map(Vote::voter)
+                    .distinct()
+                    .count();
+            boolean hasOwnVote =
+                    votes.stream().noneMatch(vote -> vote.voter.equals(state.id()) && vote.terms.equals(Set.of(term)));
+            if (others + (hasOwnVote ? 1 : 0) < run.quorum && certainlyLeads(state.id(), term)) {
+                broken.add("elected without a quorum");
+            }
+        } else if (leader.name.equals(state.id())) {
+            List<Entry> longer = join(leader.log, slice(log, leader.log.size(), Integer.MAX_VALUE));
+            leaders.put(term, new Leader(leader.name, leader.electedAt, leader.base, longer));
+        } else if (certainlyLeads(state.id(), term) && certainlyLeads(leader.name, term)) {
+            broken.add("two leaders");
+        }
+    }
+
+    /** A role in a single step may lag behind the term, and the rules have no term 0. */
+    private boolean certainlyLeads(String server, int term) {
+        long reports = run.steps.stream()
+                .map(Step::after)
+                .filter(state -> state.id().equals(server) && state.term() == term && state.leads())
+                .count();
+        return term > 0 && reports > 1;
+    }
+
+    private void checkVotes() {
+        for (Vote one : votes) {
+            if (one.terms.size() == 1
+                    && votes.stream()
+                            .anyMatch(other -> other.voter.equals(one.voter)
+                                    && other.terms.equals(one.terms)
+                                    && !other.candidate.equals(one.candidate))) {
+                broken.add("two votes");
+            }
+        }
+    }
+
+    /** An acknowledgement binds for the range of its request, unless the entries arrive as committed. */
+    private void checkAcknowledgement(Step step, int now) {
+        Message request = step.received();
+        Message response = step.sent();
+        if (request == null || response == null || !request.has("entries") || !response.is("success")) {
+            return;
+        }
+        Leader leader = leaders.get(request.term());
+        if (leader != null && response.term() == request.term() && leader.name.equals(request.text("from"))) {
+            int covered = request.number("prevLogIndex") + request.entries().size();
+            int index = Math.min(Math.min(response.number("matchIndex"), covered), leader.log.size());
+            if (request.entries().isEmpty() || request.number("leaderCommit") < index) {
+                Stream.ofNullable(fault(step.node(), request.term(), index, now))
+                        .forEach(broken::add);
+            }
+        }
+    }
+
+    /** How a server breaks an acknowledgement of a term's entries up to an index; null if it keeps it. */
+    private @Nullable String fault(String server, int term, int upTo, int since) {
+        for (int index = leaders.get(term).base.size() + 1; index <= upTo; index++) {
+            for (Moment moment : moments.get(server)) {
+                if (moment.at >= since && termAt(moment.log, index) != term && !mayDrop(term, index, moment)) {
+                    return moment.at == since ? "acknowledges what it lacks" : "acknowledged entry lost";
+                }
+            }
+            for (Vote vote : votes) {
+                if (vote.voter.equals(server) && vote.terms.size() == 1 && ignores(vote, term, index)) {
+                    return "votes for a log without an acknowledged entry";
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean lacks(int laterTerm, int term, int index) {
+        return laterTerm > term && termAt(leaders.get(laterTerm).base, index) != term;
+    }
+
+    private boolean mayDrop(int term, int index, Moment moment) {
+        return leaders.keySet().stream()
+                .anyMatch(later -> lacks(later, term, index)
+                        && (leaders.get(later).electedAt <= moment.at || later <= moment.highestTerm));
+    }
+
+    /** Whether a vote that may elect its candidate is for a log that is older than an entry which still matters. */
+    private boolean ignores(Vote vote, int term, int index) {
+        int election = vote.terms.iterator().next();
+        Leader winner = leaders.get(election);
+        return election > term
+                && advertised.getOrDefault(new Candidate(vote.candidate, election), Long.MAX_VALUE) < rank(term, index)
+                && (winner == null || vote.at < winner.electedAt)
+                && leaders.keySet().stream().noneMatch(between -> between < election && lacks(between, term, index));
+    }
+
+    private void checkCommits() {
+        Map<Committed, Integer> committedIn = new LinkedHashMap<>();
+        for (int now = 0; now < run.steps.size(); now++) {
+            State state = run.steps.get(now).after();
+            for (int index = 1; index <= Math.min(state.commit(), state.log().size()); index++) {
+                Entry entry = state.log().get(index - 1);
+                if (committedIn.putIfAbsent(new Committed(index, entry), state.term()) == null
+                        && !isChosen(index, (int) entry.term(), now)) {
+                    broken.add("commit without a quorum that keeps the entry");
+                }
+            }
+        }
+        if (committedIn.keySet().stream().map(Committed::index).distinct().count() < committedIn.size()) {
+            harm.add("different entries committed");
+        }
+        committedIn.forEach((committed, term) -> {
+            long latest = Math.max(term, committed.entry.term());
+            if (leaders.keySet().stream()
+                    .anyMatch(later -> later > latest && !has(leaders.get(later).log, committed))) {
+                harm.add("leader lacks a committed entry");
+            }
+            if (run.states.values().stream().noneMatch(state -> has(state.log(), committed))) {
+                harm.add("committed entry on no server");
+            }
+        });
+    }
+
+    private static boolean has(List<Entry> log, Committed committed) {
+        return slice(log, committed.index - 1, committed.index).contains(committed.entry);
+    }
+
+    private boolean isChosen(int index, int entryTerm, int now) {
+        return leaders.keySet().stream().anyMatch(term -> {
+            Leader leader = leaders.get(term);
+            if (term != entryTerm && (leader.electedAt > now || termAt(leader.log, index) != entryTerm)) {
+                return false;
+            }
+            int own = Math.max(index, leader.base.size() + 1);
+            long keepers = holders(term, own, term, now).entrySet().stream()
+                    .map(holder -> fault(holder.getKey(), term, own, holder.getValue()))
+                    .filter(Objects::isNull)
+                    .count();
+            return keepers >= run.quorum
+                    || (term > entryTerm && holders(term, index, entryTerm, now).size() == run.servers.size());
+        });
+    }
+
+    /** The servers that have had an entry when they answered a term's leader, each with the last such step. */
+    private Map<String, Integer> holders(int term, int index, int entryTerm, int now) {
+        return answersIn(term).stream()
+                .filter(at -> at <= now && termAt(run.steps.get(at).after().log(), index) == entryTerm)
+                .collect(Collectors.toMap(at -> run.steps.get(at).node(), at -> at, Math::max));
+    }
+
+    @Override
+    public String toString() {
+        return Stream.concat(harm.stream(), broken.stream()).toList().toString();
+    }
+}
