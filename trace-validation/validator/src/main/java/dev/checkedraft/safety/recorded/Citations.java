@@ -1,7 +1,7 @@
 package dev.checkedraft.safety.recorded;
 
 import dev.checkedraft.safety.recorded.RuleVerdict.Line;
-import dev.checkedraft.safety.recorded.TermPromises.Commit;
+import dev.checkedraft.safety.recorded.TermCommits.Commit;
 import dev.checkedraft.safety.recorded.TermPromises.Mark;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Promise;
@@ -22,8 +22,6 @@ final class Citations {
     private final Map<Position, Commit> commits = new HashMap<>();
     private final NavigableMap<SourceLine, String> cited = new TreeMap<>(Comparator.comparingLong(SourceLine::order));
 
-    private final Map<SourceLine, String> given = new HashMap<>();
-
     Citations(RecordedPromises promises) {
         this.promises = promises;
     }
@@ -31,13 +29,6 @@ final class Citations {
     /** Remembers the first commit of a position, so that its line can be cited later. */
     void commit(Position position, Commit commit) {
         commits.putIfAbsent(position, commit);
-    }
-
-    /** Runs {@code check}, and adds this line to the citations of any violation that the check reports. */
-    void with(SourceLine source, String text, Runnable check) {
-        given.put(source, text);
-        check.run();
-        given.clear();
     }
 
     /**
@@ -50,15 +41,15 @@ final class Citations {
         if (first == null || term == null || first.kind() != Promise.Kind.REQUEST) {
             return current;
         }
-        return term.requests.entrySet().stream()
+        return term.election().requests.entrySet().stream()
                 .filter(request -> request.getKey().candidate().equals(first.server()))
                 .map(Map.Entry::getValue)
                 .max(Comparator.comparingLong(SourceLine::order))
                 .orElse(current);
     }
 
-    /** The lines that record the promises in {@code evidence}, in reading order, without the violation's own line. */
-    List<Line> of(List<Promise> evidence, SourceLine violation) {
+    /** The given lines and those that record the promises in {@code evidence}, in reading order, without the violation's own line. */
+    List<Line> of(List<Promise> evidence, Map<SourceLine, String> given, SourceLine violation) {
         cited.clear();
         cited.putAll(given);
         for (Promise promise : evidence) {
@@ -82,66 +73,71 @@ final class Citations {
         switch (promise.kind()) {
             case REQUEST -> citeRequest(server, term);
             case VOTE -> {
-                term.votes.forEach((ballot, source) -> {
+                term.election().votes.forEach((ballot, source) -> {
                     if (ballot.voter().equals(server)) {
-                        cited.put(source, server + " votes for " + ballot.candidate() + " in term " + term.term);
+                        cited.put(source, server + " votes for " + ballot.candidate() + " in term " + term.term());
                     }
                 });
                 citeLeadership(server, term);
             }
             case ELECTION -> {
                 citeRequest(server, term);
-                term.possibleVotes.forEach((ballot, source) -> {
+                term.election().possibleVotes.forEach((ballot, source) -> {
                     if (ballot.candidate().equals(server)) {
-                        cited.put(source, ballot.voter() + " votes for " + server + " in term " + term.term);
+                        cited.put(source, ballot.voter() + " votes for " + server + " in term " + term.term());
                     }
                 });
             }
             case LEADERSHIP -> citeLeadership(server, term);
             case BASE -> citeBase(term);
             case ACKNOWLEDGEMENT ->
-                (server.isEmpty() ? term.possibleAcknowledgements : term.acknowledgements).forEach((from, mark) -> {
-                    boolean isTooLate = mark.source().order() > violation.order() && term.firstLeading != null;
-                    if (server.isEmpty() ? !isTooLate : from.equals(server)) {
-                        cited.put(mark.source(), from + " acknowledges up to " + mark.position());
-                    }
-                });
+                (server.isEmpty() ? term.replication().possibleAcknowledgements : term.replication().acknowledgements)
+                        .forEach((from, mark) -> {
+                            boolean isTooLate =
+                                    mark.source().order() > violation.order() && term.election().firstLeading != null;
+                            if (server.isEmpty() ? !isTooLate : from.equals(server)) {
+                                cited.put(mark.source(), from + " acknowledges up to " + mark.position());
+                            }
+                        });
             case COMMIT -> {}
         }
     }
 
     /** Cites a server's vote requests in a term, and returns whether it has any. */
     private boolean citeRequest(String server, TermPromises term) {
-        term.requests.forEach((request, source) -> {
+        term.election().requests.forEach((request, source) -> {
             if (request.candidate().equals(server)) {
                 cited.put(
                         source,
-                        server + " requests votes in term " + term.term + " with "
+                        server + " requests votes in term " + term.term() + " with "
                                 + request.last().asLog());
             }
         });
-        return term.hasAsked(server);
+        return term.election().hasAsked(server);
     }
 
     private void citeLeadership(String server, TermPromises term) {
-        SourceLine source = term.leaders.containsKey(server) ? term.leaders.get(server) : term.senders.get(server);
+        SourceLine source = term.election().leaders.containsKey(server)
+                ? term.election().leaders.get(server)
+                : term.election().senders.get(server);
         if (source != null) {
-            cited.put(source, server + " acts as leader of term " + term.term);
+            cited.put(source, server + " acts as leader of term " + term.term());
         }
     }
 
     /** Cites the line that shows the log with which a term's leader was elected. */
     private void citeBase(TermPromises term) {
-        for (String leader : (term.leaders.isEmpty() ? term.senders : term.leaders).keySet()) {
+        for (String leader :
+                (term.election().leaders.isEmpty() ? term.election().senders : term.election().leaders).keySet()) {
             if (citeRequest(leader, term)) {
                 return;
             }
         }
-        Mark base = term.base;
-        Mark first = term.firstEntry;
+        Mark base = term.replication().base;
+        Mark first = term.replication().firstEntry;
         if (base != null) {
             String after = base.position().index() == 0 ? "at index 1" : "after " + base.position();
-            cited.put(base.source(), "the entries of term " + term.term + " begin " + after);
+            cited.put(base.source(), "the entries of term " + term.term() + " begin " + after);
         } else if (first != null) {
             cited.put(first.source(), "a log has " + first.position());
         }

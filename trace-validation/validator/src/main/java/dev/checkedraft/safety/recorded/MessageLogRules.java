@@ -24,7 +24,6 @@ public final class MessageLogRules {
     private final MessageLogHeader header;
     private final long maxTerms;
     private final RecordedPromises promises;
-    private final RuleTranslator translator;
     private final EntryValues values;
 
     /**
@@ -61,7 +60,6 @@ public final class MessageLogRules {
         maxTerms = bytes / (BYTES_PER_TERM * ((header.servers().size() + 2) / 3));
         promises = new RecordedPromises(header.servers());
         values = new EntryValues(header.witnesses());
-        translator = new RuleTranslator(promises, true);
     }
 
     /** Records the next message for {@link #verdict}; {@code time} is empty if the line has no timestamp. */
@@ -86,12 +84,11 @@ public final class MessageLogRules {
         lowestCommit = message.isFromLeader() ? Math.min(lowestCommit, message.leaderCommit()) : lowestCommit;
         SourceLine source = new SourceLine(where, lines, time);
         values.add(message.from(), message.to(), message.logIndex() + 1, message.entries(), source);
-        promises.at(source);
-        promises.mayCommitFirst(false, ReportedMessage.UNKNOWN);
-        translator.sends(sender, message, null);
-        promises.request(message, message.term());
+        LinePromises line = new LinePromises(promises, source, false);
+        new RuleTranslator(line, true).sends(sender, message, null);
+        line.request(message, message.term());
         if (message.matchIndex() > 0) {
-            promises.in(message.term()).followed.putIfAbsent(message.to(), source);
+            promises.in(message.term()).election().followed.putIfAbsent(message.to(), source);
         }
     }
 

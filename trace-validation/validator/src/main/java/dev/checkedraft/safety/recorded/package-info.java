@@ -11,10 +11,11 @@
  *
  * <ol>
  *   <li>{@code MessageLogRules} and {@code TraceRules}, the entry points, and their result, {@code RuleVerdict}.
- *   <li>{@code RecordedPromises} and {@code TermPromises}, which collect the promises. For a trace,
- *       {@code TraceReading} and {@code TracedServer} derive them from the events.
- *   <li>{@code PromiseReplay}, which feeds them to a {@code RuleMonitor}, and {@code RecordingCoverage}, which says
- *       what may be missing.
+ *   <li>{@code StrictReading}, which confirms the rules, with {@code StrictServer} and {@code StrictCommits}.
+ *   <li>{@code LinePromises}, which collects the promises that prove a violation in {@code RecordedPromises}. For a
+ *       trace, {@code TraceReading} and {@code TracedServer} derive them from the events.
+ *   <li>{@code PromiseReplay} and {@code TermReplay}, which feed those to a {@code RuleMonitor}, and {@code
+ *       RecordingCoverage}, which says what may be missing.
  *   <li>The checks that need no quorum of votes: {@code StatedFacts}, {@code CommittedEntries}, {@code CommittedLogs},
  *       {@code EntryValues} and {@code AnsweredReads}.
  *   <li>{@code TraceGaps} and {@code TraceBeginning}, which look for signs of missing lines.

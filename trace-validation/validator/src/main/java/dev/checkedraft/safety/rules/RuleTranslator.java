@@ -234,12 +234,11 @@ public final class RuleTranslator {
      * A server reports a commit index.
      *
      * @param accepted what {@link #sends} has returned for the same step
-     * @return whether the committed entry could be identified
      */
-    public boolean commits(ServerFacts server, long index, Position accepted) {
+    public void commits(ServerFacts server, long index, Position accepted) {
         if (server.leads()) {
             promises.announce(server.name(), server.term(), index);
-            return true;
+            return;
         }
         // Without the server's term, it is unknown which acknowledgements came before this commit.
         boolean hasTerm = server.term() != UNKNOWN;
@@ -250,8 +249,6 @@ public final class RuleTranslator {
         // The commit index also refers to the server's own log, which may differ from what it has just accepted.
         if (last != null && last.isKnown() && index <= last.index()) {
             promises.commit(server.name(), last.term(), index, hasTerm && server.isLastCertain());
-            return true;
         }
-        return index <= accepted.index();
     }
 }
