@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param unless the caveat to print with a violation that is certain only if no lines are missing from the recording
  */
 public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsAll, String unless) {
-    /** The grade of a diverged trace that has too little information to check every safety rule. */
+    /** The grade of a diverged trace that violates no rule for certain, but whose rules are not all confirmed. */
     public static final String INCOMPLETE = "incomplete";
 
     /** The maximum number of lines shown as evidence, and of reasons why something was not checked. */
@@ -65,9 +65,8 @@ public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsA
         }
         return label()
                 + (verdict.isKept()
-                        ? ": the trace satisfies all five safety rules, but the divergence may" + " still be a bug"
-                        : ": no violation found, but the trace has too little information to check"
-                                + " every safety rule");
+                        ? ": the trace satisfies all five safety rules, but the divergence may still be a bug"
+                        : ": no violation is certain, but the safety rules could not all be confirmed");
     }
 
     /** The caveat to append to {@link #line} where the details are not shown; empty if the violation has none. */

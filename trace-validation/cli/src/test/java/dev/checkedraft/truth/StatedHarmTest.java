@@ -89,7 +89,7 @@ class StatedHarmTest {
         quorum-of-voters-loses-committed-entries | 1 | so that a quorum lacks it
         loss-without-observed-logs         | 1 | so that a quorum lacks it
         loser-beside-the-initial-leader    | 0 | accepted
-        commit-after-a-follower-cuts-its-log | 3 | a quorum of the reported logs lacks that entry
+        commit-after-a-follower-cuts-its-log | 3 | but no quorum has acknowledged it
         initial-leader-behind-its-follower | 1 | a is leader of term 2 without that entry
         read-by-a-deposed-leader-without-commits | 3 | may be stale
         loss-after-a-change-of-voters      | 3 | membership may have changed

@@ -82,15 +82,8 @@ final class CommittedLogs {
             update(server, state, committed, source);
             server.heldAtStart = Math.min(server.length, committed);
         }
-        checkHeld(source);
-    }
-
-    /**
-     * Raises a doubt if a quorum seems to lack the highest committed entry. This is no certain violation, since those
-     * servers may have received the entry in missing lines.
-     */
-    private void checkHeld(SourceLine source) {
-        if (doubt == null && isQuorum(name -> server(name).length != UNKNOWN && server(name).length < committed)) {
+        // This is no certain violation, since those servers may have received the entry in missing lines.
+        if (isQuorum(name -> server(name).length != UNKNOWN && server(name).length < committed)) {
             doubt = "the commit of index " + committed + " at " + source.where()
                     + ", where a quorum of the reported logs lacks that entry";
         }
@@ -133,7 +126,6 @@ final class CommittedLogs {
             server.ownCommitted = 0;
         }
         hasChangedVoters |= step.action() == TraceAction.CHANGE_VOTERS;
-        boolean commitsMore = state.commitIndex() > committed;
         committed = Math.max(committed, state.commitIndex());
         update(server, state, isOrdered ? committed : committedAtStart, source);
         // The line must repeat the commit index. With a lower one, or none, it may follow an unrecorded restart.
@@ -148,17 +140,11 @@ final class CommittedLogs {
         if (uncounted == null && hasChangedVoters && log != null && log.length() < server.heldAtStart) {
             uncounted = "the loss of committed entries at " + source.where() + ", because membership may have changed";
         }
-        if (doubt == null && log != null && log.length() < server.heldAtStart) {
-            doubt = "the loss of committed entries at " + source.where() + ", which " + name
-                    + " may have acknowledged before the trace begins";
-        } else if (doubt == null && log != null && log.length() < server.ownCommitted) {
+        if (doubt == null && log != null && log.length() < server.ownCommitted) {
             doubt = "the loss of committed entries at " + source.where() + ", because " + name
                     + " may have restarted earlier";
         } else if (doubt == null && server.length != UNKNOWN && state.commitIndex() > server.length) {
             doubt = "the commit at " + source.where() + ", because " + name + "'s log ends before that index";
-        }
-        if (commitsMore && isOrdered) {
-            checkHeld(source);
         }
     }
 
