@@ -43,7 +43,7 @@ class GradedTracesTest {
 
         List<String> lines = Files.readAllLines(FOLDER.resolve(name));
         List<String> files = new ArrayList<>();
-        for (String server : List.of("a", "b", "c")) {
+        for (String server : List.of("a", "b", "c", "d", "e")) {
             List<String> own = new ArrayList<>(lines.subList(0, 1));
             lines.stream().filter(line -> line.contains("\"node\":\"" + server)).forEach(own::add);
             if (own.size() > 1) {

@@ -119,6 +119,9 @@ final class MergeSearch {
     private long furthestCount = -1;
     private @Nullable Verdict finalVerdict;
 
+    /** Where a property was violated under a guess, so that the search restarted; null if that has not happened. */
+    private @Nullable TraceLocation retriedViolation;
+
     private record ReplayedEvent(int trace, LocatedEvent event, long triedSteps) {}
 
     /**
@@ -272,7 +275,16 @@ final class MergeSearch {
     }
 
     Verdict verdict() {
-        return finalVerdict == null ? merging.replay().verdict() : finalVerdict;
+        Verdict verdict = finalVerdict == null ? merging.replay().verdict() : finalVerdict;
+        TraceLocation accused = retriedViolation;
+        if (accused == null || !(verdict instanceof Verdict.Accepted)) {
+            return verdict;
+        } else if (replayedBefore > 0) {
+            return new Verdict.Undecided(accused, Untried.ONLY_LIKELIEST_MESSAGES, verdict.evidence(), Cause.LIMIT);
+        }
+        return validator
+                .confirming(recent.stream().map(ReplayedEvent::event).toList(), true)
+                .qualify(verdict);
     }
 
     private long replayedCount() {
@@ -381,6 +393,7 @@ final class MergeSearch {
             finalVerdict =
                     new Verdict.Undecided(next.where(), Untried.ONLY_LIKELIEST_MESSAGES, ended.evidence(), Cause.LIMIT);
         } else {
+            retriedViolation = next.where();
             restartWithAllMessages();
         }
     }

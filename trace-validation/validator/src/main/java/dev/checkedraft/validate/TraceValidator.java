@@ -312,10 +312,7 @@ public final class TraceValidator {
         Replay.FeedResult outcome = replay.feed(values, where);
         if (outcome == Replay.FeedResult.RETRY_ALL || retry.isNeeded(replay)) {
             if (rules != null && replay.finalVerdict() instanceof Verdict.Unsafe) {
-                // The retry may be too ambiguous to check the violated property, so the rules must be confirmed.
-                TraceRules confirming = new TraceRules(header, name, false, lacksServers);
-                retry.after(0).forEach(earlier -> confirming.add(earlier.values().event, earlier.where()));
-                rules = confirming;
+                rules = confirming(retry.after(0), false);
             }
             replay = retry.replayAll(replay, new ReplayRetry.LocatedEvent(values, where), this::replay);
         }
@@ -353,6 +350,16 @@ public final class TraceValidator {
         if (rules != null) {
             rules.add(event, where);
         }
+    }
+
+    /**
+     * A check that must confirm the rules, with these events. It is for a retry after a violated property, since that
+     * retry may be too ambiguous to check the property again.
+     */
+    TraceRules confirming(List<ReplayRetry.LocatedEvent> events, boolean hasSeveralFiles) {
+        TraceRules confirming = new TraceRules(header, name, hasSeveralFiles, lacksServers);
+        events.forEach(event -> confirming.add(event.values().event, event.where()));
+        return confirming;
     }
 
     void forgetRules() {

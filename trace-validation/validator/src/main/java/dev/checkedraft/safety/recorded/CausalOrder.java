@@ -48,6 +48,9 @@ final class CausalOrder {
     /** The term that each server last reported, which stands in for a term that a message omits. */
     private final Map<String, Long> terms = new HashMap<>();
 
+    /** The highest commit index that has been reported so far. */
+    private long committed;
+
     private CausalOrder() {}
 
     /** Passes on all events of the traces. */
@@ -62,6 +65,7 @@ final class CausalOrder {
             if (transfer != null) {
                 order.sent.merge(transfer.channel, transfer.progress, Math::max);
             }
+            order.committed = Math.max(order.committed, next.step.state().commitIndex());
             each.accept(next.step, next.where);
             order.advance(next.reader);
         }
@@ -87,16 +91,24 @@ final class CausalOrder {
         return new Transfer(channel, message.isResponse(), message.isFromLeader() ? message.leaderCommit() : promised);
     }
 
-    /** The index of the longest-waiting head that handles no unsent message, or else that with the earliest message. */
+    /**
+     * The index of the longest-waiting head that handles no unsent message. A new commit goes last among those, since
+     * the acknowledgements that it needs may have no message that leads to it. If there is no such head, the one with
+     * the earliest message.
+     */
     private int next() {
         List<Transfer> unsent = new ArrayList<>();
-        for (Head head : heads) {
-            Transfer transfer = head.received;
-            if (transfer == null || transfer.progress <= sent.getOrDefault(transfer.channel, Long.MIN_VALUE)) {
-                return unsent.size();
+        int committing = -1;
+        for (int k = 0; k < heads.size(); k++) {
+            Transfer transfer = heads.get(k).received;
+            if (transfer != null && transfer.progress > sent.getOrDefault(transfer.channel, Long.MIN_VALUE)) {
+                unsent.add(transfer);
+            } else if (heads.get(k).step.state().commitIndex() <= committed) {
+                return k;
+            } else if (committing < 0) {
+                committing = k;
             }
-            unsent.add(transfer);
         }
-        return unsent.indexOf(Collections.min(unsent, EARLIEST));
+        return committing >= 0 ? committing : unsent.indexOf(Collections.min(unsent, EARLIEST));
     }
 }

@@ -17,8 +17,8 @@ import java.util.Map;
  * Compares logs for the {@link StrictReading}. A <i>prefix</i> is a {@link Position} that stands for the first {@code
  * index} entries in the log of the leader of {@code term}, whichever terms those entries have.
  *
- * <p>An initial log in the short form hides the terms of its entries. Such an entry is taken to equal any entry that
- * predates the trace.
+ * <p>An initial log in the short form hides the terms of its entries. Until a request reveals such an entry, it is
+ * taken to equal any entry that predates the trace.
  */
 final class LogPrefixes {
     /** A length beyond the end of every log. */
@@ -28,6 +28,9 @@ final class LogPrefixes {
 
     /** For each term, the greatest length that its leader's log is known to have had. */
     private final Map<Long, Long> lengths = new HashMap<>();
+
+    /** For each term, the hidden entries of its leader's log that requests have shown: the term at each index. */
+    private final Map<Long, Map<Long, Long>> revealed = new HashMap<>();
 
     /** The highest term in the initial states. */
     private long initialTerm;
@@ -86,9 +89,31 @@ final class LogPrefixes {
 
     /** Notes what an AppendEntries of a term shows of its leader's log. */
     void addRequest(ReportedMessage request, long term) {
-        addEntry(Position.of(request.logTerm(), request.logIndex()));
-        addEntry(Position.of(request.lastTerm(), request.lastIndex()));
+        reveal(term, Position.of(request.logTerm(), request.logIndex()));
+        reveal(term, Position.of(request.lastTerm(), request.lastIndex()));
         addLeadersLog(new Position(term, request.lastIndex()));
+    }
+
+    private void reveal(long leaderTerm, Position entry) {
+        addEntry(entry);
+        if (entry.isKnown() && !lastOf(new Position(leaderTerm, entry.index())).isKnown()) {
+            revealedIn(leaderTerm).put(entry.index(), entry.term());
+        }
+    }
+
+    /** The revealed entries of a leader's log. Leaders whose logs extend the same hidden entries share them. */
+    private Map<Long, Long> revealedIn(long leaderTerm) {
+        Map<Long, Long> own = revealed.get(leaderTerm);
+        long term = leaderTerm;
+        for (Position base = monitor.base(term);
+                own == null && base != null && base.isKnown();
+                base = monitor.base(term)) {
+            term = base.term();
+            own = revealed.get(term);
+        }
+        Map<Long, Long> shared = own == null ? revealed.computeIfAbsent(term, first -> new HashMap<>()) : own;
+        revealed.put(leaderTerm, shared);
+        return shared;
     }
 
     /** The number of entries with which a term's leader was elected, or an upper bound if initial logs hide it. */
@@ -106,7 +131,11 @@ final class LogPrefixes {
 
     /** The last entry of a prefix, whose term may be unknown. */
     Position lastOf(Position prefix) {
-        return prefix.index() <= 0 ? Position.EMPTY : monitor.positionAt(prefix.term(), prefix.index());
+        Position last = prefix.index() <= 0 ? Position.EMPTY : monitor.positionAt(prefix.term(), prefix.index());
+        Long term = last.isKnown() || !prefix.isKnown()
+                ? null
+                : revealedIn(prefix.term()).get(last.index());
+        return term == null ? last : new Position(term, last.index());
     }
 
     /** Whether the log {@code whole} begins with {@code prefix}. */
