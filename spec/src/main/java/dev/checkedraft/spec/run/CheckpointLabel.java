@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,7 +31,10 @@ record CheckpointLabel(String text, Set<String> earlier) {
         Set<String> earlier = new HashSet<>(Set.of(label(config, Long.toHexString(checksum(config, files)))));
         Properties shipped = new Properties();
         try (InputStream in = CheckpointLabel.class.getResourceAsStream("earlier-checkpoints.properties")) {
-            shipped.load(Objects.requireNonNull(in));
+            if (in == null) {
+                throw new IllegalStateException("earlier-checkpoints.properties is missing from the class path");
+            }
+            shipped.load(in);
         }
         if (modules.equals(shipped.getProperty(module))) {
             for (String folder : shipped.getProperty("spec.folders", "").split(" ", -1)) {

@@ -13,7 +13,7 @@ import java.util.Objects;
  */
 public record SentMessage(Map<String, Object> fields, TraceLocation sentAt) {
     ReportedMessage reported() {
-        return Objects.requireNonNull(ReportedMessage.of(fields), "a sent message has a type");
+        return Objects.requireNonNullElse(ReportedMessage.of(fields), ReportedMessage.NONE);
     }
 
     /** Its fields, for people to read. */

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -86,7 +87,7 @@ final class RepeatedVoters {
         List<Entry> all = new ArrayList<>();
         for (Entry entry : entries) {
             Voters repeated = repeats.get(List.of(entry.term(), from + all.size()));
-            all.add(repeated != null && repeated.equals(entry.voters()) ? Entry.noOp(entry.term()) : entry);
+            all.add(repeated != null && Objects.equals(repeated, entry.voters()) ? Entry.noOp(entry.term()) : entry);
         }
         return all;
     }

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
@@ -42,9 +41,8 @@ public final class InitialState {
                     Variables.set(state, field.getKey(), name, spec.cluster().value(field.getKey(), field.getValue()));
                 }
             }
-            if ("Candidate".equals(fields.get("role"))
-                    && !fields.containsKey("votesGranted")
-                    && Optional.of(server).equals(fields.get("votedFor"))) {
+            ReportedState own = ReportedState.of(fields);
+            if (own.campaigns() && !fields.containsKey("votesGranted") && server.equals(own.votedFor())) {
                 Variables.set(state, "votesGranted", name, spec.cluster().value("votesGranted", List.of(server)));
             }
         });
