@@ -6,23 +6,32 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.mutation.EditedClasses;
+import dev.checkedraft.port.Port;
+import dev.checkedraft.port.PortLines;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.testkit.ExampleRun.Edit;
+import example.TinyRaft;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Injects the bugs of {@code example-bugs.txt} into the examples, and checks that the tests which users copy find them. */
 class InjectedBugsTest {
@@ -210,6 +219,44 @@ class InjectedBugsTest {
     @Tag("planted") // a search for each bug
     void findsBugsInARaftImplementation() throws IOException, ClassNotFoundException {
         assertTrue(medianDecisions(detections("TinyRaftTest", SEEDS, 3)) <= 12);
+    }
+
+    @Test
+    @Tag("planted") // a search for each bug
+    void savedFailureOfARaftImplementationPassesOnceFixed()
+            throws IOException, ReflectiveOperationException, InterruptedException {
+        ConformOptions options =
+                ConformOptions.DEFAULT.withPatience(ConformOptions.DEFAULT.patience(), Duration.ofSeconds(2));
+        for (Bug bug : bugs("TinyRaftTest")) {
+            String source = Files.readString(ExampleRun.source("TinyRaft"));
+            for (Edit edit : bug.edits) {
+                source = EditedClasses.replaceOnce("TinyRaft.java", source, edit.text(), edit.replacement());
+            }
+            Path classes =
+                    EditedClasses.compile(Map.of("TinyRaft.java", source), Files.createTempDirectory(scratch, "bug"));
+            Class<?> edited =
+                    new EditedClasses(name -> name.startsWith("example."), classes).loadClass("example.TinyRaft");
+            Supplier<Port> broken = () -> (Port) ReflectionSupport.newInstance(edited);
+            Schedule saved = Schedule.parse(
+                    Conformance.check(broken, options).replayable().text());
+            assertEquals(
+                    List.of(Verdict.DOES_NOT_CONFORM, Verdict.DOES_NOT_CONFORM),
+                    replays(broken, saved),
+                    bug.name + "\n" + saved);
+            assertEquals(
+                    List.of(Verdict.CONFORMS, Verdict.CONFORMS),
+                    replays(TinyRaft::new, saved),
+                    bug.name + "\n" + saved);
+        }
+    }
+
+    /** The verdicts of a Java test and of {@code conform --replay}. */
+    private static List<Verdict> replays(Supplier<Port> nodes, Schedule saved) throws InterruptedException {
+        return List.of(
+                Conformance.replay(nodes, ConformOptions.DEFAULT, saved).verdict(),
+                new Conformance(PortLines.pipes(nodes), ConformOptions.DEFAULT)
+                        .replay(saved)
+                        .verdict());
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
+import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.Minimizer;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ final class Shrinker {
                 return first.failure() == null ? cluster.repeat(first, /* fresh= */ false) : first;
             });
         } else if (failure.step() > 0) {
-            shortest = minimizeAndConfirm();
+            shortest = withSeedThatReproduces(minimizeAndConfirm());
         }
         int before = original.steps().size();
         int after = shortest.steps().size();
@@ -88,6 +89,44 @@ final class Shrinker {
         }
         notes.add(noteOnFreshReplay(freshFailure));
         return shortest;
+    }
+
+    /**
+     * Makes sure that a port's schedule also fails once it is saved. Saving renumbers the steps, whose IDs decide with
+     * the seed which optional-feature messages are lost or late. So the saved schedule may need another seed.
+     */
+    private RunResult withSeedThatReproduces(RunResult shortest) throws InterruptedException {
+        if (!cluster.isPort() || cluster.features(shortest.setup()).isEmpty()) {
+            return shortest;
+        }
+        costLimit = cluster.cost() + budget;
+        LinkedSchedule saved = LinkedSchedule.of(shortest.schedule().schedule());
+        long seed = saved.setup().seed();
+        do {
+            LinkedSchedule candidate = saved.with(withSeed(saved.setup(), seed++));
+            RunResult result = replay(candidate, /* fresh= */ false);
+            if (reproduces(result) && result.steps().size() == saved.items().size()) {
+                RunResult confirmed = replay(candidate, /* fresh= */ true);
+                return reproduces(confirmed) ? confirmed : shortest;
+            }
+        } while (!isOverBudget());
+        notes.add("This schedule may pass in a replay, where other optional-feature messages are lost or late.");
+        return shortest;
+    }
+
+    private static Setup withSeed(Setup setup, long seed) {
+        return new Setup(
+                setup.nodes(),
+                setup.minElectionTimeout(),
+                setup.maxElectionTimeout(),
+                setup.heartbeatInterval(),
+                setup.maxEntries(),
+                seed,
+                setup.baseTerm(),
+                setup.baseLog(),
+                setup.names(),
+                setup.voters(),
+                setup.options());
     }
 
     /** Explains why the failure did not recur in fresh processes. {@code other} is what failed instead, or null. */

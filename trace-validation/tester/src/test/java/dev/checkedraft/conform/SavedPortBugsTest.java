@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("saved")
 class SavedPortBugsTest {
     /** These bugs have no schedule: they show by chance, in the statistics of all runs, or before the first step. */
-    private static final Set<String> WITHOUT_SCHEDULE = Set.of("unseeded", "same-in-every-term", "name-numbered");
+    static final Set<String> WITHOUT_SCHEDULE = Set.of("unseeded", "same-in-every-term", "name-numbered");
 
     /** The time for shrinking a schedule before it is saved. */
     private static final Duration SHORTENING = Duration.ofSeconds(2);
@@ -72,7 +72,7 @@ class SavedPortBugsTest {
             return fails(correct, schedule);
         }
 
-        /** A shrunk schedule does not fix which optional-feature messages are lost, so it may not reproduce. */
+        /** A brief shrinking may find no seed with which the same optional-feature messages are lost. */
         @Override
         public String search() throws InterruptedException {
             for (int seed = 1; seed <= SEEDS; seed++) {
