@@ -5,10 +5,12 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -36,13 +38,20 @@ final class RepeatedLines {
     boolean add(TraceStep step, TracedServer before) {
         boolean movesBack = movesBack(step, before);
         boolean isUnrepeatable = step.action() == TraceAction.START_ELECTION ? step.sentTerm() != UNKNOWN : movesBack;
-        int hash = step.event().toString().hashCode();
+        int hash = hash(step);
         long pair = ((long) previousHash << Integer.SIZE) | Integer.toUnsignedLong(hash);
         boolean wasSeen = pairs.size() < TraceGaps.MAX_REMEMBERED ? !pairs.add(pair) : pairs.contains(pair);
         boolean isCopy = wasSeen && (isUnrepeatable || previousWasUnrepeatable);
         previousHash = hash;
         previousWasUnrepeatable = isUnrepeatable;
         return isCopy;
+    }
+
+    /** Hashes the parsed fields, which is much faster than printing the event, and mixes better than its maps alone. */
+    private static int hash(TraceStep step) {
+        TraceEvent event = step.event();
+        int rest = Objects.hash(event.node(), event.value(), event.index(), event.voters(), event.state());
+        return Objects.hash(step.action().ordinal(), step.arrived(), step.sent(), step.state()) * 1_000_003 + rest;
     }
 
     /** Records the server's term, commit index and log length, and returns whether any of them has decreased. */
