@@ -56,7 +56,7 @@ record CheckpointLabel(String text, Set<String> earlier) {
     }
 
     /** The hash of a module and all modules that it uses. */
-    static String fingerprint(SpecFiles files, String module) {
+    static String fingerprint(SpecFiles files, String module) throws IOException {
         SpecText spec = SpecText.of(files);
         List<String> used = Stream.concat(Stream.of(module), spec.modulesOf(module).stream())
                 .toList();
@@ -66,7 +66,11 @@ record CheckpointLabel(String text, Set<String> earlier) {
                     .toList());
         } catch (UncheckedIOException e) {
             // TLC reports the error, unless --tla2tools names a version that reads more than the bundled parser.
-            return spec.hash(used.stream().map(name -> name + ".tla").toList());
+            // Without a syntax tree, it is not certain which modules are used, so all count.
+            return spec.hash(files.modules().stream()
+                    .filter(CheckpointLabel::isModule)
+                    .map(file -> String.valueOf(file.getFileName()))
+                    .toList());
         }
     }
 

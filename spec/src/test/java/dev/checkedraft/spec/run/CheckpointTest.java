@@ -176,6 +176,18 @@ class CheckpointTest {
                 label(edited("Raft.tla", "\nInit ==", "\nInit == ]"), "smoke").matches(stored));
     }
 
+    /** TLC skips the text before a module, even if it opens a comment. */
+    @Test
+    void noticesAnEditBehindAnUnclosedCommentBeforeTheModule() throws Exception {
+        Files.writeString(states.resolve("Own.tla"), "See (*.tla)\n---- MODULE Own ----\nEXTENDS Base\n====\n");
+        Files.writeString(states.resolve("Base.tla"), "---- MODULE Base ----\nLimit == 1\n====\n");
+        ModelConfig config = ModelConfig.parse("Own.cfg", "INIT Init");
+        String stored = CheckpointLabel.of(SpecFiles.in(states), "Own", config).text();
+        assertTrue(CheckpointLabel.of(SpecFiles.in(states), "Own", config).matches(stored));
+        Files.writeString(states.resolve("Base.tla"), "---- MODULE Base ----\nLimit == 2\n====\n");
+        assertFalse(CheckpointLabel.of(SpecFiles.in(states), "Own", config).matches(stored));
+    }
+
     /** The labels of {@code raft check smoke}: with the built-in spec, and with {@code --spec spec} in a checkout. */
     @Test
     void acceptsTheLabelsOfEarlierVersionsUntilADefinitionChanges() throws Exception {
