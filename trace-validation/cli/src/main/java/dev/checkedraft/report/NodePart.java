@@ -29,6 +29,9 @@ final class NodePart implements GrowingFile {
     /** The size at which the part ends; negative while it may grow. */
     private long finalSize = -1;
 
+    /** The end of an unended line that is too long; 0 if none was found. Its rest must be read even if that is short. */
+    private long endOfLongLine;
+
     private boolean isReplaced;
 
     NodePart(Path path, Consumer<String> gaps) throws IOException {
@@ -75,6 +78,10 @@ final class NodePart implements GrowingFile {
     /** Where the complete lines end. An unended line that is already too long counts too, so that it is rejected. */
     private long endOfLastLine() throws IOException {
         long size = file.size();
+        if (position < endOfLongLine && endOfLongLine <= size) {
+            return endOfLongLine;
+        }
+        endOfLongLine = 0;
         ByteBuffer block = ByteBuffer.allocate(BLOCK);
         for (long end = size; end > position; end -= BLOCK) {
             long start = Math.max(position, end - BLOCK);
@@ -85,6 +92,7 @@ final class NodePart implements GrowingFile {
                 }
             }
             if (size - start > MAX_UNENDED) {
+                endOfLongLine = size;
                 return size;
             }
         }
