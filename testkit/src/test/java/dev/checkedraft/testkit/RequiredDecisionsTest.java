@@ -85,7 +85,10 @@ class RequiredDecisionsTest {
         assertNull(doubt("nodes 3\nrequire 2\n" + TYPO));
         String script = "nodes 3\nwith snapshots\nrecover 200\n";
         assertNull(doubt(script));
-        assertTrue(doubt(Schedule.parse(script).text()).contains("has no checksum"));
+        String printed = Schedule.parse(script).text();
+        for (String saved : List.of(printed, printed.replace("\n", " # a note\n"), printed.replace(" ", "\t "))) {
+            assertTrue(String.valueOf(doubt(saved)).contains("has no checksum"), saved);
+        }
     }
 
     @Test
