@@ -70,6 +70,10 @@ public record ThreadedReport(
         return Stream.concat(judgement.reasons().stream(), wrong.stream()).toList();
     }
 
+    private boolean doesNotConform(Judgement judgement) {
+        return judgement.outcome() == Acceptance.Outcome.FAILED || !wrong.isEmpty();
+    }
+
     /** Judges a run's trace as {@code raft validate --go-on} does. */
     static Judgement judge(TraceHeader header, List<TraceEvent> events, Set<String> known) {
         return new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), /* goesOn= */ true)
@@ -86,7 +90,7 @@ public record ThreadedReport(
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         Judgement judgement = judge(header, events, Set.of());
-        if (judgement.outcome() == Acceptance.Outcome.FAILED || !wrong.isEmpty()) {
+        if (doesNotConform(judgement)) {
             lines.add("does not conform to AnyRaft.tla");
         } else if (judgement.outcome() == Acceptance.Outcome.UNDECIDED) {
             lines.add("undecided: the trace could not be fully checked");
@@ -111,9 +115,10 @@ public record ThreadedReport(
      * @throws AssertionError if there is a failure, or if no write was acknowledged
      */
     public ThreadedReport mustConform() {
-        if (!failures(name -> false).isEmpty()) {
+        Judgement judgement = judge(header, events, Set.of());
+        if (doesNotConform(judgement)) {
             throw new AssertionError(String.join("\n", lines()));
-        } else if (acknowledged == 0) {
+        } else if (acknowledged == 0 || !failures(judgement).isEmpty()) {
             throw new NoVerdictError(String.join("\n", lines()));
         }
         return this;

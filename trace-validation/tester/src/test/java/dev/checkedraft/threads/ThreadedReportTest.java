@@ -1,8 +1,10 @@
 package dev.checkedraft.threads;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 
 import dev.checkedraft.explain.Judgement;
+import dev.checkedraft.trace.NoVerdictError;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -32,6 +34,13 @@ class ThreadedReportTest {
 
     private static boolean isDivergence(String name) {
         return name.contains(": ");
+    }
+
+    @Test
+    void onlyAnUndecidedRunThrowsNoVerdictError() {
+        assertThrowsExactly(NoVerdictError.class, report(List.of(), List.of())::mustConform);
+        assertThrowsExactly(AssertionError.class, report(List.of("n1 has lost writes"), List.of())::mustConform);
+        assertThrowsExactly(AssertionError.class, report(List.of(), List.of(leads("n1"), leads("n2")))::mustConform);
     }
 
     @Test
