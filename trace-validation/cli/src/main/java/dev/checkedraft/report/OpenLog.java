@@ -36,8 +36,8 @@ final class OpenLog implements Closeable {
     /** The file's size before the truncation, if all of it had been read; else negative. */
     private long readBeforeTruncation = -1;
 
-    /** Whether the file was seen intact after it had lost the followed name. */
-    private boolean wasIntactAfterRename;
+    /** Whether the file was seen intact after the server had moved on to a later file. */
+    private boolean wasIntactWhenComplete;
 
     private boolean isDiscarded;
 
@@ -86,10 +86,14 @@ final class OpenLog implements Closeable {
         }
     }
 
-    /** Like {@link #poll}, for a file that is known to have lost the followed name. */
-    void pollRenamed() throws IOException {
+    /**
+     * Like {@link #poll}, for a file that is known to have lost the followed name.
+     *
+     * @param isComplete whether a later file has data. Until then, the server may still append to this one
+     */
+    void pollRenamed(boolean isComplete) throws IOException {
         poll();
-        wasIntactAfterRename |= !isTruncated;
+        wasIntactWhenComplete |= isComplete && !isTruncated;
     }
 
     /**
@@ -99,7 +103,7 @@ final class OpenLog implements Closeable {
      */
     boolean wasReadToEnd(long compressedSize) {
         return readBeforeTruncation >= 0
-                && (compressedSize < 0 ? wasIntactAfterRename : (int) compressedSize == (int) readBeforeTruncation);
+                && (compressedSize < 0 ? wasIntactWhenComplete : (int) compressedSize == (int) readBeforeTruncation);
     }
 
     /** Treats the file as empty from now on. */

@@ -83,8 +83,10 @@ final class RotatedFile implements GrowingFile {
             newest().poll();
         }
         List<OpenLog> renamed = isNewestRenamed ? files : files.subList(0, files.size() - 1);
+        boolean isComplete = !isNewestRenamed && newest().size() > 0;
         for (int k = renamed.size() - 1; k >= 0; k--) {
-            renamed.get(k).pollRenamed();
+            renamed.get(k).pollRenamed(isComplete);
+            isComplete |= renamed.get(k).size() > 0;
         }
         checkForMissedLines(renamed);
     }
