@@ -12,7 +12,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param setup the cluster
  * @param decisions the decisions, in order
- * @param required the number of leading decisions that must apply, from the "require" line; -1 if there is none. A
+ * @param required the number of leading decisions that must apply, as the schedule says; -1 if it does not. A
  *     run that skips one of these decisions is undecided, unless it fails. Equality ignores this number
  */
 public record Schedule(Setup setup, List<Decision> decisions, int required) {

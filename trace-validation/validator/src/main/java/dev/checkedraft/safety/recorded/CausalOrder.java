@@ -75,7 +75,9 @@ final class CausalOrder {
         TraceEvent event = reader.next();
         if (event != null) {
             TraceStep step = TraceStep.of(event);
-            long term = terms.merge(event.node(), step.state().currentTerm(), Math::max);
+            long term =
+                    Math.max(terms.getOrDefault(event.node(), 0L), step.state().currentTerm());
+            terms.put(event.node(), term);
             TraceLocation where = new TraceLocation(reader.name(), reader.line());
             heads.add(new Head(reader, step, where, transfer(step.received(), term), transfer(step.sent(), term)));
         }

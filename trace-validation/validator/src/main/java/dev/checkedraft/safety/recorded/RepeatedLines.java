@@ -51,7 +51,7 @@ final class RepeatedLines {
     private static int hash(TraceStep step) {
         TraceEvent event = step.event();
         int rest = Objects.hash(event.node(), event.value(), event.index(), event.voters(), event.state());
-        return Objects.hash(step.action().ordinal(), step.arrived(), step.sent(), step.state()) * 1_000_003 + rest;
+        return Objects.hash(step.action().name(), step.arrived(), step.sent(), step.state()) * 1_000_003 + rest;
     }
 
     /** Records the server's term, commit index and log length, and returns whether any of them has decreased. */

@@ -58,7 +58,7 @@ record TermLeaders(Map<String, SourceLine> certain, Map<String, SourceLine> rela
     /** The first server that acts as leader; null if there is none. */
     @Nullable
     String first() {
-        return certain.keySet().stream().findFirst().orElse(null);
+        return certain.isEmpty() ? null : certain.keySet().iterator().next();
     }
 
     private static boolean mayRelay(String server, TermPromises term, RecordingCoverage coverage) {

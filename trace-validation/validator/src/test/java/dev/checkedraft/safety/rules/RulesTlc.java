@@ -76,6 +76,8 @@ public record RulesTlc(List<String> servers, Quorums quorums, int terms, int ind
         """;
 
     /**
+     * One thing that a server has said or holds.
+     *
      * @param is the kind. Besides messages, "entry" is an entry in the log of a term's leader, and "ends" the end of a
      *     server's log, which must have all that the server must keep
      * @param candidate for whom a vote is; empty in other messages
