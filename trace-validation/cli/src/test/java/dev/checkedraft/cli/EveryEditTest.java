@@ -80,7 +80,7 @@ class EveryEditTest {
             try (TraceWriter writer = new TraceWriter(
                     Files.newOutputStream(traces.resolve(folder).resolve(seed + ".ndjson")),
                     plan.setup().traceHeader(Map.of()))) {
-                plan.run(writer::accept);
+                plan.run(writer);
             }
         }
     }

@@ -57,7 +57,7 @@ final class ErringRun {
     private final List<Mistake> mistakes = new ArrayList<>();
 
     /** The number of steps that each mistake has changed. */
-    private final Map<Mistake, Integer> effects = new IdentityHashMap<>();
+    private final IdentityHashMap<Mistake, Integer> effects = new IdentityHashMap<>();
 
     private final Map<String, State> disks = new HashMap<>();
     private final Map<String, List<State>> history = new HashMap<>();
