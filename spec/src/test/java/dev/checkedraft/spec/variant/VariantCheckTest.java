@@ -97,12 +97,39 @@ class VariantCheckTest {
             TRUE; IF role[i] = "Leader" THEN i = i ELSE TRUE; NO_VIOLATION; No violation
             TRUE; (IF i \\in Server THEN 1 ELSE 0) = 1;       NO_VIOLATION; No violation
             TRUE; (UNCHANGED commitIndex \\/ role[i] = Follower); NO_VIOLATION; No violation
+            TRUE; ((UNCHANGED commitIndex /\\ UNCHANGED role) \\/ i = i); NO_VIOLATION; No violation
+            TRUE; ((i = i /\\ UNCHANGED role) \\/ (UNCHANGED role /\\ i = i)); UNDECIDED; gives role a second value
+            TRUE; ((i = i /\\ votedFor' = [votedFor EXCEPT ![i] = Nil]) \\/ i = i); UNDECIDED; gives votedFor a second value
+            ((UNCHANGED log /\\ i = i) \\/ log' = [log EXCEPT ![i] = << >>]); TRUE; UNDECIDED; gives log a second value
             """)
     void anEditThatNeverTakesEffectIsUndecided(String before, String after, Kind kind, String text) throws IOException {
         edit(
                 "/\\ UNCHANGED durableVars\n",
                 "/\\ " + before + "\n    /\\ UNCHANGED durableVars\n    /\\ " + after + "\n");
         assertVerdict(kind, text);
+    }
+
+    @Test
+    @Tag("long") // walks a variant
+    void aDisjunctMayTestAValueThatIsAssignedAfterIt() throws IOException {
+        edit("\nRestart(i) ==\n", "\nRestart(i) ==\n    /\\ (UNCHANGED role /\\ i = i) \\/ i = i\n");
+        assertVerdict(Kind.NO_VIOLATION);
+    }
+
+    @ParameterizedTest
+    @Tag("long") // walks a variant for each case
+    @CsvSource(delimiter = ';', textBlock = """
+            IF role[i] = "follower" THEN Nil ELSE @;            true
+            IF role[i] # "follower" THEN @ ELSE Nil;            true
+            IF (IF role[i] = Leader THEN 1 ELSE 0) = 1 THEN @ ELSE @; false
+            CASE (IF role[i] = Leader THEN "a" ELSE "b") = "a" -> @ [] OTHER -> @; false
+            """)
+    void anUntakenArmThatIsANameOrLiteralIsListed(String vote, boolean isListed) throws IOException {
+        edit(
+                "/\\ UNCHANGED durableVars\n",
+                "/\\ votedFor' = [votedFor EXCEPT ![i] = " + vote + "]\n    /\\ UNCHANGED <<currentTerm, log>>\n");
+        String output = String.join("\n", assertVerdict(Kind.NO_VIOLATION).lines());
+        assertEquals(isListed, output.contains("CASE that were never taken: Raft.tla:"), output);
     }
 
     private void assertFullSearchRefutes(String text) throws IOException {
