@@ -68,6 +68,11 @@ public final class SpecFiles {
         return in(directory).proofModules();
     }
 
+    /** Whether one of the packaged proof modules has this name. */
+    public static boolean isProofModule(String module) {
+        return SpecFiles.class.getResource("/" + RESOURCES + "/proof/" + module + ".tla") != null;
+    }
+
     /** Extracts the packaged sources of the Java core to a temporary directory, and returns that. */
     public static Path extractCore() throws IOException {
         Path directory = Cleanup.temporaryDirectory("core");

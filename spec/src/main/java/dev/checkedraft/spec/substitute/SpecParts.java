@@ -2,13 +2,16 @@ package dev.checkedraft.spec.substitute;
 
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.Shape;
+import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.proof.syntax.TheoremProperty;
+import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.ModuleNode;
@@ -22,8 +25,10 @@ import tla2sany.semantic.SubstInNode;
  *
  * <ul>
  *   <li>{@code M!Name}, a definition that is visible in module M;
- *   <li>{@code M!THEOREM}, the assumptions of M, and the properties of runs in its theorems;
+ *   <li>{@code M!THEOREM}, the properties of runs in the theorems of M;
  *   <li>{@code M!FORMULAS}, its other theorems, such as those about constants;
+ *   <li>{@code M!ASSUME}, its assumptions;
+ *   <li>{@code M!ASSUME-IN-TRACES}, those of which the validator skips no conjunct;
  *   <li>{@code M!*}, its own definitions, and every theorem and assumption that it states or inherits.
  * </ul>
  */
@@ -33,9 +38,20 @@ final class SpecParts {
      * @param hash identifies the module, the name and the {@link Shape}
      */
     record Part(String module, int line, String name, String hash) {
-        /** Stands for all parts of a module that cannot be parsed. */
-        static Part unreadable(String module) {
+        /** Stands for all parts of a module that cannot be parsed, or that nothing imports. */
+        static Part whole(String module) {
             return new Part(module, 1, "the module", "");
+        }
+    }
+
+    /**
+     * A property of a theorem, with the parts that it depends on.
+     *
+     * @param conjuncts the shapes of its conjuncts, which tell whether it follows from a property with another name
+     */
+    record Claim(String name, Set<String> conjuncts, Set<Part> parts) {
+        boolean restates(Claim original) {
+            return name.equals(original.name) || conjuncts.containsAll(original.conjuncts);
         }
     }
 
@@ -56,20 +72,42 @@ final class SpecParts {
             try {
                 found.addRoot(spec.module(module), root.substring(module.length() + 1));
             } catch (UncheckedIOException e) {
-                spec.modulesOf(module).forEach(each -> found.parts.add(Part.unreadable(each)));
+                spec.modulesOf(module).forEach(each -> found.parts.add(Part.whole(each)));
             }
         }
         return found.parts;
     }
 
+    /** The properties in a module's theorems; none if it cannot be parsed. */
+    static Stream<Claim> claims(SpecText spec, String module, Collection<String> stops) {
+        try {
+            return properties(spec.module(module)).map(property -> {
+                SpecParts found = new SpecParts(stops);
+                found.addProperty(property);
+                Set<String> conjuncts = Subformulas.conjuncts(property.formula())
+                        .map(one -> property.kind() + Shape.of(one))
+                        .collect(Collectors.toSet());
+                return new Claim(property.kind() + property.name(), conjuncts, found.parts);
+            });
+        } catch (UncheckedIOException e) {
+            return Stream.of();
+        }
+    }
+
+    private static Stream<TheoremProperty> properties(ModuleNode module) {
+        return TheoremProperty.of(module).stream().filter(one -> !isAboutHistory(one));
+    }
+
     private void addRoot(ModuleNode module, String name) {
         switch (name) {
-            case "THEOREM" -> {
-                Stream.of(module.getAssumptions()).forEach(one -> add("the ASSUME", "", one.getAssume()));
-                TheoremProperty.of(module).stream()
-                        .filter(one -> !isAboutHistory(one))
-                        .forEach(this::addProperty);
-            }
+            case "THEOREM" -> properties(module).forEach(this::addProperty);
+            case "ASSUME", "ASSUME-IN-TRACES" ->
+                Stream.of(module.getAssumptions())
+                        .filter(one -> name.equals("ASSUME")
+                                || Subformulas.conjuncts(one.getAssume())
+                                        .map(UsedVariables::of)
+                                        .noneMatch(Edits::isSkippedInTraces))
+                        .forEach(one -> add("the ASSUME", "", one.getAssume()));
             case "FORMULAS" ->
                 TheoremProperty.nonPropertyStatements(module).forEach(one -> add("the THEOREM", "", one));
             case "*" -> addAll(module);
@@ -97,7 +135,7 @@ final class SpecParts {
     }
 
     private void addStatements(ModuleNode module) {
-        addRoot(module, "THEOREM");
+        addRoot(module, "ASSUME");
         addRoot(module, "FORMULAS");
         TheoremProperty.of(module).forEach(this::addProperty);
         TheoremProperty.statements(module).forEach(this::addUses);

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -45,29 +46,52 @@ public final class SpecText {
     }
 
     private final Source source;
+    private final Supplier<Collection<String>> files;
     private final Map<String, Optional<String>> texts = new ConcurrentHashMap<>();
     private final Map<String, List<String>> imports = new ConcurrentHashMap<>();
     private final Map<String, ModuleNode> parsed = new ConcurrentHashMap<>();
     private final Map<String, IOException> errors = new ConcurrentHashMap<>();
 
+    /** A spec whose files cannot be listed. */
     public SpecText(Source source) {
+        this(source, List::of);
+    }
+
+    /** @param files lists the file names of the modules */
+    public SpecText(Source source, Supplier<Collection<String>> files) {
         this.source = source;
+        this.files = files;
     }
 
     /** The spec in a directory. */
     public static SpecText of(SpecFiles files) {
-        return new SpecText(file -> {
-            try {
-                return new String(Files.readAllBytes(files.find(file)), StandardCharsets.UTF_8);
-            } catch (NoSuchFileException e) {
-                return null;
-            }
-        });
+        return new SpecText(
+                file -> {
+                    try {
+                        return new String(Files.readAllBytes(files.find(file)), StandardCharsets.UTF_8);
+                    } catch (NoSuchFileException e) {
+                        return null;
+                    }
+                },
+                () -> {
+                    try {
+                        return files.modules().stream()
+                                .map(file -> String.valueOf(file.getFileName()))
+                                .toList();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                });
+    }
+
+    /** The modules in the spec's folder, whether or not anything imports them. */
+    List<String> modules() {
+        return files.get().stream().map(file -> file.replace(".tla", "")).toList();
     }
 
     /** This spec with one file replaced or added. */
     public SpecText with(String file, String text) {
-        return new SpecText(name -> name.equals(file) ? text : read(name));
+        return new SpecText(name -> name.equals(file) ? text : read(name), files);
     }
 
     /** The text of a file; empty if there is no such file. */

@@ -29,7 +29,7 @@ public enum WalkedSpec {
     public List<String> roots() {
         return Stream.concat(
                         (this == RAFT ? Edits.FIXED : Edits.MEMBERS).stream(),
-                        Stream.of(module + "!FORMULAS", properties() + "!FORMULAS"))
+                        Stream.of(module, properties()).flatMap(one -> Stream.of(one + "!FORMULAS", one + "!ASSUME")))
                 .toList();
     }
 }

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.variant.WalkedSpec;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -112,6 +116,52 @@ class EditsTest {
     }
 
     @Test
+    void onlyTheSamePropertyRepeatsAProperty() {
+        addProperty();
+        String theorem = "THEOREM MembersSafety";
+        for (String other : List.of(
+                "ASSUME Initial # {{}}", "THEOREM MembersSpec => [](Short \\/ TRUE)", "THEOREM MembersSpec => Short")) {
+            assertSays(
+                    edit("RaftMembershipProperties", theorem, other + "\n" + theorem)
+                            .replaced(Edits.MEMBERS),
+                    "Short");
+        }
+        String both = "Both == Short /\\ ElectionSafety\nTHEOREM MembersSpec => []Both\n";
+        assertEquals(
+                Optional.empty(),
+                edit("RaftMembershipProperties", theorem, both + theorem).replaced(Edits.MEMBERS));
+    }
+
+    @Test
+    void anAssumptionThatTheValidatorSkipsIsListed() {
+        Edits checked = edit("RaftMembershipProperties", "Members == ", "ASSUME Cardinality(Server) > 1\nMembers == ");
+        assertEquals(Optional.empty(), checked.unused(Edits.MEMBERS));
+        Edits skipped = edit("RaftMembershipProperties", "(Server) > 1", "(Server) > 1 /\\ Initial = {Server}");
+        assertSays(skipped.unused(Edits.MEMBERS), "the ASSUME (RaftMembershipProperties.tla:");
+        assertEquals(Optional.empty(), skipped.unused(WalkedSpec.MEMBERSHIP.roots()));
+    }
+
+    @Test
+    void unusedDefinitionsInTheUsersModuleAreListed() {
+        String library = "A == 1 B == 2 C == 3 D == 4 E == 5 F == 6\n";
+        spec = spec.with("Extra.tla", "---- MODULE Extra ----\nEXTENDS Raft\n" + SHORT + library + "====\n");
+        Edits edits = edit("RaftProperties", "EXTENDS Raft", "EXTENDS Raft, Extra");
+        assertSays(edits.unused(Edits.FIXED), "Short (Extra.tla:3)", "2 more in Extra.tla");
+        edits = edit("RaftProperties", "THEOREM Hist", "THEOREM HistorySpec => []Short\nTHEOREM Hist");
+        assertFalse(edits.unused(Edits.FIXED).orElseThrow().contains("Short"));
+    }
+
+    @Test
+    void aModuleThatNothingImportsIsListed() throws IOException {
+        SpecFiles files = SpecFiles.extract();
+        assertEquals(Optional.empty(), new Edits(SpecText.of(files)).unused(Edits.FIXED));
+        Files.writeString(files.root().resolve("MyRaft.tla"), "---- MODULE MyRaft ----\nNext == TRUE\n====\n");
+        Edits edits = new Edits(SpecText.of(files));
+        assertSays(edits.unused(Edits.FIXED), "the module (MyRaft.tla:1)");
+        assertEquals(Optional.empty(), edits.unused(List.of("MyRaft!Next")));
+    }
+
+    @Test
     void whatNothingUsesIsListed() {
         assertSays(edit("RaftProperties", "THEOREM", SHORT + "THEOREM").unused(Edits.FIXED), "Short", "write THEOREM");
         assertSays(edit("Raft", "THEOREM", "THEOREM 1 = 2 THEOREM").unused(Edits.FIXED), "the THEOREM (Raft.tla:");
@@ -125,6 +175,10 @@ class EditsTest {
         assertTrue(new Edits(spec.with("RaftProperties.tla", text)).isEmpty());
         Edits edits = new Edits(spec.with("RaftProperties.tla", text + "THEOREM HistorySpec => [](elected = {})\n"));
         assertSays(edits.unused(Edits.FIXED), "the text after the end (RaftProperties.tla:");
+        assertTrue(new Edits(spec.with("RaftProperties.tla", text + "=====\n")).isEmpty());
+        assertSays(
+                new Edits(spec.with("RaftProperties.tla", text + SHORT + "=====\n")).unused(Edits.FIXED),
+                "after the end");
     }
 
     @Test
