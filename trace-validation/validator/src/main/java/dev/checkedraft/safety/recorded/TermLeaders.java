@@ -106,7 +106,7 @@ record TermLeaders(Map<String, SourceLine> certain, Map<String, SourceLine> rela
                 && coverage.servers().stream().allMatch(server -> coverage.has(server, entry.term()));
     }
 
-    private static boolean hasQuorum(String candidate, TermElection election, @Nullable Quorums sizes) {
+    static boolean hasQuorum(String candidate, TermElection election, @Nullable Quorums sizes) {
         Set<Ballot> votes = election.votes.keySet();
         long others = votes.stream()
                 .filter(vote -> vote.candidate().equals(candidate))

@@ -99,7 +99,21 @@ final class TermReplay {
                     replay.contradict(source.says(asks + "two logs"));
                 }
                 hasLeaderAsked = true;
+            } else if (leader == null && coverage.isMessageLog()) {
+                checkSilentWinner(line.getKey(), source);
             }
+        }
+    }
+
+    /** A candidate with enough votes may have become leader without sending anything. */
+    private void checkSilentWinner(Request request, SourceLine source) {
+        Position committed = monitor.announcedBefore(term);
+        if (request.last().isKnown()
+                && !request.last().isAtLeast(committed)
+                && TermLeaders.hasQuorum(request.candidate(), election, coverage.quorums())) {
+            String text = request.candidate() + " wins term " + term + " with "
+                    + request.last().asLog() + ", but " + committed + " is committed";
+            replay.suspect(Rule.COMMIT, source.says(text), "it never became leader");
         }
     }
 
