@@ -59,7 +59,7 @@ class BoundedCheckTest {
             tiny binds-history-names;                            NO_VIOLATION; LET committed
             tiny large-constant-and-nat;                         NO_VIOLATION; in place of Nat: TermsArePositive
             tiny false-over-nat;                                 VIOLATED;  NoCommitAt is violated
-            tiny vote-slip;                                      UNDECIDED; gives votedFor a second value
+            tiny vote-mistake;                                   UNDECIDED; gives votedFor a second value
             tiny other-role-names;                               NO_VIOLATION; No violation
             tiny term1 bootstrap-entry only-bootstrap-committed; UNDECIDED; no cluster of several servers ever committed
             """)
