@@ -1,5 +1,8 @@
 package microraft;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.safety.rules.Grade;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformOptions;
@@ -26,6 +29,9 @@ class DrivenMicroRaftTest {
     private static final ConformOptions FIXED_MEMBERS =
             ConformOptions.DEFAULT.withNodes(3).withExtras(Set.of(Extra.TRANSFER, Extra.READS, Extra.SNAPSHOTS));
 
+    /** With a server down, the runs find the stalls of no-leader.schedule and two-snapshots.schedule. */
+    private static final ConformOptions KNOWN_STALLS = FIXED_MEMBERS.withKnown(Set.of("stuck"));
+
     static List<Path> schedules() throws IOException {
         return ExampleSchedules.in("microraft");
     }
@@ -38,6 +44,15 @@ class DrivenMicroRaftTest {
     }
 
     @Test
+    @Tag("saved")
+    void rejectedPreVotesAreNotBlamedOnTheTimer() throws IOException {
+        Schedule stall = Schedule.load(ExampleSchedules.RAFTS.resolve("microraft/no-leader.schedule"));
+        ConformReport report = Conformance.redrive(DrivenMicroRaft::new, ConformOptions.DEFAULT, stall);
+        assertEquals(Grade.STALLS, report.grade());
+        assertTrue(report.details().stream().noneMatch(line -> line.contains("no node started")), report::toString);
+    }
+
+    @Test
     void wrongFieldDivergesAtItsEvent() {
         ReportedFieldsCheck.check(DrivenMicroRaft::new);
     }
@@ -46,7 +61,7 @@ class DrivenMicroRaftTest {
     @Tag("rafts") // random runs
     void randomRunsOfThreeFixedServersConformUnlessOneStaysDown() {
         ConformReport report = Conformance.drive(
-                        DrivenMicroRaft::new, FIXED_MEMBERS.withRuns(100, 200).withKnown(Set.of("stuck")))
+                        DrivenMicroRaft::new, KNOWN_STALLS.withRuns(100, 200))
                 .mustConform();
         // The stall of no-leader.schedule.
         report.findings()
@@ -64,7 +79,7 @@ class DrivenMicroRaftTest {
     @Test
     @Tag("rafts") // random runs
     void generatedSchedulesReachCommitsLeaderChangesAndTruncations() {
-        ScheduleCoverage.of(ScheduleGenerator.forExisting(DrivenMicroRaft::new, FIXED_MEMBERS), 100)
+        ScheduleCoverage.of(ScheduleGenerator.forExisting(DrivenMicroRaft::new, KNOWN_STALLS), 100)
                 .assertAtLeast(90, 55, 15);
     }
 }
