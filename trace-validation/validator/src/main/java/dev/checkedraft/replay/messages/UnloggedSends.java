@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
@@ -60,6 +62,9 @@ public final class UnloggedSends {
 
     /** A cache key: a leader's state, and the known fields of the message. */
     private record Listing(ServerState leader, PackedMessage pattern) {}
+
+    /** A leader, and the last state in which it led its term. */
+    private record Sender(Value leader, TLCState state) {}
 
     /**
      * Creates the search for one trace.
@@ -122,31 +127,39 @@ public final class UnloggedSends {
             return Matches.NONE;
         }
         spec.modules().require("send-action");
-        List<Matches> all = new ArrayList<>();
-        for (Value server : cluster.names()) {
-            if (Variables.leads(vars, server)) {
-                all.add(sentBy(new Leadership(cluster.indexOf(server), Variables.term(vars, server)), vars, pattern));
-            }
-        }
-        long bytes = all.stream().mapToLong(some -> bytes(some.messages)).sum();
-        for (Map.Entry<Leadership, TLCState> past : leaderships.entrySet()) {
-            Matches its = bytes > MAX_BYTES ? Matches.TOO_MANY : sentBy(past.getKey(), past.getValue(), pattern);
-            all.add(its);
+        Set<PackedMessage> found = new LinkedHashSet<>();
+        boolean isComplete = leaderships.size() < MAX_LEADERSHIPS;
+        long bytes = 0;
+        for (Sender sender : senders(vars, leaderships, pattern)) {
+            Matches its = bytes > MAX_BYTES ? Matches.TOO_MANY : sentBy(sender.leader, sender.state, pattern);
+            found.addAll(its.messages);
+            isComplete &= its.isComplete;
             bytes += bytes(its.messages);
         }
-        return new Matches(
-                all.stream().flatMap(some -> some.messages.stream()).distinct().toList(),
-                leaderships.size() < MAX_LEADERSHIPS && all.stream().allMatch(Matches::isComplete));
+        return new Matches(List.copyOf(found), isComplete);
+    }
+
+    /** The current and then the past leaders that fit the pattern's sender, receiver and term. */
+    private List<Sender> senders(TLCState vars, Map<Leadership, TLCState> ended, PackedMessage pattern) {
+        List<Sender> senders = new ArrayList<>();
+        BiConsumer<Leadership, TLCState> addIfItFits = (leadership, state) -> {
+            if (isUnknownOr(pattern.get(PackedMessage.FROM), leadership.leader)
+                    && isUnknownOr(pattern.get(PackedMessage.TERM), leadership.term)
+                    && pattern.get(PackedMessage.TO) != leadership.leader) {
+                senders.add(new Sender(cluster.name(leadership.leader), state));
+            }
+        };
+        for (Value server : cluster.names()) {
+            if (Variables.leads(vars, server)) {
+                addIfItFits.accept(new Leadership(cluster.indexOf(server), Variables.term(vars, server)), vars);
+            }
+        }
+        ended.forEach(addIfItFits);
+        return senders;
     }
 
     /** The matching messages that a leader could have sent in a state. */
-    private Matches sentBy(Leadership leadership, TLCState state, PackedMessage pattern) {
-        if (!isUnknownOr(pattern.get(PackedMessage.FROM), leadership.leader)
-                || !isUnknownOr(pattern.get(PackedMessage.TERM), leadership.term)
-                || pattern.get(PackedMessage.TO) == leadership.leader) {
-            return Matches.NONE;
-        }
-        Value leader = cluster.name(leadership.leader);
+    private Matches sentBy(Value leader, TLCState state, PackedMessage pattern) {
         PackedMessage only = onlyHighestCommit ? sendWithHighestCommit(state, leader, pattern) : null;
         if (only != null) {
             return new Matches(List.of(only), true);

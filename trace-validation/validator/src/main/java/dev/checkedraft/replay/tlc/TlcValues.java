@@ -261,11 +261,15 @@ public final class TlcValues {
     }
 
     private static IntValue number(@Nullable Object object) {
+        return IntValue.gen(inRange(object));
+    }
+
+    private static int inRange(@Nullable Object object) {
         if (!(object instanceof Long number) || number < 0 || number > TraceEvent.MAX_NUMBER) {
             throw new IllegalArgumentException(
                     "expected a number from 0 to " + TraceEvent.MAX_NUMBER + ", not " + object);
         }
-        return IntValue.gen(number.intValue());
+        return number.intValue();
     }
 
     // ------------------------------------------------------------------------------------------------------ messages
@@ -292,7 +296,7 @@ public final class TlcValues {
 
     private int packed(@Nullable Object field) {
         if (field instanceof Long number) {
-            return number(number).val;
+            return inRange(number);
         } else if (field instanceof Boolean flag) {
             return flag ? 1 : 0;
         }
