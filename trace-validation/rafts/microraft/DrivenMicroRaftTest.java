@@ -1,8 +1,6 @@
 package microraft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import dev.checkedraft.schedule.Schedule;
-import dev.checkedraft.safety.rules.Grade;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformOptions;
@@ -14,6 +12,8 @@ import dev.checkedraft.drive.Level;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,8 +60,7 @@ class DrivenMicroRaftTest {
     @Test
     @Tag("rafts") // random runs
     void randomRunsOfThreeFixedServersConformUnlessOneStaysDown() {
-        ConformReport report = Conformance.drive(
-                        DrivenMicroRaft::new, KNOWN_STALLS.withRuns(100, 200))
+        ConformReport report = Conformance.drive(DrivenMicroRaft::new, KNOWN_STALLS.withRuns(100, 200))
                 .mustConform();
         // The stall of no-leader.schedule.
         report.findings()
