@@ -161,19 +161,28 @@ public final class SpecText {
         }
     }
 
+    /** Like {@link #parse}, but throws an {@link UncheckedIOException}. */
+    public ModuleNode module(String name) {
+        try {
+            return parse(name);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /**
      * The syntax tree of a module.
      *
-     * @throws UncheckedIOException if it is missing or has an error; the message has the location
+     * @throws IOException if it is missing or has an error; the message has the location
      */
-    public ModuleNode module(String name) {
+    public ModuleNode parse(String name) throws IOException {
         ModuleNode module = parsed.get(name);
         if (module != null) {
             return module;
         }
         IOException error = errors.get(name);
         if (error != null) {
-            throw new UncheckedIOException(error);
+            throw error;
         }
         try {
             if (read(name + ".tla").isEmpty()) {
@@ -189,9 +198,9 @@ public final class SpecText {
             }
         } catch (IOException e) {
             errors.put(name, e);
-            throw new UncheckedIOException(e);
+            throw e;
         }
-        return module(name);
+        return parse(name);
     }
 
     /** A hash of these files as they are written, including comments and layout. */

@@ -1,7 +1,11 @@
 package dev.checkedraft.spec.variant;
 
+import dev.checkedraft.spec.proof.syntax.Nodes;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpDefNode;
 
 /** Classifies the names of the shipped specs as safety properties, lemmas or actions. The user's text defines them. */
 public final class ShippedNames {
@@ -63,6 +67,21 @@ public final class ShippedNames {
             "NoRivalLeader",
             "LeadersAreNew");
 
+    /** What the models check besides the theorems and the invariants of the proof modules. */
+    private static final Set<String> MODEL_LEMMAS = Set.of(
+            "BallotsAreTrue",
+            "VotesCountedAreGiven",
+            "LeadersAreElected",
+            "LogTermsGrow",
+            "LeaderLogIsOfItsTerm",
+            "MessagesAreTrue",
+            "AcksAreTrue",
+            "NextAllowsEnough",
+            "NextAllowsNoMore",
+            "RefinesAnyRaft",
+            "StepsAreAnyRafts",
+            "StepsAreOfBoth");
+
     /** The actions of Raft.tla and RaftMembership.tla, and their helpers. Any other action is new. */
     public static final Set<String> ACTIONS = Set.of(
             "StartElection",
@@ -82,4 +101,19 @@ public final class ShippedNames {
             "Next");
 
     private ShippedNames() {}
+
+    /** Whether a property that a model's module checks is a lemma, or another name for one. */
+    static boolean isLemma(String name, ModuleNode module) {
+        return LEMMAS.contains(name)
+                || MODEL_LEMMAS.contains(name)
+                || Optional.ofNullable(module.getOpDef(name))
+                        .filter(one -> one.getLocation().source().endsWith("Induction") || isAliasOfLemma(one, module))
+                        .isPresent();
+    }
+
+    private static boolean isAliasOfLemma(OpDefNode definition, ModuleNode module) {
+        return !definition.getInRecursive()
+                && Nodes.ownDefinition(definition.getBody()) != null
+                && isLemma(Nodes.operator(definition.getBody()), module);
+    }
 }
