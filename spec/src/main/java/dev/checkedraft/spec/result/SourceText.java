@@ -32,6 +32,28 @@ public final class SourceText {
                     .map(at -> new Place(at.text(5), at.integer(1), at.integer(2), at.integer(3), at.integer(4)));
         }
 
+        private String textIn(List<String> lines) {
+            if (line < 1 || endLine > lines.size() || line > endLine) {
+                return "";
+            }
+            StringBuilder text = new StringBuilder();
+            for (int number = line; number <= endLine; number++) {
+                String whole = lines.get(number - 1);
+                int from = number == line ? Math.min(column - 1, whole.length()) : 0;
+                int to = number == endLine ? Math.min(endColumn, whole.length()) : whole.length();
+                text.append(whole, from, Math.max(from, to)).append('\n');
+            }
+            return text.toString();
+        }
+
+        /** Like {@link SourceText#line}, for a module with these lines. */
+        public String lineIn(List<String> lines) {
+            return textIn(lines)
+                    .replaceAll("\\\\\\*.*", "")
+                    .replaceAll("\\s+", " ")
+                    .strip();
+        }
+
         /** The start of the range in the form that editors understand: "Raft.tla:4:1". */
         @Override
         public String toString() {
@@ -41,23 +63,12 @@ public final class SourceText {
 
     /** The text of a range; empty if the module is unknown. */
     public String text(Place place) {
-        List<String> lines = lines(place.module());
-        if (place.line() < 1 || place.endLine() > lines.size() || place.line() > place.endLine()) {
-            return "";
-        }
-        StringBuilder text = new StringBuilder();
-        for (int number = place.line(); number <= place.endLine(); number++) {
-            String line = lines.get(number - 1);
-            int from = number == place.line() ? Math.min(place.column() - 1, line.length()) : 0;
-            int to = number == place.endLine() ? Math.min(place.endColumn(), line.length()) : line.length();
-            text.append(line, from, Math.max(from, to)).append('\n');
-        }
-        return text.toString();
+        return place.textIn(lines(place.module()));
     }
 
     /** The text of a range on one line, without the comments at the ends of its lines. */
     public String line(Place place) {
-        return text(place).replaceAll("\\\\\\*.*", "").replaceAll("\\s+", " ").strip();
+        return place.lineIn(lines(place.module()));
     }
 
     /** The name of the definition that contains a range. */

@@ -170,7 +170,8 @@ class CompiledActionTest {
             random = new Random(seed);
             tool = TraceSpec.BUILT_IN
                     .with("Raft", raft)
-                    .load(servers, SpecEvaluator.fixed(servers, Quorums.majorities(size)), true);
+                    .model(servers, SpecEvaluator.fixed(servers, Quorums.majorities(size)), true)
+                    .load();
             List<OpDefNode> steps = new ArrayList<>();
             for (Action action : Action.OF_RAFT) {
                 definitions.put(action, definition(action.label()));

@@ -62,11 +62,12 @@ class ReplayAgainstTlcTest {
 
     /** Plain TLC with RaftTrace.tla for this many servers. */
     private static FastTool plainTlc(int servers) {
-        return TraceSpec.BUILT_IN.load(
-                TestRuns.header(servers).servers(),
-                SpecEvaluator.fixed(TestRuns.header(servers).servers(), Quorums.majorities(servers)),
-                true,
-                (folder, resolver) -> new FastTool(folder, "RaftTrace", "RaftTrace", resolver));
+        return TraceSpec.BUILT_IN
+                .model(
+                        TestRuns.header(servers).servers(),
+                        SpecEvaluator.fixed(TestRuns.header(servers).servers(), Quorums.majorities(servers)),
+                        true)
+                .load((folder, resolver) -> new FastTool(folder, "RaftTrace", "RaftTrace", resolver));
     }
 
     /** The number of events that TraceNext explains, from the first on. */

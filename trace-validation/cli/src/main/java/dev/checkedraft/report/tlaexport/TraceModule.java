@@ -1,5 +1,6 @@
 package dev.checkedraft.report.tlaexport;
 
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.spec.manifest.Cleanup;
@@ -116,7 +117,8 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
         Files.writeString(folder.resolve(NAME + ".tla"), text);
         Files.writeString(
                 folder.resolve(NAME + ".cfg"),
-                spec.writeModules(folder, header.servers())
+                spec.model(header.servers(), SpecEvaluator.fixed(header.servers(), null), /* isFixed= */ true)
+                                .writeModules(folder)
                                 .replace("Value = {}", "Value <- TraceValues")
                                 .replace("TraceInit", "ExportInit")
                                 .replace("TraceNext", "ExportNext")

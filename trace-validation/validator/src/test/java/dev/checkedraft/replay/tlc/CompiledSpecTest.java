@@ -43,12 +43,14 @@ class CompiledSpecTest {
     @CsvSource({"1, true", "3, true", "5, true", "1, false", "3, false", "5, false"})
     void compiledFileAgreesWithParsedSpec(int size, boolean isFixed) throws IOException {
         List<String> servers = List.of("e", "b", "d", "a", "c").subList(0, size);
-        ReplayTool tool = TraceSpec.BUILT_IN.load(
-                servers,
-                isFixed
-                        ? SpecEvaluator.fixed(servers, Quorums.majorities(size))
-                        : new Membership(Voters.of(servers.subList(size / 2, size)), size == 3, Map.of()),
-                isFixed);
+        ReplayTool tool = TraceSpec.BUILT_IN
+                .model(
+                        servers,
+                        isFixed
+                                ? SpecEvaluator.fixed(servers, Quorums.majorities(size))
+                                : new Membership(Voters.of(servers.subList(size / 2, size)), size == 3, Map.of()),
+                        isFixed)
+                .load();
         String text = text(new ParsedSpec(tool, isFixed, TraceSpec.BUILT_IN, TraceSpec.BUILT_IN::text), isFixed);
         Path file = FOLDER.resolve(CompiledSpec.file(isFixed));
         if (Boolean.getBoolean("raft.rewrite")) {
