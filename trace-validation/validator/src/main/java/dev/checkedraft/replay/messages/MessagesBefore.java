@@ -137,7 +137,8 @@ public final class MessagesBefore {
         int previous = request.get(LOG_INDEX);
         int count = Math.max(0, request.entryCount());
         PackedMessage placed = previous == UNKNOWN || count > MAX_ENTRIES ? null : withLogEntry(request, leader);
-        if (placed == null) {
+        // A merge asks again after each event, so entries beyond the log are rejected before they are listed.
+        if (placed == null || (leader.isUnchanged() && previous + count > LogValue.length(leader.log()))) {
             return null;
         }
         List<Entry> entries = request.entries == null ? likelyEntries(request, leader) : Entries.list(request.entries);
