@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.TraceText;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.schedule.Setup;
@@ -12,6 +13,8 @@ import dev.checkedraft.sim.search.FaultProfile;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceReader;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +45,7 @@ class GrowthTest {
     private final List<TraceEvent> events = new ArrayList<>();
 
     private interface Validation {
-        void run(List<TraceEvent> trace);
+        void run(int size) throws IOException;
     }
 
     @BeforeAll
@@ -53,15 +56,15 @@ class GrowthTest {
 
     /** After a divergence, the earlier messages are kept without copying them. */
     @Test
-    void resumingAfterDivergencesDoesNotGrow() {
+    void resumingAfterDivergencesDoesNotGrow() throws IOException {
         List<TraceEvent> wrong = new ArrayList<>();
         for (TraceEvent event : events) {
             wrong.add(wrong.size() % 500 == 0 ? withWrongMatch(event) : event);
         }
-        assertNoGrowth(wrong, trace -> {
+        assertNoGrowth(LONG, size -> {
             TraceValidator validator = TraceValidator.open(header, ValidatorOptions.DEFAULT.anyRaft(), "trace");
             int divergences = 0;
-            for (TraceEvent event : trace) {
+            for (TraceEvent event : wrong.subList(0, size)) {
                 boolean isExplained = validator.feed(event);
                 while (!isExplained) {
                     assertTrue(validator.verdict() instanceof Verdict.Diverged, validator.verdict()::toString);
@@ -69,7 +72,7 @@ class GrowthTest {
                     isExplained = validator.goOn();
                 }
             }
-            assertTrue(divergences >= trace.size() / 1000, divergences + " divergences");
+            assertTrue(divergences >= size / 1000, divergences + " divergences");
         });
     }
 
@@ -82,29 +85,54 @@ class GrowthTest {
 
     /** Logs of past leaders are kept for unlogged sends, but not measured again after each event. */
     @Test
-    void omittedSendsDoNotGrow() {
+    void omittedSendsDoNotGrow() throws IOException {
         TraceHeader omitting =
                 new TraceHeader(header.servers(), header.observes(), Map.of(), Set.of("SendAppendEntries"));
         List<TraceEvent> withoutSends = events.stream()
                 .filter(event -> event.action().raft() != Action.SEND_APPEND_ENTRIES)
                 .toList();
         ValidatorOptions little = new ValidatorOptions(10_000, 1_000_000, 8 << 20).anyRaft();
-        assertNoGrowth(withoutSends, trace -> {
+        assertNoGrowth(Math.min(LONG, withoutSends.size()), size -> {
             TraceValidator validator = TraceValidator.open(omitting, little, "trace");
-            trace.forEach(validator::feed);
+            withoutSends.subList(0, size).forEach(validator::feed);
             assertEquals(Verdict.Accepted.class, validator.verdict().getClass(), validator.verdict()::toString);
         });
     }
 
-    private void assertNoGrowth(List<TraceEvent> trace, Validation validation) {
+    /** A merge looks at a waiting request after each of its sender's events, but does not list its entries each time. */
+    @Test
+    void waitingForLargeRequestDoesNotGrow() throws IOException {
+        String start = "'version':2,'servers':['a','b','c'],'observes':[],'initial':{"
+                + "'a':{'currentTerm':1,'votedFor':'a','role':'Leader','log':{'length':1,'lastTerm':1}},"
+                + "'b':{'currentTerm':1,'log':{'length':1,'lastTerm':1}}}";
+        assertNoGrowth(LONG, size -> {
+            String request = "'term':1,'prevLogIndex':1,'prevLogTerm':1,'leaderCommit':0,"
+                    + "'entries':{'length':%d,'lastTerm':1}".formatted(size);
+            String proposal = "{'event':'Propose','node':'a','value':'v'}\n";
+            TraceText leader = TraceText.of(start)
+                    .event("Propose", "a", "'value':'v'")
+                    .with(proposal, proposal.repeat(size))
+                    .event("SendAppendEntries", "a", "'msg':{'to':'b'," + request + "}");
+            TraceText follower =
+                    TraceText.of(start).event("HandleAppendEntries", "b", "'msg':{'from':'a'," + request + "}");
+            try (TraceReader first = follower.open();
+                    TraceReader second = leader.open()) {
+                Verdict verdict = Merger.validate(List.of(first, second), ValidatorOptions.DEFAULT.anyRaft());
+                assertEquals(Verdict.Accepted.class, verdict.getClass(), verdict::toString);
+            }
+        });
+    }
+
+    /** @param longest the number of events in the long run */
+    private void assertNoGrowth(int longest, Validation validation) throws IOException {
         // The first run also loads classes.
-        validation.run(trace.subList(0, SHORT / 2));
+        validation.run(SHORT / 2);
         long before = threads.getCurrentThreadAllocatedBytes();
-        validation.run(trace.subList(0, SHORT));
+        validation.run(SHORT);
         long between = threads.getCurrentThreadAllocatedBytes();
-        validation.run(trace.subList(0, Math.min(LONG, trace.size())));
+        validation.run(longest);
         double longer = threads.getCurrentThreadAllocatedBytes() - between;
-        double growth = longer / Math.min(LONG, trace.size()) / ((between - before) / (double) SHORT);
+        double growth = longer / longest / ((between - before) / (double) SHORT);
         assertTrue(growth < MAX_RATIO, "an event takes " + growth + " times as much in the long trace");
     }
 }
