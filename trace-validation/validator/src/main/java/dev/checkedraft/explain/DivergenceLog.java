@@ -1,7 +1,9 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.ReportedEvent;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -16,14 +18,17 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.value.impl.Value;
 
 /**
  * Collects the divergences of a validation that continues after each one, and marks those that may only be a
  * consequence of an earlier divergence. There are three such cases:
  *
  * <ul>
- *   <li>The event handles a message that the spec never sent, from a server that has diverged.
+ *   <li>The event handles a message that the spec never sent, and the sender's last divergence has left that message or
+ *       part of the sender's state uncertain.
  *   <li>The divergence concerns a state field that the server has not reported since it last diverged.
  *   <li>An election event has diverged, and a leader now receives a message from another leader of its term.
  * </ul>
@@ -56,8 +61,14 @@ public final class DivergenceLog {
      * @param where the location of the divergence
      * @param fields the state fields that the server has not reported since
      * @param messages the types of messages from this server that may be affected
+     * @param lastTerm the highest term of an affected message
      */
-    private record Uncertainty(TraceLocation where, Set<String> fields, Set<TraceMessage> messages) {}
+    private record Uncertainty(TraceLocation where, Set<String> fields, Set<TraceMessage> messages, long lastTerm) {
+        /** Whether the server may have sent this message, although the spec did not. An unreported term may be any. */
+        boolean mayExplain(ReportedMessage message) {
+            return !fields.isEmpty() || (messages.contains(message.kind()) && message.term() <= lastTerm);
+        }
+    }
 
     /** @param known the names of divergences that do not count as failures */
     public DivergenceLog(Set<String> known) {
@@ -106,8 +117,39 @@ public final class DivergenceLog {
         Set<String> fields = new HashSet<>(StateField.NAMES);
         fields.removeAll(event.state().keySet());
         fields.removeAll(divergence.observes());
-        uncertain.put(event.node(), new Uncertainty(divergence.where(), fields, affectedMessages(event, why)));
+        // A guess about the state outlasts the term, and later divergences of the server too.
+        long lastTerm = fields.isEmpty() && !mayLeaveGuess(event, why) ? highestTerm(divergence) : Long.MAX_VALUE;
+        Uncertainty earlier = uncertain.get(event.node());
+        uncertain.put(
+                event.node(),
+                new Uncertainty(
+                        divergence.where(),
+                        fields,
+                        affectedMessages(event, why),
+                        earlier == null ? lastTerm : Math.max(earlier.lastTerm, lastTerm)));
         return isNew;
+    }
+
+    /**
+     * Whether validation may resume from a guessed state, even if the trace observes every field. A log is reported only
+     * by its size or its last entries, so the terms of the others may be guessed.
+     */
+    private static boolean mayLeaveGuess(TraceEvent event, Explanation why) {
+        return !event.unknown().isEmpty()
+                || new ReportedEvent(event).reports(StateField.LOG)
+                || why.reasons().get(0).differsIn("log");
+    }
+
+    /** The highest term in which the diverging event can have sent a message, by the spec or by its own report. */
+    private static long highestTerm(Divergence divergence) {
+        ReportedEvent event = new ReportedEvent(divergence.event());
+        Value node = divergence.spec().cluster().name(divergence.event().node());
+        int increase = divergence.event().action() == TraceAction.START_ELECTION ? 1 : 0;
+        LongStream bySpec =
+                divergence.states().stream().mapToLong(state -> Variables.term(state.vars(), node) + increase);
+        LongStream reported = LongStream.of(
+                event.state().currentTerm(), event.msg().term(), event.sent().term());
+        return LongStream.concat(bySpec, reported).max().orElseThrow();
     }
 
     /**
@@ -130,11 +172,9 @@ public final class DivergenceLog {
     /** The earlier divergence from which this one may follow; null if it is new. */
     private @Nullable TraceLocation cause(TraceEvent event, Explanation why) {
         if (why.isNeverSent()) {
-            Uncertainty sender = uncertain.get(new ReportedEvent(event).msg().from());
-            TraceMessage kind = event.action().told();
-            boolean mayFollow =
-                    sender != null && (!sender.fields.isEmpty() || (kind != null && sender.messages.contains(kind)));
-            return sender != null && mayFollow ? sender.where : null;
+            ReportedMessage message = new ReportedEvent(event).msg();
+            Uncertainty sender = uncertain.get(message.from());
+            return sender != null && sender.mayExplain(message) ? sender.where : null;
         }
         Reason reason = why.reasons().get(0);
         FalseGuard guard = reason.falseGuard();

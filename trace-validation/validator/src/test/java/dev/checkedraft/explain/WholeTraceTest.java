@@ -187,6 +187,77 @@ class WholeTraceTest {
         assertNotNull(findings.get(2).after(), findings.toString());
     }
 
+    /** Reports every field, so that none is uncertain after a divergence. Server a is a candidate in term 1. */
+    private static final String CAMPAIGNS = """
+        {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'observes':['currentTerm','votedFor','role','commitIndex','votesGranted','votesRefused','matchIndex','log']}
+        {'event':'StartElection','node':'a','state':{'currentTerm':1,'votedFor':'a','role':'Candidate','votesGranted':['a']}}
+        """;
+
+    private static Verdict afterCampaign(String events, String known) throws IOException {
+        return validate((CAMPAIGNS + events).replace('\'', '"').getBytes(StandardCharsets.UTF_8), known)
+                .verdict();
+    }
+
+    /** Server c grants a second vote in term 1. That explains a vote from it in this term, but in no later one. */
+    @Test
+    void knownDivergenceExcusesNoMessageOfLaterTerm() throws IOException {
+        String known = "HandleRequestVote: votedFor";
+        String events = """
+            {'event':'StartElection','node':'c','state':{'currentTerm':1,'votedFor':'c','role':'Candidate','votesGranted':['c']}}
+            {'event':'HandleRequestVote','node':'c','msg':{'from':'a','term':1},'state':{'votedFor':'a'}}
+            """;
+        String vote = """
+            {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'c','term':%d,'voteGranted':true},'state':{'role':'Leader','votesGranted':[],'log':{'length':1}}}
+            """;
+        assertInstanceOf(Verdict.Accepted.class, afterCampaign(events + vote.formatted(1), known));
+
+        String nextTerm = "{'event':'StartElection','node':'a','state':{'currentTerm':2}}\n";
+        Verdict verdict = afterCampaign(events + nextTerm + vote.formatted(2), known);
+        assertEquals(
+                "HandleRequestVoteResponse: never sent",
+                Explanation.of(assertInstanceOf(Verdict.Diverged.class, verdict).divergence())
+                        .name());
+    }
+
+    /** Server c starts an election without raising its term, but asks for votes in the next one, as in a pre-vote. */
+    @Test
+    void knownElectionExcusesRequestForNextTerm() throws IOException {
+        String events = """
+            {'event':'HandleRequestVote','node':'c','msg':{'from':'a','term':1},'state':{'currentTerm':1,'votedFor':'a'}}
+            {'event':'StartElection','node':'c','state':{'currentTerm':1,'role':'Candidate','votedFor':'c','votesGranted':['c']}}
+            {'event':'Ignore','node':'c','state':{'currentTerm':1}}
+            {'event':'HandleRequestVote','node':'b','msg':{'from':'c','term':%1$d},'state':{'currentTerm':%1$d,'votedFor':'c'}}
+            """;
+        String known = "StartElection: currentTerm";
+        assertInstanceOf(Verdict.Accepted.class, afterCampaign(events.formatted(2), known));
+        assertInstanceOf(Verdict.Diverged.class, afterCampaign(events.formatted(3), known));
+    }
+
+    /**
+     * Server c gets its first entry from a request that the trace lacks. The validator wrongly guesses term 2 for the
+     * entry, so in term 3 the spec refuses a request that c accepts. Another missing request comes in between.
+     */
+    @Test
+    void guessedLogExcusesMessagesOfLaterTerms() throws IOException {
+        String wins = """
+            {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':%1$d},'state':{'currentTerm':%1$d,'votedFor':'a'}}
+            {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b','term':%1$d},'state':{'role':'Leader','votesGranted':[],'log':{'length':%1$d}}}
+            """;
+        String winsAgain = """
+            {'event':'StepDown','node':'a','state':{'role':'Follower'}}
+            {'event':'StartElection','node':'a','state':{'currentTerm':%1$d,'role':'Candidate','votesGranted':['a']}}
+            """ + wins;
+        String events = wins.formatted(1) + winsAgain.formatted(2) + """
+            {'event':'HandleAppendEntries','node':'c','msg':{'from':'a','term':2},'state':{'currentTerm':2,'log':{'length':1}}}
+            {'event':'HandleAppendEntries','node':'c','msg':{'from':'a','term':2}}
+            """ + winsAgain.formatted(3) + """
+            {'event':'SendAppendEntries','node':'a','msg':{'to':'c','prevLogIndex':1,'prevLogTerm':1,'entries':[],'leaderCommit':0}}
+            {'event':'HandleAppendEntries','node':'c','msg':{'from':'a','term':3},'state':{'currentTerm':3}}
+            {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'c','term':3,'success':true,'matchIndex':1},'state':{'matchIndex':{'c':1}}}
+            """;
+        assertInstanceOf(Verdict.Accepted.class, afterCampaign(events, "HandleAppendEntries: never sent"));
+    }
+
     /**
      * Validates randomly corrupted traces to the end. The verdict must be the same as when validation stops at the
      * first divergence.
