@@ -99,7 +99,7 @@ final class ReplayChecks {
         ReadSafety.Wrong breach = safety.checkRead(values, frontier, where, evidence);
         return breach == null
                 ? safety.verdict(values, where, evidence)
-                : divergences.at(values, where, frontier, breach.what(), breach.lacksConfirmations());
+                : divergences.at(values, where, frontier, breach.what(), breach.kind() == ReadSafety.Wrong.Kind.UNCONFIRMED);
     }
 
     /** Reports a violation that appears once an event has corrected an {@link Assumption} about the logs. */

@@ -184,7 +184,7 @@ final class SafetyChecks {
         ReadSafety.Result result = checks == null ? ReadSafety.Result.UNKNOWN : checks.check(values, vars(states));
         ReadSafety.Wrong wrong = result.wrong();
         ReadSafety.Doubt doubt = result.doubt();
-        if (wrong != null && !wrong.isStale()) {
+        if (wrong != null && wrong.kind() != ReadSafety.Wrong.Kind.STALE) {
             return wrong;
         } else if (wrong != null) {
             violation = new Violation(ReadSafety.property(values.event.action()), wrong.what());

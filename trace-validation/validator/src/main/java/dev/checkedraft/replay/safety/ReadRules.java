@@ -161,8 +161,7 @@ final class ReadRules {
         return ReadQuorums.of(spec, state, values.node).stream().anyMatch(quorums -> quorums.include(confirming))
                 ? null
                 : new Wrong(
-                        false,
-                        true,
+                        Wrong.Kind.UNCONFIRMED,
                         "only " + String.join(", ", confirming) + " confirmed it in term " + term
                                 + ", which is not a quorum" + inOtherTerms(read, node, confirming));
     }

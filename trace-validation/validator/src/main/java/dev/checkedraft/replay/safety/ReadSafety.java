@@ -66,15 +66,19 @@ public final class ReadSafety {
             int index,
             int minCommitIndex) {}
 
-    /**
-     * A fault in a read event.
-     *
-     * @param isStale true if the answer misses committed entries; false if the event only deviates from Reads.tla
-     * @param lacksConfirmations whether the deviation is that too few servers have confirmed the read
-     */
-    public record Wrong(boolean isStale, boolean lacksConfirmations, String what) {
+    /** A fault in a read event. */
+    public record Wrong(Kind kind, String what) {
+        public enum Kind {
+            /** The answer misses committed entries. */
+            STALE,
+            /** Too few servers have confirmed the read, which deviates from Reads.tla. */
+            UNCONFIRMED,
+            /** Any other deviation from Reads.tla. */
+            DEVIATION
+        }
+
         static Wrong deviation(String what) {
-            return new Wrong(false, false, what);
+            return new Wrong(Kind.DEVIATION, what);
         }
     }
 
@@ -275,7 +279,7 @@ public final class ReadSafety {
         if (stale != null && mayNameIndex(read, values, states.get(0))) {
             stale += ". If this response only returns a read index to wait for, report it as \"index\"";
         }
-        Wrong wrong = stale == null ? whyNotAnswerable(read, values, states) : new Wrong(true, false, stale);
+        Wrong wrong = stale == null ? whyNotAnswerable(read, values, states) : new Wrong(Wrong.Kind.STALE, stale);
         if (isByLeader) {
             Long reportedIndex = values.event.index();
             long least = read.term > 0 ? read.index : ReadRules.lastOfEarlierTerms(states.get(0), values.node);
@@ -301,7 +305,7 @@ public final class ReadSafety {
         String stale = hasOrder ? commits.staleness(values.event, true, commits.committed()) : null;
         Wrong wrong = stale == null
                 ? inEveryState(values, states, state -> ReadRules.whyNoLease(values, state))
-                : new Wrong(true, false, stale);
+                : new Wrong(Wrong.Kind.STALE, stale);
         return wrong != null ? Result.of(wrong) : withoutFault(values, states, commits.committed());
     }
 
@@ -374,19 +378,15 @@ public final class ReadSafety {
     /** The reason in the first state why an answer is too early; null if some state has none. */
     private static @Nullable Wrong inEveryState(
             EventValues values, List<TLCState> states, Function<TLCState, @Nullable Wrong> whyNot) {
-        Wrong first = null;
-        for (TLCState state : states) {
-            Wrong reason = whyNot.apply(state);
-            if (reason == null) {
+        Wrong first = whyNot.apply(states.get(0));
+        if (first == null) {
+            return null;
+        }
+        for (int k = 1; k < states.size(); k++) {
+            if (whyNot.apply(states.get(k)) == null) {
                 return null;
             }
-            first = first == null ? reason : first;
         }
-        return first == null
-                ? null
-                : new Wrong(
-                        false,
-                        first.lacksConfirmations,
-                        "the read " + values.event.value() + " was answered too early: " + first.what);
+        return new Wrong(first.kind, "the read " + values.event.value() + " was answered too early: " + first.what);
     }
 }
