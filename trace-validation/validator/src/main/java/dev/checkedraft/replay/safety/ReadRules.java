@@ -32,8 +32,8 @@ final class ReadRules {
      */
     private record Indexed(int term, long reads) {}
 
-    /** Identifies the confirmations that {@code server}, while in {@code term}, gave for reads at {@code leader}. */
-    private record Confirmer(String leader, String server, int term) {}
+    /** A server that has confirmed a read, and its term at that time. */
+    private record Confirmer(String server, int term) {}
 
     private final SpecEvaluator spec;
 
@@ -49,10 +49,10 @@ final class ReadRules {
     private final Map<String, Set<Confirmer>> confirmersByRead = ReadSafety.latest();
 
     /**
-     * The number of the latest read that each confirmer has confirmed. That also confirms all earlier reads at the same
-     * leader.
+     * For each leader, the number of its latest read that each confirmer has confirmed. That also confirms all earlier reads
+     * at the same leader.
      */
-    private final Map<Confirmer, Long> confirmed = new HashMap<>();
+    private final Map<String, Map<Confirmer, Long>> confirmed = new HashMap<>();
 
     /** For each server, the latest moment at which it had a valid read index for its pending reads. */
     private final Map<String, Indexed> indexed = new HashMap<>();
@@ -84,20 +84,23 @@ final class ReadRules {
 
     /** Notes that the event's server confirms the pending {@code reads} with this ID. */
     void confirm(String id, List<Read> reads, EventValues values, List<TLCState> states) {
-        String server = values.event.node();
         for (TLCState state : states) {
-            int term = Variables.term(state, values.node);
+            Confirmer confirmer = new Confirmer(values.event.node(), Variables.term(state, values.node));
             if (!hasOrder) {
-                confirmersByRead.computeIfAbsent(id, first -> new HashSet<>()).add(new Confirmer("", server, term));
+                confirmersByRead.computeIfAbsent(id, first -> new HashSet<>()).add(confirmer);
             }
-            reads.forEach(read -> confirmed.merge(new Confirmer(read.node(), server, term), read.number(), Math::max));
+            reads.forEach(read -> confirmedAt(read.node()).merge(confirmer, read.number(), Math::max));
         }
+    }
+
+    private Map<Confirmer, Long> confirmedAt(String leader) {
+        return confirmed.computeIfAbsent(leader, first -> new HashMap<>());
     }
 
     /** Gives a read that has just arrived the confirmations of its ID that were replayed before it. */
     void addEarlyConfirmations(String id, Read read) {
         for (Confirmer early : confirmersByRead.getOrDefault(id, Set.of())) {
-            confirmed.merge(new Confirmer(read.node(), early.server, early.term), read.number(), Math::max);
+            confirmedAt(read.node()).merge(early, read.number(), Math::max);
         }
     }
 
@@ -119,32 +122,36 @@ final class ReadRules {
      */
     @Nullable
     Wrong whyNotAnswerable(Read read, EventValues values, TLCState state) {
-        String node = values.event.node();
         Long reportedIndex = values.event.index();
         long commit = Variables.commitIndex(state, values.node);
-        boolean isByLeader = isByLeader(read, values, state);
-        long claimed = reportedIndex == null ? commit : reportedIndex;
-        long index = isByLeader ? claimed : Math.min(claimed, commit);
-        // Merged traces do not show which of the leader's reads began after a follower's read, so any may serve.
-        long earliest = hasOrder ? read.number() : -1;
-        Long later = hasOrder || !isByLeader ? indexes.leastAfter(earliest) : null;
-        if (later != null && later <= index) {
-            return null;
-        } else if (isByLeader) {
-            return whyNotConfirmed(read, index, values, state);
+        long index = reportedIndex == null ? commit : reportedIndex;
+        if (!isByLeader(read, values, state)) {
+            return whyNotReached(read, Math.min(index, commit), values.event.node());
         }
-        return Wrong.deviation(
-                later == null
-                        ? node + " is not the leader, and no leader has answered a read that began after this one"
-                        : "the leader's read index is " + later + ", but " + node + " has only reached " + index);
+        Long later = hasOrder ? indexes.leastAfter(read.number()) : null;
+        return later != null && later <= index ? null : whyNotConfirmed(read, index, values, state);
+    }
+
+    /** Why a follower that has reached this index may not answer a read; null if it may. */
+    private @Nullable Wrong whyNotReached(Read read, long index, String node) {
+        // Merged traces do not show which of the leader's reads began after a follower's read, so any may serve.
+        Long later = indexes.leastAfter(hasOrder ? read.number() : -1);
+        if (later == null) {
+            return Wrong.deviation(
+                    node + " is not the leader, and no leader has answered a read that began after this one");
+        }
+        return later <= index
+                ? null
+                : Wrong.deviation(
+                        "the leader's read index is " + later + ", but " + node + " has only reached " + index);
     }
 
     /** Why {@code MayAnswer(i, read)} of Reads.tla fails with this read index; null if it holds. */
     private @Nullable Wrong whyNotConfirmed(Read read, long index, EventValues values, TLCState state) {
         String node = values.event.node();
-        boolean hasReportedIndex = values.event.index() != null;
+        int least = values.event.index() == null ? read.minCommitIndex() : read.index();
         if (read.node().equals(node)
-                && (hasReportedIndex ? read.index() : read.minCommitIndex()) <= index
+                && least <= index
                 && read.quorums().stream().anyMatch(quorums -> quorums.include(confirming(read, node, read.term())))) {
             return null;
         }
@@ -152,18 +159,19 @@ final class ReadRules {
             return Wrong.deviation(
                     node + " is not the leader, and lacks either a quorum's confirmation or a commit in its term");
         }
-        int term = Variables.term(state, values.node);
         Wrong tooLow = whyNoIndex(read, index, values, state);
         if (tooLow != null) {
             return tooLow;
         }
+        int term = Variables.term(state, values.node);
         Set<String> confirming = confirming(read, node, term);
-        return ReadQuorums.of(spec, state, values.node).stream().anyMatch(quorums -> quorums.include(confirming))
-                ? null
-                : new Wrong(
-                        Wrong.Kind.UNCONFIRMED,
-                        "only " + String.join(", ", confirming) + " confirmed it in term " + term
-                                + ", which is not a quorum" + inOtherTerms(read, node, confirming));
+        if (ReadQuorums.of(spec, state, values.node).stream().anyMatch(quorums -> quorums.include(confirming))) {
+            return null;
+        }
+        return new Wrong(
+                Wrong.Kind.UNCONFIRMED,
+                "only " + String.join(", ", confirming) + " confirmed it in term " + term + ", which is not a quorum"
+                        + inOtherTerms(read, node, confirming));
     }
 
     /** Why this read index is not valid for a leader in its current term; null if it is. */
@@ -233,7 +241,7 @@ final class ReadRules {
     private Set<String> confirming(Read read, String leader, int term) {
         Set<String> confirming = new TreeSet<>(Set.of(leader));
         for (String server : spec.cluster().servers()) {
-            if (confirmed.getOrDefault(new Confirmer(leader, server, term), -1L) >= read.number()) {
+            if (confirmedAt(leader).getOrDefault(new Confirmer(server, term), -1L) >= read.number()) {
                 confirming.add(server);
             }
         }
@@ -243,8 +251,8 @@ final class ReadRules {
     /** Names the servers whose confirmations do not count because of their terms; empty if there are none. */
     private String inOtherTerms(Read read, String leader, Set<String> counted) {
         Map<String, Integer> terms = new TreeMap<>();
-        confirmed.forEach((confirmer, number) -> {
-            if (confirmer.leader.equals(leader) && number >= read.number() && !counted.contains(confirmer.server)) {
+        confirmedAt(leader).forEach((confirmer, number) -> {
+            if (number >= read.number() && !counted.contains(confirmer.server)) {
                 terms.merge(confirmer.server, confirmer.term, Math::max);
             }
         });
