@@ -62,7 +62,7 @@ final class SafetyChecks {
         this.options = options;
     }
 
-    /** Begins the checks at the start of a trace. */
+    /** Begins the checks at the start of a trace. A violation in the initial state is reported at the first event. */
     void begin(TraceHeader header, TLCState initial) {
         reads = new ReadSafety(spec, header, false);
         SafetyViolation contradiction = InitialStateCheck.contradiction(header);
@@ -71,11 +71,10 @@ final class SafetyChecks {
         } else {
             report(contradiction);
         }
-        PropertyMonitor started = violation == null ? PropertyMonitor.start(edited, spec, header, initial) : null;
-        if (started != null) {
-            violation = started.checkStart();
+        monitor = violation == null ? PropertyMonitor.start(edited, spec, header, initial) : null;
+        if (monitor != null) {
+            violation = monitor.checkStart();
         }
-        monitor = started;
     }
 
     /** Checks reads without relying on the order of events at different servers. */
@@ -84,16 +83,16 @@ final class SafetyChecks {
     }
 
     void end() {
-        endMonitor();
-        steps = null;
+        endSteps();
         reads = null;
     }
 
-    private void endMonitor() {
+    private void endSteps() {
         if (monitor != null) {
             edited.requireUnedited("several spec states are consistent with the trace: report more fields");
-            monitor = null;
         }
+        monitor = null;
+        steps = null;
     }
 
     /** Restarts the checks of steps from this state, or records the violation if the state is already unsafe. */
@@ -139,14 +138,12 @@ final class SafetyChecks {
             reads.record(values, after);
         }
         if (!isOnlyStep) {
-            endMonitor();
+            endSteps();
+            return false;
         }
-        TraceSafety checks = isOnlyStep ? steps : null;
-        steps = checks;
-        boolean onlySends = values.event.action().is(Action.SEND_APPEND_ENTRIES)
-                && (!spec.hasEditedActions()
-                        || ServerState.of(before, values.node).equals(ServerState.of(after, values.node)));
-        SafetyViolation found = checks == null || onlySends ? null : checks.check(values, before, after);
+        TraceSafety checks = steps;
+        SafetyViolation found =
+                checks == null || onlySends(values, before, after) ? null : checks.check(values, before, after);
         if (found == null || !edited.hasCopy(found.property())) {
             checkEdited(after, trial);
         }
@@ -160,6 +157,12 @@ final class SafetyChecks {
             checkStepsFrom(after);
         }
         return true;
+    }
+
+    private boolean onlySends(EventValues values, TLCState before, TLCState after) {
+        return values.event.action().is(Action.SEND_APPEND_ENTRIES)
+                && (!spec.hasEditedActions()
+                        || ServerState.of(before, values.node).equals(ServerState.of(after, values.node)));
     }
 
     private void checkEdited(TLCState after, EventTrial trial) {
