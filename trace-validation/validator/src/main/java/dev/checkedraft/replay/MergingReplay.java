@@ -53,7 +53,7 @@ public final class MergingReplay {
     /** Prepares a replay that has had no event for events that may come in another order than they happened. */
     public static MergingReplay fromStart(Replay replay) {
         replay.parts.inputs.spec().requireLocalActions("merging");
-        replay.parts.checks.ignoreOrder(replay.parts.header);
+        replay.parts.safety.ignoreOrder(replay.parts.header);
         return new MergingReplay(replay);
     }
 
@@ -91,7 +91,7 @@ public final class MergingReplay {
      * is ready, this event is the cause.
      */
     public boolean isNotAdmitted(EventValues values) {
-        return parts.checks.endsRejoining(values)
+        return parts.history.rejoins().endsRejoining(values.event)
                 && breaksRejoinRule(values)
                 && readinessOfMessage(values, 0) == Readiness.READY;
     }
@@ -102,7 +102,7 @@ public final class MergingReplay {
 
     private Readiness readinessOfMessage(EventValues values, int skipped) {
         if (values.event.action().isRead()) {
-            return parts.checks.isReadReady(values, replay.frontier()) ? Readiness.READY : Readiness.WAITING;
+            return parts.safety.isReady(values, replay.frontier()) ? Readiness.READY : Readiness.WAITING;
         }
         PackedMessage wanted = values.handled;
         if (wanted == null || wanted.get(PackedMessage.TO) != values.nodeIndex) {

@@ -5,7 +5,6 @@ import dev.checkedraft.replay.safety.ReadSafety;
 import dev.checkedraft.replay.safety.RejoinRule;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.trace.TraceAction;
-import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -43,29 +42,10 @@ final class ReplayChecks {
         this.rejoins = rejoins;
     }
 
-    /** Starts the safety checks. A violation in the initial state is reported at the first event. */
-    void begin(TraceHeader header, TLCState initial) {
-        safety.begin(header, initial);
-    }
-
-    /** Prepares for events that may come in another order than they happened. */
-    void ignoreOrder(TraceHeader header) {
-        safety.ignoreOrder(header);
-    }
-
     /** Ends the safety checks, because what follows is only one of several orders. */
     void allowBacktracking() {
         safety.end();
         rejoins.mayBacktrack();
-    }
-
-    /** Whether a read event can be checked yet. */
-    boolean isReadReady(EventValues values, List<SpecState> frontier) {
-        return safety.isReady(values, frontier);
-    }
-
-    boolean endsRejoining(EventValues values) {
-        return rejoins.endsRejoining(values.event);
     }
 
     /** Reports a violation in the initial state, or an event that breaks the rejoin rule or cannot be checked by it. */
@@ -97,9 +77,11 @@ final class ReplayChecks {
     @Nullable
     Verdict ofRead(EventValues values, TraceLocation where, List<SpecState> frontier) {
         ReadSafety.Wrong breach = safety.checkRead(values, frontier, where, evidence);
-        return breach == null
-                ? safety.verdict(values, where, evidence)
-                : divergences.at(values, where, frontier, breach.what(), breach.kind() == ReadSafety.Wrong.Kind.UNCONFIRMED);
+        if (breach == null) {
+            return safety.verdict(values, where, evidence);
+        }
+        return divergences.at(
+                values, where, frontier, breach.what(), breach.kind() == ReadSafety.Wrong.Kind.UNCONFIRMED);
     }
 
     /** Reports a violation that appears once an event has corrected an {@link Assumption} about the logs. */
@@ -144,10 +126,5 @@ final class ReplayChecks {
         boolean losesDisk = values.event.action() == TraceAction.LOSE_DISK;
         return divergences.at(
                 values, where, frontier, breach == null && losesDisk ? RejoinRule.NOT_EMPTY : breach, false);
-    }
-
-    /** The verdict while no check has failed: accepted, or undecided if a read could not be checked. */
-    Verdict withoutViolation() {
-        return safety.withoutViolation(evidence.soFar());
     }
 }

@@ -24,6 +24,7 @@ final class ReplayParts {
 
     final Assumptions assumptions;
     final StepFinder steps;
+    final SafetyChecks safety;
     final ReplayChecks checks;
     final EvidenceCount evidence;
     final Untried untried;
@@ -75,13 +76,9 @@ final class ReplayParts {
         inputs = new EventTrial.Inputs(
                 spec, agreement, options, likely, messages, ambiguity, late, untried, evidence.visits());
         steps = new StepFinder(inputs, header.observes(), assumptions, evidence);
-        checks = new ReplayChecks(
-                inputs,
-                new SafetyChecks(spec, options, edited),
-                history.rejoins,
-                history.memory,
-                evidence,
-                new Divergences(header.observes(), inputs, history.roles, steps, evidence));
+        safety = new SafetyChecks(spec, options, edited);
+        Divergences divergences = new Divergences(header.observes(), inputs, history.roles, steps, evidence);
+        checks = new ReplayChecks(inputs, safety, history.rejoins, history.memory, evidence, divergences);
     }
 
     /** Returns an action that undoes all events from now on, except for their changes of the frontier. Run it at most once. */
