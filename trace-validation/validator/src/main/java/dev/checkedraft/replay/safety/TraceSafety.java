@@ -85,42 +85,40 @@ public final class TraceSafety {
 
     /** Checks the initial state in two passes, so that the checker has all logs before it sees any commit index. */
     private void checkInitial(TLCState state) {
-        for (boolean commits : new boolean[] {false, true}) {
-            for (String server : cluster.servers()) {
-                checkInitial(state, server, commits);
-            }
+        for (Value server : cluster.names()) {
+            checkInitialLog(state, server);
         }
-        for (String server : cluster.servers()) {
-            SafetyViolation atStart = start.check(cluster.name(server), state);
+        for (Value server : cluster.names()) {
+            int node = cluster.indexOf(server) + 1;
+            int commit = Variables.commitIndex(state, server);
+            checker.check(
+                    0, Observation.of(node, Variables.term(state, server), vote(state, server), false, commit, null));
+        }
+        for (Value server : cluster.names()) {
+            SafetyViolation atStart = start.check(server, state);
             if (atStart != null) {
                 throw atStart;
             }
         }
     }
 
-    private void checkInitial(TLCState state, String server, boolean commits) {
-        Value name = cluster.name(server);
-        String vote = Variables.text(Variables.valueAt(state, "votedFor", name));
-        long term = Variables.term(state, name);
-        Value log = Variables.log(state, name);
+    private void checkInitialLog(TLCState state, Value server) {
+        long term = Variables.term(state, server);
+        Value log = Variables.log(state, server);
         long lastTerm = Entries.lastTerm(log);
         if (lastTerm > term) {
-            entriesBeforeTerm.merge(
-                    lastTerm, new EarlyEntries(server, LogValue.length(log)), (a, b) -> a.length < b.length ? b : a);
+            EarlyEntries early = new EarlyEntries(Variables.text(server), LogValue.length(log));
+            entriesBeforeTerm.merge(lastTerm, early, (a, b) -> a.length < b.length ? b : a);
         }
-        List<Entry> entries = start.isBehind(name, state) ? List.of() : entriesAfter(log, start.length);
-        checker.check(
-                0,
-                new Observation(
-                        cluster.indexOf(server) + 1,
-                        !commits,
-                        term,
-                        vote.isEmpty() ? null : vote,
-                        false,
-                        commits ? Variables.commitIndex(state, name) : 0,
-                        List.of(),
-                        commits || entries.isEmpty() ? null : new LogChange(start.length + 1L, entries),
-                        null));
+        List<Entry> entries = start.isBehind(server, state) ? List.of() : entriesAfter(log, start.length);
+        LogChange change = entries.isEmpty() ? null : new LogChange(start.length + 1L, entries);
+        int node = cluster.indexOf(server) + 1;
+        checker.check(0, new Observation(node, true, term, vote(state, server), false, 0, List.of(), change, null));
+    }
+
+    private static @Nullable String vote(TLCState state, Value server) {
+        String vote = Variables.text(Variables.valueAt(state, "votedFor", server));
+        return vote.isEmpty() ? null : vote;
     }
 
     /**
@@ -134,12 +132,11 @@ public final class TraceSafety {
             return null;
         }
         boolean leads = Variables.leads(after, values.node);
-        String vote = Variables.text(Variables.valueAt(after, "votedFor", values.node));
         Observation seen = new Observation(
                 values.nodeIndex + 1,
                 values.event.action().is(Action.RESTART),
                 Variables.term(after, values.node),
-                vote.isEmpty() ? null : vote,
+                vote(after, values.node),
                 leads,
                 Variables.commitIndex(after, values.node),
                 leads ? matchIndexes(after, values.node) : List.of(),
