@@ -40,7 +40,7 @@ public final class ReportedCommits {
         observed = header.observes();
         isCommitLate = header.late().contains(COMMIT_INDEX);
         for (String server : header.servers()) {
-            ReportedState state = ReportedState.of(header.initial().getOrDefault(server, Map.of()));
+            ReportedState state = ReportedState.initial(header, server);
             LogSize log = state.logSize();
             commits.put(server, Math.max(0, state.commitIndex()));
             lengths.put(server, log == null ? 0 : log.length());
@@ -57,10 +57,15 @@ public final class ReportedCommits {
     private void addCommitIndex(TraceEvent event) {
         String server = event.node();
         if (event.state().get(COMMIT_INDEX) instanceof Long index) {
-            commits.put(server, index);
+            if (isCommitLate) {
+                commits.remove(server);
+            } else {
+                commits.put(server, index);
+            }
             committed = Math.max(committed, index);
             silent.remove(server);
         } else if (!keeps(event, COMMIT_INDEX)) {
+            commits.remove(server);
             silent.add(server);
         }
         Map<String, Object> msg = event.msg();
@@ -68,9 +73,6 @@ public final class ReportedCommits {
             // The receiver may ignore a commit index beyond the entries that the message covers.
             long covered = ReportedMessage.of(TraceMessage.APPEND_ENTRIES, msg).lastIndex();
             committed = Math.max(committed, Math.min(index, covered));
-        }
-        if (event.state().containsKey(COMMIT_INDEX) ? isCommitLate : !keeps(event, COMMIT_INDEX)) {
-            commits.remove(server);
         }
     }
 
