@@ -55,20 +55,22 @@ final class ResumedStates {
 
     private void add(SpecState from, Set<SpecState> states) {
         PackedMessage wanted = values.handled;
-        PackedMessage handled = wanted == null ? null : findSent(from, wanted);
-        RecordValue message = handled == null ? null : cluster.message(handled);
-        TLCState step = wanted != null && handled == null ? null : step(from.vars(), handled, message);
-        AssumedState assumed = AssumedState.of(
-                spec,
-                agreement,
-                values,
-                from.vars(),
-                step == null ? from.vars() : step,
-                handled == null ? wanted : handled);
-        states.add(after(from, assumed.state(), assumed.sent()));
-        if (step != null) {
-            states.add(after(from, Variables.unbind(step.copy()), replies(step, handled)));
+        PackedMessage sent = wanted == null ? null : findSent(from, wanted);
+        if (wanted != null && sent == null) {
+            states.add(assumed(from, from.vars(), wanted));
+            return;
         }
+        TLCState step = step(from.vars(), sent);
+        states.add(assumed(from, step == null ? from.vars() : step, sent));
+        if (step != null) {
+            states.add(after(from, Variables.unbind(step.copy()), replies(step, sent)));
+        }
+    }
+
+    /** The state in which what the event reports is true, and everything else is as in {@code rest}. */
+    private SpecState assumed(SpecState from, TLCState rest, @Nullable PackedMessage handled) {
+        AssumedState assumed = AssumedState.of(spec, agreement, values, from.vars(), rest, handled);
+        return after(from, assumed.state(), assumed.sent());
     }
 
     private @Nullable PackedMessage findSent(SpecState from, PackedMessage wanted) {
@@ -79,7 +81,8 @@ final class ResumedStates {
     }
 
     /** The state after the spec's step for the event's action; null if the action is not enabled. */
-    private @Nullable TLCState step(TLCState from, @Nullable PackedMessage handled, @Nullable RecordValue message) {
+    private @Nullable TLCState step(TLCState from, @Nullable PackedMessage handled) {
+        RecordValue message = handled == null ? null : cluster.message(handled);
         List<TLCState> steps = spec.steps(values, from, message, visits);
         if (steps.isEmpty()) {
             return null;
