@@ -123,6 +123,12 @@ final class AssumedTerms implements Assumption {
             return states;
         }
         List<SpecState> corrected = correctByLog(values, correctByMessage(values, states));
+        KnownTerms known = logs.get(values.event.node());
+        if (known != null && acceptsAppend(values)) {
+            // The leader's entries may now replace those after prevLogIndex, so they are no longer initial entries.
+            known.end = Math.min(known.end, previousIndex(values));
+            known.terms.tailMap(known.end, false).clear();
+        }
         if (corrected.equals(states)) {
             return states;
         }
@@ -155,30 +161,27 @@ final class AssumedTerms implements Assumption {
     /** Corrects the terms that the event's own log shows, in the part that cannot have come from the handled message. */
     private List<SpecState> correctByLog(EventValues values, List<SpecState> states) {
         String node = values.event.node();
-        KnownTerms known = logs.get(node);
-        if (known == null) {
+        if (!logs.containsKey(node)) {
             return states;
         }
         ReportedState state = values.reported().state();
-        LogChange change = state.log();
         LogSize size = state.logSize();
-        int own = isAppend(values) ? (int) Math.max(0, values.reported().msg().logIndex()) : Integer.MAX_VALUE;
+        if (size == null) {
+            return states;
+        }
         boolean isTruncated = !acceptsAppend(values)
-                && size != null
                 && size.length() < LogValue.length(Variables.log(states.get(0).vars(), values.node));
-        int most = isTruncated ? Integer.MAX_VALUE : own;
-        List<SpecState> corrected = states;
+        int most = isAppend(values) && !isTruncated ? previousIndex(values) : Integer.MAX_VALUE;
+        LogChange change = state.log();
         if (change != null) {
-            corrected = correctEntries(node, change, most, states);
-        } else if (size != null && size.length() <= most) {
-            corrected = correctLast(node, size.length(), size.lastTerm(), states);
+            return correctEntries(node, change, most, states);
         }
-        if (acceptsAppend(values)) {
-            // The leader's entries may now replace those after prevLogIndex, so they are no longer initial entries.
-            known.end = Math.min(known.end, own);
-            known.terms.tailMap(known.end, false).clear();
-        }
-        return corrected;
+        return size.length() <= most ? correctLast(node, size.length(), size.lastTerm(), states) : states;
+    }
+
+    /** The {@code prevLogIndex} of the AppendEntries that the event handles; 0 if it is unknown. */
+    private static int previousIndex(EventValues values) {
+        return (int) Math.max(0, values.reported().msg().logIndex());
     }
 
     private static boolean isAppend(EventValues values) {
@@ -244,15 +247,14 @@ final class AssumedTerms implements Assumption {
         }
         known.terms.put(index, term);
         List<SpecState> corrected = states;
-        Value log = Variables.log(states.get(0).vars(), spec.cluster().name(server));
+        TLCState first = states.get(0).vars();
+        Value log = Variables.log(first, spec.cluster().name(server));
         for (String other : spec.cluster().servers()) {
             Value name = spec.cluster().name(other);
             // A server without an initial log may have received the entry since.
             boolean isSame = other.equals(server)
                     || (logs.getOrDefault(other, known).canHave(index, term)
-                            && LogValue.commonPrefix(
-                                            log, Variables.log(states.get(0).vars(), name))
-                                    >= index);
+                            && LogValue.commonPrefix(log, Variables.log(first, name)) >= index);
             if (isSame) {
                 initial = withTerm(initial, name, index, term);
                 corrected = SpecState.map(corrected, vars -> withTerm(vars, name, index, term));
