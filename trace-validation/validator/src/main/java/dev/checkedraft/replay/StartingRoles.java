@@ -53,17 +53,15 @@ final class StartingRoles implements Assumption {
             return states;
         }
         TraceAction action = values.event.action();
+        boolean startsAfresh = action.is(Action.START_ELECTION) || action.is(Action.RESTART);
         if (action.is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
-                || (values.reported().state().campaigns()
-                        && !action.is(Action.START_ELECTION)
-                        && !action.is(Action.RESTART))) {
+                || (values.reported().state().campaigns() && !startsAfresh)) {
             return SpecState.map(states, vars -> InitialState.standing(vars, values.node, List.of(values.node)));
+        } else if (!values.isOfLeader()) {
+            return states;
         }
-        return values.isOfLeader()
-                ? SpecState.map(
-                        states,
-                        vars -> hasLeader(vars, values.node) ? vars : InitialState.leading(spec, header, vars, node))
-                : states;
+        return SpecState.map(
+                states, vars -> hasLeader(vars, values.node) ? vars : InitialState.leading(spec, header, vars, node));
     }
 
     /** Whether some server leads the term that this server is in. */
@@ -79,15 +77,18 @@ final class StartingRoles implements Assumption {
      */
     @Override
     public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
-        int itsTerm = Variables.term(states.get(0).vars(), values.node);
+        if (!values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)) {
+            return List.of();
+        }
+        TLCState first = states.get(0).vars();
+        int itsTerm = Variables.term(first, values.node);
         String node = values.event.node();
         ReportedState initial = ReportedState.initial(header, node);
         boolean isInFirstCampaign =
-                Variables.role(states.get(0).vars(), values.node).equals(Variables.CANDIDATE)
-                        && itsTerm == initial.currentTerm();
+                Variables.role(first, values.node).equals(Variables.CANDIDATE) && itsTerm == initial.currentTerm();
         boolean listsVotes = !initial.role().isEmpty()
                 && header.initial().getOrDefault(node, Map.of()).containsKey(StateField.VOTES_GRANTED.label());
-        if (!values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE) || !isInFirstCampaign || listsVotes) {
+        if (!isInFirstCampaign || listsVotes) {
             return List.of();
         }
 
