@@ -73,7 +73,7 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
             Variables.set(state, "votesGranted", node, SetEnumValue.EmptySet);
             Variables.set(state, "votesRefused", node, SetEnumValue.EmptySet);
         }
-        putLog(state, agreement, values, before);
+        putLog(state, values, assumedLog(state, agreement, values, before));
         putMatches(spec.cluster(), state, values, role.equals(Variables.LEADER));
         return new AssumedState(state, sent(spec, state, values, handled));
     }
@@ -101,25 +101,33 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         }
     }
 
-    private static void putLog(TLCState state, Agreement agreement, EventValues values, TLCState before) {
-        Value node = values.node;
-        Value old = Variables.log(before, node);
-        Value log = Variables.log(state, node);
+    /** The server's log after the event, if its report is true. Where the event says nothing, the log is as in {@code state}. */
+    private static Value assumedLog(TLCState state, Agreement agreement, EventValues values, TLCState before) {
+        Value old = Variables.log(before, values.node);
+        Value log = Variables.log(state, values.node);
+        int term = Variables.term(state, values.node);
         Value entries = values.state[TraceEvent.STATE_FIELDS.indexOf("log")];
         ReportedState reported = values.reported().state();
         LogChange change = reported.log();
-        LogSize size = reported.sizeOnly();
         if (change != null && entries != null) {
-            Value kept = withSize(old, new LogSize(change.from() - 1, LogSize.UNKNOWN), state, node);
-            log = LogValue.concat(kept, entries);
-        } else if (size != null) {
-            log = Entries.have(log, size) ? log : withSize(Entries.have(old, size) ? old : log, size, state, node);
-        } else if (agreement.determines(values, "log")) {
-            log = old;
+            return LogValue.concat(withSize(old, new LogSize(change.from() - 1, LogSize.UNKNOWN), term), entries);
         }
+        LogSize size = reported.sizeOnly();
+        if (size == null) {
+            return agreement.determines(values, "log") ? old : log;
+        } else if (Entries.have(log, size)) {
+            return log;
+        }
+        return withSize(Entries.have(old, size) ? old : log, size, term);
+    }
+
+    /** Sets a server's log, and fits its disk and its commit index to that log. */
+    private static void putLog(TLCState state, EventValues values, Value log) {
+        Value node = values.node;
+        long reportedStored = values.reported().state().stored();
         Value disk = Variables.stored(state, node);
-        int stored = reported.stored() != UNKNOWN
-                ? (int) Math.min(reported.stored(), LogValue.length(log))
+        int stored = reportedStored != UNKNOWN
+                ? (int) Math.min(reportedStored, LogValue.length(log))
                 : LogValue.commonPrefix(log, disk);
         Variables.set(state, "log", node, log);
         Variables.set(state, TraceEvent.STORED, node, LogValue.prefix(log, stored));
@@ -130,17 +138,14 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
     /**
      * The log, truncated or extended with unknown entries to have this size; unchanged if that needs too many entries.
      */
-    private static Value withSize(Value log, LogSize size, TLCState state, Value node) {
+    private static Value withSize(Value log, LogSize size, int currentTerm) {
         int length = (int) size.length();
-        int term =
-                size.lastTerm() == LogSize.UNKNOWN ? Math.max(1, Variables.term(state, node)) : (int) size.lastTerm();
-        int kept = Math.min(length, LogValue.length(log));
-        if (kept == length
-                && kept > 0
-                && size.lastTerm() != LogSize.UNKNOWN
-                && Entries.get(log, kept).term() != term) {
-            kept--;
-        }
+        boolean hasLastTerm = size.lastTerm() != LogSize.UNKNOWN;
+        int term = hasLastTerm ? (int) size.lastTerm() : Math.max(1, currentTerm);
+        boolean hasLastEntry = length > 0 && length <= LogValue.length(log);
+        boolean replacesLast =
+                hasLastTerm && hasLastEntry && Entries.get(log, length).term() != term;
+        int kept = replacesLast ? length - 1 : Math.min(length, LogValue.length(log));
         return length - kept > MAX_UNKNOWN_ENTRIES
                 ? log
                 : LogValue.extended(LogValue.prefix(log, kept), Entries.omitted(term), length - kept);
