@@ -7,7 +7,6 @@ import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
@@ -111,8 +110,7 @@ public final class ChoiceText {
         compare(raft);
         compareLogs(raft);
         if (!raftSent.isEmpty()) {
-            Stream.ofNullable(sent.isEmpty() ? "no reply" : replyDifference(sent.get(0), raftSent.get(0)))
-                    .forEach(differences::add);
+            compareReplies(raftSent.get(0));
         }
         return differences.isEmpty() ? null : action.label() + ": " + String.join(", ", differences);
     }
@@ -156,20 +154,21 @@ public final class ChoiceText {
         }
     }
 
-    private @Nullable String replyDifference(PackedMessage own, PackedMessage ofRaft) {
-        if (agrees(own) != agrees(ofRaft)) {
-            if (action.is(Action.HANDLE_REQUEST_VOTE)) {
-                return agrees(own) ? "a vote is granted again" : "a vote is refused";
-            }
-            return agrees(own) ? "accepted" : "refused";
+    private void compareReplies(PackedMessage ofRaft) {
+        if (sent.isEmpty()) {
+            differences.add("no reply");
+            return;
         }
+        PackedMessage own = sent.get(0);
         int more = own.get(PackedMessage.MATCH_INDEX) - ofRaft.get(PackedMessage.MATCH_INDEX);
-        if (more == 0 || !action.is(Action.HANDLE_APPEND_ENTRIES)) {
-            return null;
-        } else if (!agrees(own)) {
-            return "a refusal with another index";
+        if (agrees(own) != agrees(ofRaft) && action.is(Action.HANDLE_REQUEST_VOTE)) {
+            differences.add(agrees(own) ? "a vote is granted again" : "a vote is refused");
+        } else if (agrees(own) != agrees(ofRaft)) {
+            differences.add(agrees(own) ? "accepted" : "refused");
+        } else if (more != 0 && action.is(Action.HANDLE_APPEND_ENTRIES)) {
+            String change = more < 0 ? "less is acknowledged" : "more is acknowledged";
+            differences.add(agrees(own) ? change : "a refusal with another index");
         }
-        return more < 0 ? "less is acknowledged" : "more is acknowledged";
     }
 
     /** Whether the server's value of a variable after the step differs from its value in {@code other}. */
