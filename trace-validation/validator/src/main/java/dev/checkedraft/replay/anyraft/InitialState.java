@@ -31,19 +31,12 @@ public final class InitialState {
         TLCState state = Variables.unbind(spec.initial().copy());
         Map<String, Value> logs = logs(header);
         header.initial().forEach((server, fields) -> {
-            Value name = spec.cluster().name(server);
-            for (Map.Entry<String, Object> field : fields.entrySet()) {
-                if (field.getKey().equals("log")) {
-                    Value log = logs.getOrDefault(server, TupleValue.EmptyTuple);
-                    Variables.set(state, "log", name, log);
-                    Variables.set(state, TraceEvent.STORED, name, prefix(log, stored(header, server)));
-                } else if (!Set.of("matchIndex", TraceEvent.STORED).contains(field.getKey())) {
-                    Variables.set(state, field.getKey(), name, spec.cluster().value(field.getKey(), field.getValue()));
-                }
-            }
-            ReportedState own = ReportedState.of(fields);
-            if (own.campaigns() && !fields.containsKey("votesGranted") && server.equals(own.votedFor())) {
-                Variables.set(state, "votesGranted", name, spec.cluster().value("votesGranted", List.of(server)));
+            putFields(spec, state, server, fields);
+            if (fields.containsKey("log")) {
+                Value name = spec.cluster().name(server);
+                Value log = logs.getOrDefault(server, TupleValue.EmptyTuple);
+                Variables.set(state, "log", name, log);
+                Variables.flush(state, name, prefix(log, stored(header, server)));
             }
         });
         TLCState initial = state;
@@ -53,6 +46,20 @@ public final class InitialState {
             }
         }
         return initial;
+    }
+
+    /** Sets a server's term, vote, role, commit index and counted votes. By default, a candidate has only its own vote. */
+    private static void putFields(SpecEvaluator spec, TLCState state, String server, Map<String, Object> fields) {
+        Value name = spec.cluster().name(server);
+        fields.forEach((field, value) -> {
+            if (!Set.of("log", "matchIndex", TraceEvent.STORED).contains(field)) {
+                Variables.set(state, field, name, spec.cluster().value(field, value));
+            }
+        });
+        ReportedState own = ReportedState.of(fields);
+        if (own.campaigns() && !fields.containsKey("votesGranted") && server.equals(own.votedFor())) {
+            Variables.set(state, "votesGranted", name, spec.cluster().value("votesGranted", List.of(server)));
+        }
     }
 
     /**
@@ -91,25 +98,28 @@ public final class InitialState {
         Value name = spec.cluster().name(leader);
         Value log = Variables.log(state, name);
         for (String server : spec.cluster().servers()) {
-            Value other = spec.cluster().name(server);
             if (server.equals(leader)) {
                 continue;
             }
+            Value other = spec.cluster().name(server);
             Long match = reported.get(server);
-            if (match != null) {
-                Variables.setMatchIndex(state, name, other, match.intValue());
-                continue;
+            if (match == null && ReportedState.initial(header, server).stored() == ReportedMessage.UNKNOWN) {
+                flushShared(state, other, log);
             }
-            Value theirs = Variables.log(state, other);
-            Value disk = Variables.stored(state, other);
-            if (ReportedState.initial(header, server).stored() == ReportedMessage.UNKNOWN
-                    && LogValue.commonPrefix(theirs, disk) == LogValue.length(disk)) {
-                disk = prefix(theirs, Math.max(LogValue.commonPrefix(log, theirs), LogValue.length(disk)));
-                Variables.flush(state, other, disk);
-            }
-            Variables.setMatchIndex(state, name, other, LogValue.commonPrefix(log, disk));
+            int index = match == null ? LogValue.commonPrefix(log, Variables.stored(state, other)) : match.intValue();
+            Variables.setMatchIndex(state, name, other, index);
         }
         return Variables.set(state, "role", name, Variables.LEADER);
+    }
+
+    /** Flushes the entries that a follower shares with its leader's log, unless its disk has entries that its log lacks. */
+    private static void flushShared(TLCState state, Value follower, Value leaderLog) {
+        Value log = Variables.log(state, follower);
+        Value disk = Variables.stored(state, follower);
+        if (LogValue.commonPrefix(log, disk) == LogValue.length(disk)) {
+            int length = Math.max(LogValue.commonPrefix(leaderLog, log), LogValue.length(disk));
+            Variables.flush(state, follower, prefix(log, length));
+        }
     }
 
     /** A copy of {@code before} in which a server is a candidate that has received the votes of {@code voters}. */
