@@ -161,24 +161,31 @@ final class ParameterCandidates {
      * Possible argument lists for the event's SendAppendEntries or SendHeartbeat; only one if the trace determines it.
      */
     List<Value[]> sendArguments() {
+        return values.event.action() == TraceAction.SEND_APPEND_ENTRIES ? appendArguments() : heartbeatArguments();
+    }
+
+    private List<Value[]> appendArguments() {
         List<Value[]> all = new ArrayList<>();
-        if (values.event.action() == TraceAction.SEND_APPEND_ENTRIES) {
-            int previous = sent(PackedMessage.PREV_LOG_INDEX, UNKNOWN);
-            // If leaderCommit is unknown, assume the highest value, which lets the receiver commit as much as possible.
-            Value commit = number(sent(PackedMessage.LEADER_COMMIT, query.commitIndex()));
-            for (Value to : receivers()) {
-                for (int prev : previous == UNKNOWN ? downFrom(query.logLength()) : List.of(previous)) {
-                    for (int count : entryCounts(query.logLength() - prev)) {
-                        all.add(new Value[] {node, to, number(prev), number(count), commit});
-                    }
+        int previous = sent(PackedMessage.PREV_LOG_INDEX, UNKNOWN);
+        // If leaderCommit is unknown, assume the highest value, which lets the receiver commit as much as possible.
+        Value commit = number(sent(PackedMessage.LEADER_COMMIT, query.commitIndex()));
+        for (Value to : receivers()) {
+            for (int prev : previous == UNKNOWN ? downFrom(query.logLength()) : List.of(previous)) {
+                for (int count : entryCounts(query.logLength() - prev)) {
+                    all.add(new Value[] {node, to, number(prev), number(count), commit});
                 }
             }
-        } else if (sent(PackedMessage.TO, UNKNOWN) != UNKNOWN) {
-            Value to = receivers().get(0);
-            int highest = Math.min(Variables.matchIndex(before, node, to), query.commitIndex());
-            all.add(new Value[] {node, to, number(sent(PackedMessage.LEADER_COMMIT, highest))});
         }
         return all;
+    }
+
+    private List<Value[]> heartbeatArguments() {
+        if (sent(PackedMessage.TO, UNKNOWN) == UNKNOWN) {
+            return List.of();
+        }
+        Value to = receivers().get(0);
+        int highest = Math.min(Variables.matchIndex(before, node, to), query.commitIndex());
+        return List.<Value[]>of(new Value[] {node, to, number(sent(PackedMessage.LEADER_COMMIT, highest))});
     }
 
     private List<Integer> entryCounts(int most) {
@@ -324,26 +331,20 @@ final class ParameterCandidates {
         Value disk = Variables.stored(before, node);
         ReportedState reported = values.reported().state();
         LogChange change = reported.log();
-        LogSize size = reported.sizeOnly();
-        List<Value> all = new ArrayList<>();
         if (change != null) {
             Value entries = values.state[TraceEvent.STATE_FIELDS.indexOf("log")];
-            if (entries != null && change.from() <= LogValue.length(log) + 1) {
-                all.add(LogValue.concat(LogValue.prefix(log, (int) change.from() - 1), entries));
-            }
-        } else if (size != null) {
-            for (Value whole : List.of(log, disk)) {
-                if (size.length() <= LogValue.length(whole)) {
-                    all.add(LogValue.prefix(whole, (int) size.length()));
-                }
-            }
-        } else {
-            all.add(log);
-            if (!query.agreement().determines(values, "log")) {
-                all.add(disk);
-            }
+            return entries != null && change.from() <= LogValue.length(log) + 1
+                    ? List.of(LogValue.concat(LogValue.prefix(log, (int) change.from() - 1), entries))
+                    : List.of();
         }
-        return all;
+        LogSize size = reported.sizeOnly();
+        if (size == null) {
+            return query.agreement().determines(values, "log") ? List.of(log) : List.of(log, disk);
+        }
+        return Stream.of(log, disk)
+                .filter(whole -> size.length() <= LogValue.length(whole))
+                .map(whole -> LogValue.prefix(whole, (int) size.length()))
+                .toList();
     }
 
     // ------------------------------------------------------------------------------------------------------- messages
