@@ -15,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
@@ -142,20 +141,23 @@ public final class UnloggedSends {
     /** The current and then the past leaders that fit the pattern's sender, receiver and term. */
     private List<Sender> senders(TLCState vars, Map<Leadership, TLCState> ended, PackedMessage pattern) {
         List<Sender> senders = new ArrayList<>();
-        BiConsumer<Leadership, TLCState> addIfItFits = (leadership, state) -> {
-            if (isUnknownOr(pattern.get(PackedMessage.FROM), leadership.leader)
-                    && isUnknownOr(pattern.get(PackedMessage.TERM), leadership.term)
-                    && pattern.get(PackedMessage.TO) != leadership.leader) {
-                senders.add(new Sender(cluster.name(leadership.leader), state));
-            }
-        };
         for (Value server : cluster.names()) {
-            if (Variables.leads(vars, server)) {
-                addIfItFits.accept(new Leadership(cluster.indexOf(server), Variables.term(vars, server)), vars);
+            if (Variables.leads(vars, server) && fits(cluster.indexOf(server), Variables.term(vars, server), pattern)) {
+                senders.add(new Sender(server, vars));
             }
         }
-        ended.forEach(addIfItFits);
+        ended.forEach((leadership, state) -> {
+            if (fits(leadership.leader, leadership.term, pattern)) {
+                senders.add(new Sender(cluster.name(leadership.leader), state));
+            }
+        });
         return senders;
+    }
+
+    private static boolean fits(int leader, int term, PackedMessage pattern) {
+        return isUnknownOr(pattern.get(PackedMessage.FROM), leader)
+                && isUnknownOr(pattern.get(PackedMessage.TERM), term)
+                && pattern.get(PackedMessage.TO) != leader;
     }
 
     /** The matching messages that a leader could have sent in a state. */
