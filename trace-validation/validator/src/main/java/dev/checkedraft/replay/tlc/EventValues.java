@@ -40,9 +40,6 @@ public final class EventValues {
     /** The arguments of SendAppendEntries if the event determines them; otherwise null. */
     final Value @Nullable [] sendArguments;
 
-    /** The message of a SendAppendEntries if the event determines it; otherwise null. */
-    final @Nullable PackedMessage determinedSend;
-
     /**
      * The value proposed; null if the event is not a Propose, or if the value is that of a no-op, which clients cannot
      * propose.
@@ -69,18 +66,16 @@ public final class EventValues {
         handled = kind == null ? null : cluster.pattern(kind, event.msg()).to(nodeIndex);
         sent = sentBy(event, cluster);
 
-        determinedSend =
-                event.action().is(Action.SEND_APPEND_ENTRIES) && sent != null && sent.isOneSlice() ? sent : null;
         handledRecord = handled != null && handled.isComplete() ? cluster.message(handled) : null;
         PackedMessage message =
                 sent == null || handled == null ? sent : sent.between(nodeIndex, handled.get(PackedMessage.FROM));
         completeSent = message != null && message.isComplete() ? message : null;
-        sendArguments = determinedSend == null ? null : cluster.sendArguments(node, determinedSend);
+        boolean isSend = event.action().is(Action.SEND_APPEND_ENTRIES);
+        sendArguments = isSend && sent != null && sent.isOneSlice() ? cluster.sendArguments(node, sent) : null;
         String proposedText = event.value();
         proposed = proposedText == null || proposedText.equals(Entry.NO_OP) ? null : Entries.text(proposedText);
-        boolean takesArguments =
-                event.action().is(Action.SEND_APPEND_ENTRIES) || event.action().is(Action.PROPOSE);
-        boolean lacksArguments = takesArguments && determinedSend == null && proposed == null;
+        boolean takesArguments = isSend || event.action().is(Action.PROPOSE);
+        boolean lacksArguments = takesArguments && sendArguments == null && proposed == null;
         value = lacksArguments ? cluster.event(event, SetEnumValue.EmptySet, true) : Variables.NO_EVENT;
 
         state = cluster.state(event.state());
@@ -96,7 +91,6 @@ public final class EventValues {
         completeSent = event.completeSent;
         sendArguments = event.sendArguments;
         sent = event.sent;
-        determinedSend = event.determinedSend;
         proposed = event.proposed;
         value = event.value;
         state = event.state;
@@ -167,7 +161,7 @@ public final class EventValues {
 
     /** Whether this is a SendAppendEntries that reports too few fields to determine its message. */
     public boolean isAmbiguousSend() {
-        return event.action().is(Action.SEND_APPEND_ENTRIES) && determinedSend == null;
+        return event.action().is(Action.SEND_APPEND_ENTRIES) && sendArguments == null;
     }
 
     /** The kind of message that an event handles; null if none. */
