@@ -34,8 +34,7 @@ import tlc2.value.impl.Value;
 
 /**
  * {@code RaftTrace.tla}, parsed by TLC. This class interprets the actions that could not be compiled, and explains why
- * a step does not
- * agree with an event.
+ * a step does not agree with an event.
  */
 final class ParsedSpec {
     /**
