@@ -31,12 +31,15 @@ final class CommitHints extends Hints {
             return;
         }
         int commit = (int) state.commitIndex();
-
-        if (commit < commitIndex()) {
+        if (commit < commitIndex() && !losesCommitted()) {
             goesBack(commit);
-        } else if (commit == commitIndex()) {
-            return;
-        } else if (event.action() == TraceAction.IGNORE) {
+        } else if (commit > commitIndex()) {
+            advances(commit);
+        }
+    }
+
+    private void advances(int commit) {
+        if (event.action() == TraceAction.IGNORE) {
             cause("an Ignore event cannot raise commitIndex: a follower raises it when it handles a message"
                     + " from the leader that covers the entry, and a leader when a quorum holds the entry");
         } else if (actsAsLeader()) {
@@ -63,9 +66,7 @@ final class CommitHints extends Hints {
                         "commitIndex",
                         ". If it keeps those entries, which is safe, report commitIndex " + commitIndex()
                                 + " until it is reached again");
-        if (losesCommitted()) {
-            return;
-        } else if (commit == handled.leaderCommit()) {
+        if (commit == handled.leaderCommit()) {
             cause(
                     fact + ", the leaderCommit of the message. A new leader may have a lower commit index; that"
                             + " must not lower the commitIndex of a follower",
@@ -84,17 +85,17 @@ final class CommitHints extends Hints {
         Integer length = values.logLength();
         boolean mayAppend = !leads() || event.action() == TraceAction.CHANGE_VOTERS || is(Action.PROPOSE);
         boolean isNewEntry = commit > logLength() && (length == null || length >= commit);
-        boolean appends = isDisabled() && mayAppend && isNewEntry;
-
         String lacksVoters = lacksVoters();
         if (lacksVoters != null) {
             fact(lacksVoters);
-        } else if (appends && !isQuorum(Quorums::commit, List.of(node))) {
-            fact(node + " appends the entry at index " + commit + " in this step, so no other server has it yet; it can"
-                    + " be committed once " + needed(Quorums::commit) + " hold it");
-        } else if (commit > LogValue.length(log) && !appends) {
+        } else if (isDisabled() && mayAppend && isNewEntry) {
+            if (!isQuorum(Quorums::commit, List.of(node))) {
+                fact(node + " appends the entry at index " + commit + " in this step, so no other server has it yet;"
+                        + " it can be committed once " + needed(Quorums::commit) + " hold it");
+            }
+        } else if (commit > LogValue.length(log)) {
             fact("index " + commit + " is beyond the end of the leader's log, index " + LogValue.length(log));
-        } else if (!appends) {
+        } else {
             countHolders(commit, log);
         }
     }
@@ -103,6 +104,8 @@ final class CommitHints extends Hints {
         Map<String, Long> matches = matchIndexes(log);
         List<String> holders = new ArrayList<>(matches.keySet());
         holders.removeIf(server -> matches.getOrDefault(server, 0L) < commit);
+        List<String> followers = new ArrayList<>(holders);
+        followers.remove(node);
         int term = ((IntValue) after("currentTerm")).val;
         long entryTerm = Entries.get(log, commit).term();
         boolean isAboutCommit = isDisabled() || reason.differsIn("commitIndex");
@@ -113,7 +116,7 @@ final class CommitHints extends Hints {
                     + " (matchIndex: " + text(matches) + ")" + (entryTerm == term ? "" : ofOldEntry(entryTerm, term)));
         } else if (isAboutCommit && missed != null) {
             cause(missed + ". So these are not enough to commit index " + commit);
-        } else if (holders.remove(node) && !isQuorum(Quorums::commit, holders) && stored() < commit) {
+        } else if (!isQuorum(Quorums::commit, followers) && stored() < commit) {
             cause(node + " counts itself among the servers that hold index " + commit
                     + ", but it has persisted the log only up to index " + stored());
         }
@@ -129,8 +132,8 @@ final class CommitHints extends Hints {
         }
         matches.put(node, (long) LogValue.length(log));
         if (isDisabled() && handlesAgreement()) {
-            matches.merge(
-                    handled.from(), handled.matchIndex(), Math::max); // without a step, the spec has not counted it
+            // Without a step, the spec has not counted this response.
+            matches.merge(handled.from(), handled.matchIndex(), Math::max);
         }
         return matches;
     }
