@@ -6,7 +6,6 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.trace.TraceEvent;
-import java.util.Objects;
 import tlc2.value.impl.LogValue;
 
 /** Recognizes mistakes in membership changes, and in the configuration that a server reports. */
@@ -45,12 +44,14 @@ final class VoterHints extends Hints {
         boolean hasCommitted = commitIndex() > 0
                 && commitIndex() <= logLength()
                 && Entries.get(at("log"), commitIndex()).term() == term();
-        if (pending > commitIndex()
-                ? Objects.equals(appended, Entries.get(at("log"), pending).voters())
-                : votersBefore().contains(appended)) {
+        boolean isPending = pending > commitIndex();
+        boolean isUnchanged = isPending
+                ? appended.equals(Entries.get(at("log"), pending).voters())
+                : votersBefore().contains(appended);
+        if (isUnchanged) {
             cause(node
                     + " appends an unchanged configuration, which is safe: write this entry as a no-op, with Propose");
-        } else if (pending > commitIndex()) {
+        } else if (isPending) {
             cause("a leader starts a membership change only once the previous change is committed, but that"
                     + " is at index " + pending + ", and the commitIndex of " + node + " is " + commitIndex());
         } else if (spec.membership().onAppend() && !hasCommitted) {
