@@ -245,24 +245,24 @@ final class DivergenceCandidates {
 
     private TriedStep attempt(SpecState state, @Nullable PackedMessage packet) {
         TLCState before = bind(event, state.vars(), packet);
-        List<TLCState> after;
-        AnyAction any = null;
+        SentMessage handled = sentMessage(packet);
         if (event.action().raft() == null) {
             AnySteps steps = anySteps(state, packet);
             // An Ignore event changes nothing, so it is compared with the state before it.
-            after = event.action() == TraceAction.IGNORE && divergence.any() ? List.of(before) : steps.others();
-            any = steps.first();
-        } else {
-            List<TLCState> raised =
-                    restartsInNextTerm(state) ? anySteps(state, null).others() : List.of();
-            after = raised.isEmpty() ? spec.enumeratedSteps(event.action().label(), before) : raised;
-            List<TLCState> closer = closerSteps(state, packet);
-            if (!closer.isEmpty() || (hasOtherQuorums() && after.stream().anyMatch(step -> agrees(before, step)))) {
-                after = closer;
-                any = anySteps(state, packet).first();
-            }
+            List<TLCState> after =
+                    event.action() == TraceAction.IGNORE && divergence.any() ? List.of(before) : steps.others();
+            return new TriedStep(before, handled, first(after, MAX_STEPS), steps.first());
         }
-        return new TriedStep(before, sentMessage(packet), first(after, MAX_STEPS), any);
+        List<TLCState> raised =
+                restartsInNextTerm(state) ? anySteps(state, null).others() : List.of();
+        List<TLCState> after =
+                raised.isEmpty() ? spec.enumeratedSteps(event.action().label(), before) : raised;
+        List<TLCState> closer = closerSteps(state, packet);
+        if (!closer.isEmpty() || (hasOtherQuorums() && after.stream().anyMatch(step -> agrees(before, step)))) {
+            AnyAction any = anySteps(state, packet).first();
+            return new TriedStep(before, handled, first(closer, MAX_STEPS), any);
+        }
+        return new TriedStep(before, handled, first(after, MAX_STEPS), null);
     }
 
     /**
@@ -278,11 +278,10 @@ final class DivergenceCandidates {
 
     /** Whether the trace uses other quorums or membership rules than Raft.tla, whose steps would then mislead. */
     private boolean hasOtherQuorums() {
-        return divergence.any()
-                && !(spec.isFixed()
-                        ? spec.hasMajorities()
-                        : spec.membership().onAppend()
-                                && spec.membership().quorums().isEmpty());
+        boolean isAsInRaft = spec.isFixed()
+                ? spec.hasMajorities()
+                : spec.membership().onAppend() && spec.membership().quorums().isEmpty();
+        return divergence.any() && !isAsInRaft;
     }
 
     private boolean agrees(TLCState before, TLCState after) {
