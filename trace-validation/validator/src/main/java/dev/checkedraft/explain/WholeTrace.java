@@ -80,25 +80,22 @@ public final class WholeTrace {
 
     private Result run(MergedRun run) throws IOException {
         run.goOn();
-        boolean goesOn = true;
-        while (goesOn
-                && run.verdict() instanceof Verdict.Diverged diverged
+        while (run.verdict() instanceof Verdict.Diverged diverged
                 && log.findings().size() < MergedRun.MAX_DIVERGENCES) {
+            TraceLocation where = diverged.divergence().where();
             run.reported().forEach(log::markReported);
             add(diverged);
-            goesOn = run.resume();
+            if (!run.resume()) {
+                run.end();
+                return result(new Verdict.Undecided(where, SEVERAL_ORDERS, evidence, Cause.LIMIT));
+            }
             try {
-                if (goesOn) {
-                    run.goOn();
-                }
+                run.goOn();
             } catch (IOException e) {
-                return result(cutShort(e, diverged.divergence().where()));
+                return result(cutShort(e, where));
             }
         }
         run.end();
-        if (!goesOn && run.verdict() instanceof Verdict.Diverged last) {
-            return result(new Verdict.Undecided(last.divergence().where(), SEVERAL_ORDERS, evidence, Cause.LIMIT));
-        }
         return result(withAllEvidence(run.verdict()));
     }
 
