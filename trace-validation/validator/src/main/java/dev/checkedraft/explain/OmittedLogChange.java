@@ -27,27 +27,21 @@ public final class OmittedLogChange {
      */
     public static int cut(List<TraceEvent> events, int lastIndex) {
         TraceEvent wrong = events.get(events.size() - 1);
-        if (wrong.sent() == null || reportsLog(wrong)) {
+        String node = wrong.node();
+        if (wrong.sent() == null || events.stream().anyMatch(each -> each.node().equals(node) && reportsLog(each))) {
             return -1;
         }
-        int found = -1;
         for (int k = events.size() - 2; k >= 0; k--) {
             TraceEvent event = events.get(k);
-            if (!event.node().equals(wrong.node())) {
-                continue;
-            }
-            if (reportsLog(event)) {
+            boolean isAppend = event.node().equals(node) && event.action().is(Action.HANDLE_APPEND_ENTRIES);
+            long end = isAppend ? lastCovered(new ReportedEvent(event).msg()) : -1;
+            if (end >= lastIndex) {
                 return -1;
-            }
-            long end =
-                    event.action().is(Action.HANDLE_APPEND_ENTRIES) ? lastCovered(new ReportedEvent(event).msg()) : -1;
-            if (found < 0 && end >= lastIndex) {
-                return -1;
-            } else if (found < 0 && end >= 0 && agreesWithLastIndex(new ReportedEvent(wrong), end)) {
-                found = k;
+            } else if (end >= 0 && agreesWithLastIndex(new ReportedEvent(wrong), end)) {
+                return k;
             }
         }
-        return found;
+        return -1;
     }
 
     /** Whether an event reports the log. A Restart does not count, because it always reports the persisted log. */
