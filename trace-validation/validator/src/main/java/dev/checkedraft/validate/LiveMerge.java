@@ -57,7 +57,18 @@ public final class LiveMerge {
         do {
             run.goOn();
         } while (!run.isDecided() && awaitWantedEvent(merger));
+        Verdict verdict = finish(run, merger);
+        traces.forEach(trace -> trace.source.stop());
+        for (int k = 0; k < traces.size(); k++) {
+            if (traces.get(k).source.isRereadable()) {
+                run.end(k);
+            }
+        }
+        return new Result(header, verdict);
+    }
 
+    /** The verdict once the run is decided, or no trace that it needs will continue. */
+    private Verdict finish(MergedRun run, Merger merger) throws IOException {
         TraceLocation waiting = run.isDecided() ? null : merger.firstWaiting().orElse(null);
         // Events also wait while their order is ambiguous. The end of the traces resolves that.
         traces.forEach(ArrivingTrace::releaseEnd);
@@ -69,16 +80,9 @@ public final class LiveMerge {
             throw new IllegalStateException(
                     "the merge has ended before " + merger.firstWaiting().orElseThrow());
         }
-        if (waiting != null && run.isDecided() && !(verdict instanceof Verdict.Undecided)) {
-            verdict = new Verdict.Undecided(waiting, WAITING, verdict.evidence(), Cause.MISSING_LINES);
-        }
-        traces.forEach(trace -> trace.source.stop());
-        for (int k = 0; k < traces.size(); k++) {
-            if (traces.get(k).source.isRereadable()) {
-                run.end(k);
-            }
-        }
-        return new Result(header, verdict);
+        return waiting != null && run.isDecided() && !(verdict instanceof Verdict.Undecided)
+                ? new Verdict.Undecided(waiting, WAITING, verdict.evidence(), Cause.MISSING_LINES)
+                : verdict;
     }
 
     /** Waits for the first header of any trace, and returns it. Other headers are not needed until their events are. */
