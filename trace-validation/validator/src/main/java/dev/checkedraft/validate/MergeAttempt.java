@@ -281,26 +281,27 @@ final class MergeAttempt {
     // --------------------------------------------------------------------------------------------------- backtracking
 
     private Progress handleNoneReady(List<LocatedEvent> heads) {
-        int read = blockedRead();
-        LocatedEvent stuck = blockedEvent(heads, read < 0);
-        if (stuck != null) {
-            return backtrackFrom(stuck);
-        }
-        // No later event can tell more about this read, so check it now.
-        LocatedEvent ofRead = read < 0 ? null : queues.next(read);
-        return ofRead == null ? backtrack() : replayNext(read, ofRead);
-    }
-
-    /**
-     * An event that waits for a message that can no longer be sent; null if there is none. Prefers an event whose sender
-     * has no waiting event: that sender is not blocked itself, so this event is the root cause.
-     *
-     * @param any whether to fall back to any blocked event if none is preferred
-     */
-    private @Nullable LocatedEvent blockedEvent(List<LocatedEvent> heads, boolean any) {
         List<LocatedEvent> blocked = heads.stream()
                 .filter(next -> !next.values().event.action().isRead() && isBlocked(next))
                 .toList();
+        LocatedEvent stuck = rootCause(blocked, heads);
+        if (stuck != null) {
+            return backtrackFrom(stuck);
+        }
+        int read = blockedRead();
+        LocatedEvent ofRead = read < 0 ? null : queues.next(read);
+        if (ofRead != null) {
+            // No later event can tell more about this read, so check it now.
+            return replayNext(read, ofRead);
+        }
+        return blocked.isEmpty() ? backtrack() : backtrackFrom(blocked.get(0));
+    }
+
+    /**
+     * The blocked event that does not just wait for another one; null if there is none. Either its message is not admitted, or
+     * its sender has no waiting event, and so is not blocked itself.
+     */
+    private @Nullable LocatedEvent rootCause(List<LocatedEvent> blocked, List<LocatedEvent> heads) {
         for (LocatedEvent next : blocked) {
             if (merging.isNotAdmitted(next.values())) {
                 return next;
@@ -315,7 +316,7 @@ final class MergeAttempt {
                 return next;
             }
         }
-        return any && !blocked.isEmpty() ? blocked.get(0) : null;
+        return null;
     }
 
     /**
