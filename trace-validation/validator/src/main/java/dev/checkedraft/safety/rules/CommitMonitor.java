@@ -84,9 +84,7 @@ public final class CommitMonitor {
      * @param needsQuorum false if every server holds the entry, which commits it whatever its term (5.4.2)
      */
     public void commit(String server, Position position, boolean needsQuorum) {
-        boolean isKnown = logs.areKnown() && logs.isWritten(position) && position.index() > 0;
-        String whyNot = logs.areKnown() ? UncheckedReasons.UNKNOWN_TERMS : UncheckedReasons.UNKNOWN_LOGS;
-        whyNot = isKnown ? checkCommit(server, position, needsQuorum) : whyNot;
+        String whyNot = checkCommit(server, position, needsQuorum);
         checked.count(Subject.COMMITS, position.index() - counted, whyNot);
         counted = Math.max(counted, position.index());
     }
@@ -96,20 +94,25 @@ public final class CommitMonitor {
      * unchecked.
      */
     private String checkCommit(String server, Position position, boolean needsQuorum) {
+        if (!logs.areKnown()) {
+            return UncheckedReasons.UNKNOWN_LOGS;
+        } else if (!logs.isWritten(position) || position.index() <= 0) {
+            return UncheckedReasons.UNKNOWN_TERMS;
+        }
         boolean isNew = position.index() > committed.index();
         Position earlier = isNew ? committed : position;
-        long laterTerm = (isNew ? position : committed).term();
-        if (logs.lacks(laterTerm, earlier)) {
+        Position later = isNew ? position : committed;
+        if (logs.lacks(later.term(), earlier)) {
             violations.accept(RuleViolation.of(
                     Rule.COMMIT,
                     server,
                     server + " treats " + position + " as committed, but a conflicting log is committed up to "
                             + committed,
                     Promise.commit(committed),
-                    Promise.base(laterTerm)));
+                    Promise.base(later.term())));
             return Checked.FULLY;
         }
-        committed = isNew ? position : committed;
+        committed = later;
         Quorums sizes = quorums;
         if (sizes != null && isNew && needsQuorum) {
             boolean isShown = assumedMatches.isEmpty() || chosenAt(position, sizes.commit(), false) != null;
