@@ -150,11 +150,10 @@ final class TermReplay {
 
     /** Replays the votes that certainly precede the election, and then the election. */
     private void replayElection(boolean mayHaveLeader) {
-        String winner = leader;
-        Position advertised = winner == null ? null : monitor.votes().advertised(winner, term);
+        Position advertised = leader == null ? null : monitor.votes().advertised(leader, term);
         Position base = advertised != null ? advertised : shownBase();
-        if (winner != null) {
-            monitor.votes().electedWith(winner, term, base);
+        if (leader != null) {
+            monitor.votes().electedWith(leader, term, base);
         }
         election.votes.forEach((ballot, source) -> {
             boolean isEarly = election.earlyVotes.contains(ballot) && !coverage.isMessageLog();
@@ -162,8 +161,8 @@ final class TermReplay {
                 vote(ballot, source);
             }
         });
-        if (winner != null) {
-            elect(winner, base);
+        if (leader != null) {
+            elect(leader, base);
         } else if (mayHaveLeader) {
             monitor.learn(term, base);
         }
@@ -200,9 +199,9 @@ final class TermReplay {
         boolean mayNeedOwnVote = monitor.votes().votersOf(winner, term).size() < quorum;
         check(leaders.certain().getOrDefault(winner, SourceLine.NONE), () -> monitor.lead(winner, term, base, missing));
         election.votes.forEach((ballot, source) -> {
-            if (ballot.voter().equals(winner)
-                    ? mayNeedOwnVote
-                    : leaders.certain().containsKey(ballot.voter())) {
+            boolean isWinner = ballot.voter().equals(winner);
+            boolean isLeader = leaders.certain().containsKey(ballot.voter());
+            if (isLeader && (!isWinner || mayNeedOwnVote)) {
                 String text = ballot.voter() + " is leader of term " + term + ", but votes for " + ballot.candidate()
                         + " in that term";
                 replay.suspect(Rule.VOTE, source.says(text), "it was elected without its own vote");
@@ -217,8 +216,8 @@ final class TermReplay {
         election.possibleVotes.forEach((ballot, sent) -> {
             if (!ballot.candidate().equals(winner) || (leading != null && sent.order() > leading.order())) {
                 return;
-            } else if (election.votes.containsKey(ballot)
-                    && !monitor.votes().isUpToDateFor(ballot.voter(), term, winner)) {
+            }
+            if (election.votes.containsKey(ballot) && !monitor.votes().isUpToDateFor(ballot.voter(), term, winner)) {
                 outdated.put(ballot, sent);
             } else {
                 monitor.votes().mayVote(ballot.voter(), term, winner);
@@ -273,11 +272,10 @@ final class TermReplay {
                         ballot.voter() + " votes for " + ballot.candidate() + ", whose request is missing"));
             }
         });
-        leaders.certain().forEach((server, source) -> {
-            if (server.equals(leader) && lacksRequest(server)) {
-                replay.addGap(source.says(server + " is leader, but its RequestVote is missing"));
-            }
-        });
+        if (leader != null && lacksRequest(leader)) {
+            SourceLine source = leaders.certain().getOrDefault(leader, SourceLine.NONE);
+            replay.addGap(source.says(leader + " is leader, but its RequestVote is missing"));
+        }
         List<String> senders = leader == null ? coverage.servers() : List.of(leader);
         boolean isRecorded = senders.stream().allMatch(server -> coverage.has(server, term));
         replication.possibleAcknowledgements.forEach((server, mark) -> {
@@ -303,14 +301,18 @@ final class TermReplay {
             check(termless.source(), () -> monitor.send(term, termless.position()));
         }
         Commit announced = promises.commits().announced;
-        for (Span span : Stream.concat(replication.sent.values().stream(), replication.held.values().stream())
-                .toList()) {
-            Position first = span.first().position();
-            if (announced != null && first.index() <= announced.index() && election.senders.size() <= 1) {
-                long last = Math.min(span.last().position().index(), announced.index());
-                replay.committed.add(announced.server(), first, announced.source());
-                replay.committed.add(announced.server(), new Position(first.term(), last), announced.source());
-            }
+        if (announced != null && election.senders.size() <= 1) {
+            replication.sent.values().forEach(span -> addCommitted(span, announced));
+            replication.held.values().forEach(span -> addCommitted(span, announced));
+        }
+    }
+
+    private void addCommitted(Span span, Commit announced) {
+        Position first = span.first().position();
+        if (first.index() <= announced.index()) {
+            long last = Math.min(span.last().position().index(), announced.index());
+            replay.committed.add(announced.server(), first, announced.source());
+            replay.committed.add(announced.server(), new Position(first.term(), last), announced.source());
         }
     }
 
