@@ -116,14 +116,17 @@ public final class RuleTranslator {
             promises.ask(server.name(), term, told);
         }
         Position own = server.last();
-        // The log may have changed since the election began: the server may have won it, or followed another leader.
-        if (own == null || server.highestTerm() > term || server.leads() || own.term() >= term) {
+        if (own == null || own.equals(told)) {
             return;
         }
-        if (told != null && (own.isKnown() ? !own.equals(told) : own.index() != told.index())) {
+        // The log may have changed since the election began: the server may have won it, or followed another leader.
+        if (server.highestTerm() > term || server.leads() || own.term() >= term) {
+            return;
+        }
+        if (told != null && (own.isKnown() || own.index() != told.index())) {
             promises.contradict(Rule.LOG, misdescribed(server.name(), told, own));
         }
-        if (own.isKnown() && (told != null || server.isLastCertain()) && !own.equals(told)) {
+        if (own.isKnown() && (told != null || server.isLastCertain())) {
             promises.ask(server.name(), term, own);
         }
     }
