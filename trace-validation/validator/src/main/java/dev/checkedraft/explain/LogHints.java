@@ -24,10 +24,11 @@ final class LogHints extends Hints {
     void find() {
         if (is(Action.RESTART)) {
             lostEntries();
+        } else if (losesCommitted()) {
+            fact(node + " removes an entry that it knows to be committed (its commitIndex is " + commitIndex()
+                    + "): this loses acknowledged writes");
         } else if (reason.differsIn("log") && reportedPrefixOf(at("log")) < logLength()) {
             removes();
-        } else if (losesCommitted()) {
-            removesCommitted();
         }
         lacksValues();
         keepsConflict();
@@ -51,9 +52,7 @@ final class LogHints extends Hints {
                 ? "the entry at index " + length
                 : "the entries after index " + kept;
         boolean specKeeps = LogValue.commonPrefix(at("log"), after("log")) > kept;
-        if (losesCommitted()) {
-            removesCommitted();
-        } else if (leadsAfter() && !reportsRole(Variables.FOLLOWER)) {
+        if (leadsAfter() && !reportsRole(Variables.FOLLOWER)) {
             cause(node + " is leader of term " + ValueText.of(after("currentTerm")) + " and removes " + which
                     + " from its log: a leader only appends (5.3), because followers may have the entries and"
                     + " commit them later");
@@ -64,11 +63,6 @@ final class LogHints extends Hints {
         } else if (specKeeps) {
             fact(node + " removes " + which + " from its log, without an AppendEntries that conflicts with them (5.3)");
         }
-    }
-
-    private void removesCommitted() {
-        fact(node + " removes an entry that it knows to be committed (its commitIndex is " + commitIndex()
-                + "): this loses acknowledged writes");
     }
 
     /** Adds a hint if a follower receives or stores the leader's entries without their values, as a witness does. */
