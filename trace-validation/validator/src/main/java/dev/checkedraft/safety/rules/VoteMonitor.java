@@ -206,25 +206,18 @@ public final class VoteMonitor {
         }
         Position last = asked.getOrDefault(new Candidate(term, candidate), Position.EMPTY);
         Position best = bestAsked.get(new Candidate(term, candidate));
+        Promise request = Promise.of(Kind.REQUEST, candidate, term);
+        Promise acknowledgement = Promise.of(Kind.ACKNOWLEDGEMENT, server, acknowledged.term());
+        Promise vote = Promise.of(Kind.VOTE, server, term);
         if (best != null && covers(best, acknowledged, term)) {
             // The voter may have answered the request with the better log, so only the candidate is certainly at fault.
-            violations.accept(RuleViolation.of(
-                    Rule.LOG,
-                    candidate,
-                    candidate + " requests votes in term " + term + " with " + best.asLog() + ", but is elected with "
-                            + last.asLog() + ", for which " + server + " must not vote",
-                    Promise.of(Kind.REQUEST, candidate, term),
-                    Promise.of(Kind.ACKNOWLEDGEMENT, server, acknowledged.term()),
-                    Promise.of(Kind.VOTE, server, term)));
+            String text = candidate + " requests votes in term " + term + " with " + best.asLog()
+                    + ", but is elected with " + last.asLog() + ", for which " + server + " must not vote";
+            violations.accept(RuleViolation.of(Rule.LOG, candidate, text, request, acknowledgement, vote));
         } else {
-            violations.accept(RuleViolation.of(
-                    Rule.UP_TO_DATE,
-                    server,
-                    server + " acknowledges " + acknowledged + ", and votes in term " + term + " for " + candidate
-                            + ", whose log " + (last.index() == 0 ? "is empty" : "ends at " + last),
-                    Promise.of(Kind.ACKNOWLEDGEMENT, server, acknowledged.term()),
-                    Promise.of(Kind.REQUEST, candidate, term),
-                    Promise.of(Kind.VOTE, server, term)));
+            String text = server + " acknowledges " + acknowledged + ", and votes in term " + term + " for " + candidate
+                    + ", whose log " + (last.index() == 0 ? "is empty" : "ends at " + last);
+            violations.accept(RuleViolation.of(Rule.UP_TO_DATE, server, text, acknowledgement, request, vote));
         }
     }
 
@@ -233,11 +226,7 @@ public final class VoteMonitor {
         promisesOf(server).acknowledged.forEach((term, index) -> {
             Position owed = mustKeep(new Position(term, index));
             if (logs.areKnown() && owed.index() > 0 && isLost.test(owed)) {
-                String promise = logs.leads(server, term) ? " has counted its own copy of " : " has acknowledged ";
-                violations.accept(RuleViolation.of(
-                        Rule.UP_TO_DATE,
-                        server,
-                        server + promise + owed + " before it was synced, and loses it in a crash"));
+                reportLoss(server, owed, " before it was synced, and loses it in a crash");
             }
         });
     }
@@ -273,11 +262,12 @@ public final class VoteMonitor {
     public void keep(String server, Position acknowledged, long length, String where) {
         Position owed = mustKeep(acknowledged);
         if (logs.areKnown() && logs.isWritten(acknowledged) && owed.index() > length) {
-            String promise = logs.leads(server, owed.term()) ? " has counted its own copy of " : " has acknowledged ";
-            violations.accept(RuleViolation.of(
-                    Rule.UP_TO_DATE,
-                    server,
-                    server + promise + owed + ", but its " + where + " ends at index " + length));
+            reportLoss(server, owed, ", but its " + where + " ends at index " + length);
         }
+    }
+
+    private void reportLoss(String server, Position owed, String how) {
+        String promise = logs.leads(server, owed.term()) ? " has counted its own copy of " : " has acknowledged ";
+        violations.accept(RuleViolation.of(Rule.UP_TO_DATE, server, server + promise + owed + how));
     }
 }
