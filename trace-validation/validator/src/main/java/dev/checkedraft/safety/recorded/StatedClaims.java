@@ -2,6 +2,7 @@ package dev.checkedraft.safety.recorded;
 
 import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
+import dev.checkedraft.safety.recorded.RuleVerdict.Line;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Rule;
 import java.util.Collection;
@@ -68,17 +69,13 @@ final class StatedClaims {
     }
 
     private static Violation conflict(Seat seat, Claim first, Claim second) {
-        String term = " term " + seat.term;
-        return seat.voter.isEmpty()
-                ? new Violation(
-                        Rule.LEADER,
-                        second.source.says(
-                                second.server + " acts as leader of" + term + ", as " + first.server + " did"),
-                        List.of(first.source.says(first.server + " acts as leader of" + term)))
-                : new Violation(
-                        Rule.VOTE,
-                        second.source.says(
-                                seat.voter + " votes for " + first.server + " and for " + second.server + " in" + term),
-                        List.of(first.source.says(seat.voter + " votes for " + first.server + " in" + term)));
+        if (seat.voter.isEmpty()) {
+            String leads = " acts as leader of term " + seat.term;
+            Line at = second.source.says(second.server + leads + ", as " + first.server + " did");
+            return new Violation(Rule.LEADER, at, List.of(first.source.says(first.server + leads)));
+        }
+        String votes = seat.voter + " votes for " + first.server;
+        Line at = second.source.says(votes + " and for " + second.server + " in term " + seat.term);
+        return new Violation(Rule.VOTE, at, List.of(first.source.says(votes + " in term " + seat.term)));
     }
 }
