@@ -147,12 +147,9 @@ public final class MessageLogRules {
         if (violations.isEmpty()) {
             List<Violation> hidden =
                     gap == null ? List.of() : replay(coverage, true).violations();
-            return new Findings(
-                    List.of(),
-                    hidden.stream()
-                            .limit(1)
-                            .map(first -> first.unless(MISSING) + "; " + gap)
-                            .toList());
+            List<String> doubts =
+                    hidden.isEmpty() ? List.of() : List.of(hidden.get(0).unless(MISSING) + "; " + gap);
+            return new Findings(List.of(), doubts);
         }
         List<Violation> certain = replay(coverage.withGaps(""), false).violations();
         if (!certain.isEmpty()) {
