@@ -63,6 +63,14 @@ final class EventStep extends Enumerator {
             return super.solve(node, context, rest);
         }
         Set<String> outer = Set.copyOf(definitions.keySet());
+        noteDefinitions(node, context);
+        boolean isSolved = super.solve(node, context, rest);
+        definitions.keySet().retainAll(outer);
+        return isSolved;
+    }
+
+    /** Notes the values of a LET's definitions, or of an IF's condition within the action, for a rejection's text. */
+    private void noteDefinitions(SemanticNode node, Context context) {
         if (node instanceof LetInNode let) {
             Stream.of(let.getLets())
                     .filter(one -> one.getArity() == 0)
@@ -72,9 +80,6 @@ final class EventStep extends Enumerator {
             String text = spec.sources.line(Nodes.range(condition));
             noteDefinition(text.contains(" ") ? "(" + text + ")" : text, condition, context);
         }
-        boolean isSolved = super.solve(node, context, rest);
-        definitions.keySet().retainAll(outer);
-        return isSolved;
     }
 
     private void noteDefinition(String name, SemanticNode body, Context context) {
@@ -109,9 +114,8 @@ final class EventStep extends Enumerator {
     @Override
     boolean guard(SemanticNode node, Context context) {
         boolean holds = super.guard(node, context) || holdsWithAllMessages(node, context);
-        Mismatch reasons = mismatch;
-        if (!holds && reasons != null) {
-            reasons.falseConjunct(
+        if (!holds && mismatch != null) {
+            mismatch.falseConjunct(
                     alternative(),
                     node,
                     () -> new TlcFormulas(spec.tool, spec.sources, from.state(), target)
@@ -136,18 +140,20 @@ final class EventStep extends Enumerator {
             numbers.add(site);
         }
         Object json = given(site);
-        List<Value> found;
         if (isReceiver(site)
                 && (cluster.isIndexed || super.witnesses(site, set).stream().allMatch(EventStep::isMessage))) {
-            found = matchingMessages(set);
+            return agreeingWith(json, matchingMessages(set));
         } else if (cluster.isIndexed && cluster.receivers.contains(site)) {
-            found = sentLike(Map.of(), set);
-        } else {
-            return json != null ? reportedElement(site, set, json) : ofNode(site, set);
+            return agreeingWith(json, sentLike(Map.of(), set));
         }
+        return json != null ? reportedElement(site, set, json) : ofNode(site, set);
+    }
+
+    /** The witnesses that have the reported value; all witnesses if the event reports none. */
+    private List<Value> agreeingWith(@Nullable Object json, List<Value> witnesses) {
         return json == null
-                ? found
-                : found.stream()
+                ? witnesses
+                : witnesses.stream()
                         .filter(one -> Comparison.isValue(values, one, json))
                         .toList();
     }
@@ -198,11 +204,8 @@ final class EventStep extends Enumerator {
         if (element != null && Comparison.isValue(values, element, json)) {
             return List.of(element);
         }
-        List<Value> found = JsonValues.isScalar(json) && !canList(set)
-                ? List.of()
-                : super.witnesses(site, set).stream()
-                        .filter(one -> Comparison.isValue(values, one, json))
-                        .toList();
+        List<Value> found =
+                JsonValues.isScalar(json) && !canList(set) ? List.of() : agreeingWith(json, super.witnesses(site, set));
         if (found.isEmpty()) {
             noteOutside(site, json, set);
         }
@@ -214,13 +217,17 @@ final class EventStep extends Enumerator {
      * the event's node are left out.
      */
     private List<Value> ofNode(SemanticNode site, Value set) {
-        Value node = reported.route.passed().getOrDefault(site, -1) == 0 ? cluster.node(reported.event) : null;
+        Value node = isFirstArgument(site) ? cluster.node(reported.event) : null;
         List<Value> found = new ArrayList<>(super.witnesses(site, set));
         found.removeIf(one -> node != null && !Values.same(one, node) && isServer(site, one));
         if (found.isEmpty()) {
             noteOutside(site, node, set);
         }
         return found;
+    }
+
+    private boolean isFirstArgument(SemanticNode site) {
+        return reported.route.passed().getOrDefault(site, -1) == 0;
     }
 
     private void noteOutside(SemanticNode site, @Nullable Object value, Value set) {
@@ -263,9 +270,8 @@ final class EventStep extends Enumerator {
         List<Value> found = sentLike(msg, set);
         found.removeIf(one ->
                 !Comparison.ofMessage(values, "msg", one, msg).differences.isEmpty());
-        Mismatch reasons = mismatch;
-        if (found.isEmpty() && reasons != null) {
-            reasons.noMessage(alternative(), msg, sentLike(Map.of(), set), cluster.isIndexed ? null : evaluated);
+        if (found.isEmpty() && mismatch != null) {
+            mismatch.noMessage(alternative(), msg, sentLike(Map.of(), set), cluster.isIndexed ? null : evaluated);
         }
         return found;
     }
@@ -309,12 +315,8 @@ final class EventStep extends Enumerator {
         if (!cluster.isIndexed || !target.containsKey(MessageUses.MESSAGES) || !MessageUses.mentions(node)) {
             return false;
         }
-        Value sent = Values.of(target, MessageUses.MESSAGES);
-        return LoadedSpec.isTrue(spec.value(
-                node,
-                context,
-                from.state().copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, SetEnumValue.EmptySet)),
-                target.copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, sent))));
+        TLCState before = cluster.withAllMessages(from.state(), from);
+        return LoadedSpec.isTrue(spec.value(node, context, before, cluster.withAllMessages(target, from)));
     }
 
     /** The messages that the current solution sends. */
@@ -336,26 +338,38 @@ final class EventStep extends Enumerator {
         if (hasCalled || !node.equals(reported.route.call())) {
             return super.call(node, context, rest);
         }
+        Value server = serverArgument(node, context);
+        hasNode = server != null;
+        if (!agrees(compareArguments(node, context, server))) {
+            return false;
+        }
+        hasCalled = true;
+        boolean isSolved = super.call(node, context, rest);
+        hasCalled = false;
+        return isSolved;
+    }
+
+    /** The first argument of the action's call, if that is a server; otherwise null. */
+    private @Nullable Value serverArgument(OpApplNode call, Context context) {
+        if (call.getArgs().length == 0 || Disjunct.isAction(call.getArgs()[0])) {
+            return null;
+        }
+        Value first = value(call.getArgs()[0], context);
+        return values.isServer(first) && numbers.stream().noneMatch(this::isFirstArgument) ? first : null;
+    }
+
+    private Comparison compareArguments(OpApplNode call, Context context, @Nullable Value server) {
         Comparison comparison = new Comparison(values);
-        Value first = node.getArgs().length > 0 && !Disjunct.isAction(node.getArgs()[0])
-                ? value(node.getArgs()[0], context)
-                : null;
-        hasNode = first != null
-                && values.isServer(first)
-                && numbers.stream().noneMatch(site -> reported.route.passed().getOrDefault(site, -1) == 0);
-        if (first != null && hasNode) {
-            cluster.compareNode(reported.event, first, comparison);
+        if (server != null) {
+            cluster.compareNode(reported.event, server, comparison);
         }
         for (int k = 0; k < reported.parameters.size(); k++) {
             Object json = reported.args.get(reported.parameters.get(k));
             if (json != null) {
-                comparison.value("args." + reported.parameters.get(k), value(node.getArgs()[k], context), json);
+                comparison.value("args." + reported.parameters.get(k), value(call.getArgs()[k], context), json);
             }
         }
-        hasCalled = agrees(comparison);
-        boolean isSolved = hasCalled && super.call(node, context, rest);
-        hasCalled = false;
-        return isSolved;
+        return comparison;
     }
 
     /** Whether the current solution is a step of the event's action, and agrees with everything that the event reports. */
@@ -371,9 +385,8 @@ final class EventStep extends Enumerator {
             }
         });
         cluster.compareState(reported.event, from.state(), target, comparison);
-        Object outgoing = reported.outgoing;
-        if (outgoing != null) {
-            comparison.sent("msg", sent(), outgoing);
+        if (reported.outgoing != null) {
+            comparison.sent("msg", sent(), reported.outgoing);
         }
         Object sent = reported.event.sent();
         if (sent != null) {
@@ -408,9 +421,8 @@ final class EventStep extends Enumerator {
     }
 
     private boolean agrees(Comparison comparison) {
-        Mismatch reasons = mismatch;
-        if (reasons != null && !comparison.differences.isEmpty()) {
-            reasons.differs(alternative(), comparison.differences, received(), definitions);
+        if (mismatch != null && !comparison.differences.isEmpty()) {
+            mismatch.differs(alternative(), comparison.differences, received(), definitions);
         }
         return comparison.differences.isEmpty();
     }

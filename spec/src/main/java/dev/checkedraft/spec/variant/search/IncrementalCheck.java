@@ -29,14 +29,12 @@ final class IncrementalCheck {
     private static final List<UniqueString> CHECKED = List.of(LOG, TERM, ROLE, COMMIT, MATCH);
 
     private final TracedCluster cluster;
-    private final List<Value> servers;
     private final Predicate<ServerStep> isSafe;
     private boolean hasFailed;
 
     IncrementalCheck(TracedCluster cluster, Predicate<ServerStep> isSafe) {
         this.cluster = cluster;
         this.isSafe = isSafe;
-        servers = List.copyOf(cluster.values.servers.values());
     }
 
     /** Whether the properties certainly hold after the steps that explain an event. Once false, the result stays false. */
@@ -54,7 +52,7 @@ final class IncrementalCheck {
                         .anyMatch(other -> !differing(step.state, other.state).isEmpty())) {
             return false;
         } else if (step.length == 0) {
-            return IntStream.range(0, servers.size()).allMatch(k -> passes(step, k));
+            return IntStream.range(0, cluster.servers.size()).allMatch(k -> passes(step, k));
         }
         BitSet changed = differing(step.before(), step.state);
         return changed.isEmpty() || (changed.cardinality() == 1 && passes(step, changed.nextSetBit(0)));
@@ -71,7 +69,7 @@ final class IncrementalCheck {
                 && Draws.elements(function.getDomain()).stream()
                                 .filter(cluster.values::isServer)
                                 .count()
-                        == servers.size();
+                        == cluster.servers.size();
     }
 
     /** The positions of the servers that differ in a checked variable. */
@@ -79,7 +77,7 @@ final class IncrementalCheck {
         BitSet found = new BitSet();
         for (UniqueString variable : CHECKED) {
             if (!Values.same(Values.of(a, variable), Values.of(b, variable))) {
-                IntStream.range(0, servers.size())
+                IntStream.range(0, cluster.servers.size())
                         .filter(k -> !Values.same(at(a, variable, k), at(b, variable, k)))
                         .forEach(found::set);
             }
@@ -109,7 +107,7 @@ final class IncrementalCheck {
                 natural(at(step.state, TERM, server)),
                 role.val.equals("Leader"),
                 natural(at(step.state, COMMIT, server)),
-                servers.stream()
+                cluster.servers.stream()
                         .map(peer -> (long) natural(Values.at(matches, peer)))
                         .toList(),
                 kept,
@@ -125,7 +123,7 @@ final class IncrementalCheck {
     }
 
     private Value at(TLCState state, UniqueString variable, int server) {
-        return Values.at(Values.of(state, variable), servers.get(server));
+        return Values.at(Values.of(state, variable), cluster.servers.get(server));
     }
 
     /** The value of a natural number; negative for anything else. */

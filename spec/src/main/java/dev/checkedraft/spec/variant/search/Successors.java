@@ -4,10 +4,8 @@ import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -28,7 +26,10 @@ final class Successors {
     private final LoadedSpec spec;
     private final int limit;
     private final boolean hasSeveralOrigins;
-    private final Map<List<Object>, Candidate> successors = new LinkedHashMap<>();
+    private final List<Candidate> successors = new ArrayList<>(1);
+
+    /** The keys of the {@link #successors}. Hashing is slow, so this set is empty until a second state is offered. */
+    private final Set<List<Object>> known = new HashSet<>();
 
     /** The state from which each of the {@link #steps} starts, if the messages are indexed. */
     private final IdentityHashMap<Run, Candidate> origins = new IdentityHashMap<>();
@@ -45,12 +46,12 @@ final class Successors {
     }
 
     List<Candidate> states() {
-        return List.copyOf(successors.values());
+        return List.copyOf(successors);
     }
 
     /** The states as a set, for a comparison with the result of another search. */
     Set<List<Object>> keys() {
-        return successors.values().stream().map(this::key).collect(Collectors.toSet());
+        return successors.stream().map(this::key).collect(Collectors.toSet());
     }
 
     /**
@@ -88,25 +89,19 @@ final class Successors {
         if (from == null) {
             return step;
         }
-        Value sent = Values.of(step.state, MessageUses.MESSAGES);
-        TLCState before =
-                step.before().copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, SetEnumValue.EmptySet));
-        TLCState after = step.state.copy().bind(MessageUses.MESSAGES, cluster.allMessages(from, sent));
+        TLCState before = cluster.withAllMessages(step.before(), from);
         Run parent = new Run(null, step.setting, before, step.disjunct, step.step);
-        return new Run(parent, step.setting, after, step.disjunct, step.step);
+        return new Run(parent, step.setting, cluster.withAllMessages(step.state, from), step.disjunct, step.step);
     }
 
-    /** Adds a successor state, and returns whether it is new. Hashing is slow, so it starts only at the second successor. */
+    /** Adds a successor state, and returns whether it is new. */
     private boolean addSuccessor(Candidate next) {
         if (successors.isEmpty()) {
-            successors.put(List.of(), next);
-            return true;
+            return successors.add(next);
+        } else if (known.isEmpty()) {
+            known.add(key(successors.get(0)));
         }
-        Candidate first = successors.remove(List.of());
-        if (first != null) {
-            successors.put(key(first), first);
-        }
-        boolean isNew = successors.putIfAbsent(key(next), next) == null;
+        boolean isNew = known.add(key(next)) && successors.add(next);
         if (successors.size() > limit) {
             throw new NotEvaluated("more than " + limit + " spec states explain the trace. They differ in "
                     + differences(next) + ": report that, or raise --frontier");
@@ -123,7 +118,7 @@ final class Successors {
     private String differences(Candidate one) {
         String messages = "the messages (\"msg\" and \"sent\", with \"to\")";
         Set<String> names = new TreeSet<>();
-        for (Candidate other : successors.values()) {
+        for (Candidate other : successors) {
             spec.variables.stream()
                     .filter(variable ->
                             !Values.same(Values.of(one.state(), variable), Values.of(other.state(), variable)))

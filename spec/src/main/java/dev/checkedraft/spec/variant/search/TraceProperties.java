@@ -42,7 +42,6 @@ final class TraceProperties {
 
     private final List<Part> parts;
     private final TracedCluster cluster;
-    private final List<Value> servers;
     private final IncrementalCheck incremental;
     /** The constant Value, unless the header lists its elements. */
     private final @Nullable SymbolNode openValues;
@@ -56,7 +55,6 @@ final class TraceProperties {
         incremental = new IncrementalCheck(cluster, isSafe);
         this.openValues = openValues;
         anyValue = cluster.values.clientValues.asSet();
-        servers = List.copyOf(cluster.values.servers.values());
     }
 
     static List<Part> split(LoadedSpec spec, List<Property> properties, Set<String> incremental) {
@@ -135,7 +133,7 @@ final class TraceProperties {
     private boolean holds(Part part, Run step, UnaryOperator<Run> withAllMessages) {
         Property property = part.property;
         useValues(part.usesValues ? cluster.values.clientValues.soFar() : anyValue);
-        Run checked = part.isEntryType && step.length > 0 ? EntryTypes.withOnlyNewEntries(step, servers) : step;
+        Run checked = part.isEntryType && step.length > 0 ? EntryTypes.withOnlyNewEntries(step, cluster.servers) : step;
         // With an index, a property can only require that a message was sent. So if it holds without the indexed
         // messages, it also holds with them.
         return part.choices.holds(() ->

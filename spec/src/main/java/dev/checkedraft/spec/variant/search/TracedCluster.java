@@ -19,8 +19,8 @@ final class TracedCluster {
     final LoadedSpec spec;
     final JsonValues values;
     final Constants.Setting setting;
-    /** The set Server. */
-    final Value servers;
+    /** The servers, in the header's order. */
+    final List<Value> servers;
 
     final MessageIndex messages;
     /** The names that Next binds to messages. */
@@ -46,7 +46,7 @@ final class TracedCluster {
         this.values = values;
         this.setting = setting;
         this.receivers = receivers;
-        servers = Draws.setOf(List.copyOf(values.servers.values()));
+        servers = List.copyOf(values.servers.values());
         this.isIndexed = isIndexed;
         this.observes = observes;
         messages = new MessageIndex(values);
@@ -54,9 +54,10 @@ final class TracedCluster {
 
     void noteTypes(TLCState initial) {
         first = initial;
+        Value serverSet = Draws.setOf(servers);
         for (UniqueString variable : spec.ownVariables) {
             Value value = Values.of(initial, variable);
-            if (value.toFcnRcd() instanceof FcnRcdValue function && Values.same(servers, function.getDomain())) {
+            if (value.toFcnRcd() instanceof FcnRcdValue function && Values.same(serverSet, function.getDomain())) {
                 perServer.add(variable);
                 value = function.values[0];
             }
@@ -76,15 +77,12 @@ final class TracedCluster {
         return messages.contains(key) || state.sent().contains(key);
     }
 
-    /**
-     * The value of {@code messages} in a state, if the messages are indexed, together with {@code more}. This takes
-     * linear time.
-     */
-    Value allMessages(Candidate state, Value more) {
+    /** A copy of a state that also has the indexed messages, and those sent on the way to {@code from}. Takes linear time. */
+    TLCState withAllMessages(TLCState state, Candidate from) {
         List<Value> all = new ArrayList<>(messages.all());
-        state.sent().forEach(message -> all.add(message.value()));
-        all.addAll(Draws.elements(more));
-        return Draws.setOf(all);
+        from.sent().forEach(message -> all.add(message.value()));
+        all.addAll(Draws.elements(Values.of(state, MessageUses.MESSAGES)));
+        return state.copy().bind(MessageUses.MESSAGES, Draws.setOf(all));
     }
 
     @Nullable
