@@ -25,6 +25,7 @@ import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
+import util.UniqueString;
 
 /**
  * Explains why an event is not a step of Next. {@link EventStep} reports each alternative that fails, and this class
@@ -133,30 +134,25 @@ final class Mismatch {
 
     /** Notes that a quantifier's set is empty, or lacks the reported value. */
     void outside(Alternative tried, SemanticNode site, @Nullable Object value, SemanticNode bound, Value set) {
-        if (wants(tried, site) && site instanceof FormalParamNode name) {
-            Map<String, String> shown = new LinkedHashMap<>();
-            if (value != null) {
-                shown.put(name.getName().toString(), values.toShortText(value));
-            }
-            if (set instanceof IntervalValue || set instanceof SetEnumValue) {
-                shown.put(
-                        text(bound),
-                        set instanceof IntervalValue range ? range.low + ".." + range.high : values.toShortText(set));
-            }
-            conjuncts.put(
-                    site,
-                    new Conjunct(
-                            name.getName() + " \\in " + text(bound),
-                            Nodes.range(site).toString(),
-                            shown,
-                            tried.servers));
+        if (!wants(tried, site) || !(site instanceof FormalParamNode name)) {
+            return;
         }
+        Map<String, String> shown = new LinkedHashMap<>();
+        if (value != null) {
+            shown.put(name.getName().toString(), values.toShortText(value));
+        }
+        if (set instanceof IntervalValue range) {
+            shown.put(text(bound), range.low + ".." + range.high);
+        } else if (set instanceof SetEnumValue) {
+            shown.put(text(bound), values.toShortText(set));
+        }
+        String membership = name.getName() + " \\in " + text(bound);
+        conjuncts.put(site, new Conjunct(membership, Nodes.range(site).toString(), shown, tried.servers));
     }
 
     private boolean wants(Alternative tried, SemanticNode node) {
-        return (reaches(tried, tried.isInAction ? Stage.FALSE_IN_ACTION : Stage.FALSE_IN_NEXT) || tried.isInAction)
-                && conjuncts.size() < MAX_CONJUNCTS
-                && !conjuncts.containsKey(node);
+        boolean isFurthest = reaches(tried, tried.isInAction ? Stage.FALSE_IN_ACTION : Stage.FALSE_IN_NEXT);
+        return (isFurthest || tried.isInAction) && conjuncts.size() < MAX_CONJUNCTS && !conjuncts.containsKey(node);
     }
 
     void differs(Alternative tried, List<Difference> found, @Nullable Value handled, Map<String, String> defined) {
@@ -195,29 +191,36 @@ final class Mismatch {
         List<Conjunct> guards = new ArrayList<>(conjuncts.values());
         guards.removeIf(guard -> !differing.isEmpty() && hasOtherServers(guard));
         Map<String, Object> reason = new LinkedHashMap<>();
-        String why = differing.isEmpty() ? summary : String.join("; ", differing.keySet());
+        String differences = String.join("; ", differing.keySet());
+        String why;
         if (stage == Stage.NO_MESSAGE) {
             reason.put("neverSent", true);
-            why = differing.isEmpty() ? why : summary + "; the closest one differs in " + why;
+            why = differing.isEmpty() ? summary : summary + "; the closest one differs in " + differences;
         } else if (differing.isEmpty() && !guards.isEmpty()) {
             Conjunct first = guards.remove(0);
             reason.put(
                     "falseGuard",
                     new TreeMap<>(Map.of("text", first.text, "location", first.location, "values", first.values)));
             why = first.line();
+        } else {
+            why = differing.isEmpty() ? summary : differences;
         }
         reason.put("differences", List.copyOf(differing.values()));
         reason.put("definitions", closest.definitions);
+        Map<String, String> state = stateBefore();
+        Map<String, Object> fields = new TreeMap<>(Map.of("reasons", List.of(reason), "before", state));
+        return new Rejection("", why, details(action, guards, state), fields);
+    }
+
+    /** The variables that the event describes, in the state from which the closest alternative was tried. */
+    private Map<String, String> stateBefore() {
         Map<String, String> state = new LinkedHashMap<>();
-        cluster.spec.ownVariables.stream()
-                .filter(variable -> !variable.equals(MessageUses.MESSAGES))
-                .forEach(variable ->
-                        state.put(variable.toString(), brief(cluster.described(event, closest.before, variable))));
-        return new Rejection(
-                "",
-                why,
-                details(action, guards, state),
-                new TreeMap<>(Map.of("reasons", List.of(reason), "before", state)));
+        for (UniqueString variable : cluster.spec.ownVariables) {
+            if (!variable.equals(MessageUses.MESSAGES)) {
+                state.put(variable.toString(), brief(cluster.described(event, closest.before, variable)));
+            }
+        }
+        return state;
     }
 
     /** The differences of the closest alternative: for each one's text, its fields in a JSON report. */
