@@ -63,15 +63,11 @@ final class SentMessages {
     /** @param isAlone whether the set is not part of a union */
     private Effect effect(SemanticNode set, Context context, boolean isAlone) {
         OpDefNode definition = Nodes.ownDefinition(set);
-        List<SemanticNode> parts = Nodes.children(set);
         Object bound = set instanceof OpApplNode name ? context.lookup(name.getOperator()) : null;
         if (isMessages(step.variable(set, context))) {
             return new Effect(true, List.of(), List.of());
         } else if (set instanceof SubstInNode instance) {
             return effect(instance.getBody(), TlcFormulas.within(step.spec.tool, instance, context), isAlone);
-        } else if (Nodes.operator(set).equals("UNION")
-                && Nodes.operator(parts.get(0)).equals("$SetEnumerate")) {
-            return union(set, Nodes.children(parts.get(0)), context);
         } else if (set instanceof LetInNode let) {
             return effect(let.getBody(), context, isAlone);
         } else if (bound instanceof LazyValue argument) {
@@ -82,6 +78,15 @@ final class SentMessages {
         } else if (definition != null) {
             Context inner = step.spec.tool.getOpContext(definition, ((OpApplNode) set).getArgs(), context, false);
             return effect(definition.getBody(), inner, isAlone);
+        }
+        return ofOperator(set, context, isAlone);
+    }
+
+    /** The effect of an expression that {@link #effect} cannot unfold further. */
+    private Effect ofOperator(SemanticNode set, Context context, boolean isAlone) {
+        List<SemanticNode> parts = Nodes.children(set);
+        if (Nodes.operator(set).equals("UNION") && Nodes.operator(parts.get(0)).equals("$SetEnumerate")) {
+            return union(set, Nodes.children(parts.get(0)), context);
         }
         return switch (Nodes.operator(set)) {
             case "\\union" -> union(set, parts, context);
@@ -98,7 +103,9 @@ final class SentMessages {
             case "$SetEnumerate" -> Effect.sending(Values.elements(step.value(set, context)));
             default -> {
                 List<Value> elements = Values.elements(step.value(set, context));
-                requireClear(set, MessageUses.mentions(set) && elements.stream().anyMatch(old::member));
+                if (MessageUses.mentions(set) && elements.stream().anyMatch(old::member) && isReported) {
+                    throw unclear(set);
+                }
                 yield Effect.sending(elements);
             }
         };
@@ -116,16 +123,15 @@ final class SentMessages {
                     true,
                     List.of(),
                     Stream.concat(sent.stream(), repeated.stream()).toList());
+        } else if (isReported && Draws.setOf(kept).size() < kept.size()) {
+            throw unclear(set);
         }
-        requireClear(set, isReported && Draws.setOf(kept).size() < kept.size());
         return new Effect(false, kept, sent);
     }
 
-    private void requireClear(SemanticNode set, boolean isUnclear) {
-        if (isReported && isUnclear) {
-            throw new NotEvaluated("the set at " + Nodes.place(set)
-                    + " may keep a message or send it again: omit \"sent\" from this event");
-        }
+    private static NotEvaluated unclear(SemanticNode set) {
+        return new NotEvaluated("the set at " + Nodes.place(set)
+                + " may keep a message or send it again: omit \"sent\" from this event");
     }
 
     private static List<Value> only(List<Value> messages, Predicate<Value> condition) {
