@@ -16,9 +16,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -77,15 +77,13 @@ final class BoundedModel {
     }
 
     private Model write(Scope scope, List<Property> properties, Map<String, TlaValue> target) throws IOException {
-        Constants.Setting setting = scope.setting;
-        addConstants(setting, target);
+        addConstants(scope.setting, target);
         addBehaviors();
         if (!target.isEmpty()) {
-            define(
-                    "NotTarget_",
-                    target.keySet().stream()
-                            .map(name -> name + " # Target_" + name)
-                            .collect(Collectors.joining(" \\/ ")));
+            List<String> differences = target.keySet().stream()
+                    .map(name -> name + " # Target_" + name)
+                    .toList();
+            define("NotTarget_", String.join(" \\/ ", differences));
             config.append("INVARIANT NotTarget_\n");
         }
         define("MaxTerm_", String.valueOf(scope.maxTerm));
@@ -98,9 +96,13 @@ final class BoundedModel {
         if (spec.find("Send").isPresent() && variant.text().isOriginal("Send")) {
             config.append("CONSTANT Send <- KeepOne_\n");
         }
-        if (target.isEmpty() && isSymmetric(setting, properties)) {
+        if (target.isEmpty() && isSymmetric(scope.setting) && choosesSymmetrically(properties)) {
             config.append("SYMMETRY Symmetry_\n");
         }
+        return writeFiles();
+    }
+
+    private Model writeFiles() throws IOException {
         writeModule("BoundedVariant", "EXTENDS RaftProperties, BoundedBehaviors, BoundedConstants\n" + definitions);
         try (InputStream model = VariantCheck.class.getResourceAsStream(MODULE + ".tla")) {
             if (model == null) {
@@ -182,15 +184,10 @@ final class BoundedModel {
             return;
         }
         String text = spec.module.nameOf(property.name);
-        if (((LevelNode) property.formula).getLevel() < LevelConstants.ActionLevel) {
-            define(name, text);
-            config.append("INVARIANT " + name + "\n");
-        } else {
-            define(
-                    name,
-                    TlcFormulas.isTemporal(property.formula) ? text : "[][" + text + "]_<<messages, AllButMessages_>>");
-            config.append("PROPERTY " + name + "\n");
-        }
+        boolean isInvariant = ((LevelNode) property.formula).getLevel() < LevelConstants.ActionLevel;
+        boolean isAction = !isInvariant && !TlcFormulas.isTemporal(property.formula);
+        define(name, isAction ? "[][" + text + "]_<<messages, AllButMessages_>>" : text);
+        config.append((isInvariant ? "INVARIANT " : "PROPERTY ") + name + "\n");
     }
 
     /** Whether a formula is a conjunction of initial predicates, {@code []P} and {@code [][A]_v}, which TLC can split. */
@@ -216,16 +213,8 @@ final class BoundedModel {
                 && Nodes.uses(formula, List.of("$SquareAct"));
     }
 
-    /**
-     * Whether TLC may use symmetry reduction for the servers. A CHOOSE could tell servers apart, so only the two of the
-     * shipped spec are allowed: of the greatest index, and of a server with the highest commit index.
-     */
-    private boolean isSymmetric(Constants.Setting setting, List<Property> properties) {
-        List<SemanticNode> formulas =
-                new ArrayList<>(variant.stepper().history.formulas.next());
-        formulas.add(spec.behaviors());
-        spec.find(VariantCheck.CONSTRAINT).ifPresent(formulas::add);
-        properties.forEach(property -> formulas.add(property.formula));
+    /** Whether the servers are model values that no other constant mentions, as TLC's symmetry reduction requires. */
+    private static boolean isSymmetric(Constants.Setting setting) {
         List<String> servers = setting.servers.stream()
                 .map(TlcConversion::from)
                 .map(String::valueOf)
@@ -233,12 +222,25 @@ final class BoundedModel {
         return setting.servers.stream().allMatch(ModelValue.class::isInstance)
                 && setting.shown.entrySet().stream()
                         .filter(constant -> !constant.getKey().equals("Server"))
-                        .allMatch(constant -> Collections.disjoint(
-                                servers, List.of(constant.getValue().toString().split("\\W+", -1))))
-                && formulas.stream()
-                        .flatMap(formula -> Subformulas.of(formula).stream())
-                        .filter(node -> Nodes.operator(node).equals("$BoundedChoose"))
-                        .allMatch(BoundedModel::choosesGreatest);
+                        .flatMap(constant ->
+                                Stream.of(constant.getValue().toString().split("\\W+", -1)))
+                        .noneMatch(servers::contains);
+    }
+
+    /**
+     * Whether no CHOOSE can tell servers apart. Only the two of the shipped spec are allowed: of the greatest index, and
+     * of a server with the highest commit index.
+     */
+    private boolean choosesSymmetrically(List<Property> properties) {
+        List<SemanticNode> formulas =
+                new ArrayList<>(variant.stepper().history.formulas.next());
+        formulas.add(spec.behaviors());
+        spec.find(VariantCheck.CONSTRAINT).ifPresent(formulas::add);
+        properties.forEach(property -> formulas.add(property.formula));
+        return formulas.stream()
+                .flatMap(formula -> Subformulas.of(formula).stream())
+                .filter(node -> Nodes.operator(node).equals("$BoundedChoose"))
+                .allMatch(BoundedModel::choosesGreatest);
     }
 
     private static boolean choosesGreatest(SemanticNode choose) {
@@ -264,16 +266,15 @@ final class BoundedModel {
     /** Like {@link #quote}, but leaves out the formula's first {@code []}. */
     private String withoutAlways(SemanticNode formula) {
         String[] lines = quote(formula).split("\n", -1);
-        nodesIn(formula)
-                .filter(BoundedModel::isAlways)
-                .findFirst()
-                .map(Nodes::range)
-                .ifPresent(always -> {
-                    int k = always.line() - Nodes.range(formula).line() + 1;
-                    lines[k] = new StringBuilder(lines[k])
-                            .replace(always.column() - 1, always.column() + 1, "  ")
-                            .toString();
-                });
+        Optional<SemanticNode> always =
+                nodesIn(formula).filter(BoundedModel::isAlways).findFirst();
+        if (always.isPresent()) {
+            SourceText.Place at = Nodes.range(always.get());
+            int k = at.line() - Nodes.range(formula).line() + 1;
+            lines[k] = new StringBuilder(lines[k])
+                    .replace(at.column() - 1, at.column() + 1, "  ")
+                    .toString();
+        }
         return String.join("\n", lines);
     }
 
