@@ -66,18 +66,24 @@ final class Archive {
 
     /** Adds the situation of each message that the last step sent, or whose situation the last step changed. */
     private void addSituations(Run run) {
+        for (Envelope message : run.sent) {
+            addSituation(Situation.of(message, run.outline()), run);
+        }
         List<Value> changed = run.outline().differingFrom(run.outlineBefore());
-        List<Envelope> messages = changed.isEmpty() ? run.sent : run.allSent();
-        for (int k = 0; k < messages.size(); k++) {
-            if (k >= run.sent.size() && !messages.get(k).involvesAny(changed)) {
-                continue;
-            }
-            Situation situation = Situation.of(messages.get(k), run.outline());
-            if (k < run.sent.size() || !situation.equals(Situation.of(messages.get(k), run.outlineBefore()))) {
-                pool(situationsByKind, new Kind(situation.kind(), lateMessages.hadEffect(situation)))
-                        .add(situation, run);
+        if (run.parent == null || changed.isEmpty()) {
+            return;
+        }
+        for (Envelope message : run.parent.allSent()) {
+            Situation situation = message.involvesAny(changed) ? Situation.of(message, run.outline()) : null;
+            if (situation != null && !situation.equals(Situation.of(message, run.outlineBefore()))) {
+                addSituation(situation, run);
             }
         }
+    }
+
+    private void addSituation(Situation situation, Run run) {
+        Kind kind = new Kind(situation.kind(), lateMessages.hadEffect(situation));
+        pool(situationsByKind, kind).add(situation, run);
     }
 
     /** Adds the run under the {@linkplain Run#kind kind} of its last step, and the classes of that step's parameters. */
