@@ -61,8 +61,10 @@ final class Backlog {
         }
         Value actor = server;
         Collections.shuffle(due, random);
-        for (int k = 0; actor != null && k < due.size(); k++) {
-            FollowUps.Action action = due.get(k);
+        if (actor == null) {
+            return null;
+        }
+        for (FollowUps.Action action : due) {
             Run longer = stepper.step(run, action.by(actor));
             if (longer != null) {
                 longer.markAsFollowUp();
@@ -85,10 +87,8 @@ final class Backlog {
         }
     }
 
-    private void end(Run run, @Nullable Value actor) {
-        if (actor != null) {
-            run.setPostponing(actor, due.size() < followUps.size() && anyFollowUp(run, actor) != null);
-        }
+    private void end(Run run, Value actor) {
+        run.setPostponing(actor, due.size() < followUps.size() && anyFollowUp(run, actor) != null);
         taken.stream().distinct().forEach(action -> action.countBacklog(!due.contains(action)));
         taken.clear();
         due.clear();
