@@ -172,7 +172,10 @@ final class Theorems {
             unchecked.put(name, error.get());
         } else if (!(formula instanceof ExprNode)) {
             unchecked.put(name, "ASSUME ... PROVE is not supported");
-        } else if ((isAlways || TlcFormulas.isTemporal(formula)) ? seen.add(formula) : !seen.contains(formula)) {
+        } else if (!seen.contains(formula)) {
+            if (isAlways || TlcFormulas.isTemporal(formula)) {
+                seen.add(formula);
+            }
             properties.add(new Property(spec, name, formula, isAlways, isListed));
         }
     }
