@@ -61,6 +61,7 @@ final class ReportedStep {
     /** Derives the arguments of SendAppendEntries from its message. Trying all arguments is cubic in the log's length. */
     private static Map<String, Object> sendArguments(Map<?, ?> message, List<String> parameters, boolean guesses) {
         Map<String, Object> arguments = new HashMap<>();
+        boolean goesByPosition = guesses && parameters.size() == SEND_PARAMETERS.size();
         for (int k = 1; k < SEND_PARAMETERS.size(); k++) {
             String name = SEND_PARAMETERS.get(k);
             Object json = switch (name) {
@@ -70,10 +71,7 @@ final class ReportedStep {
             };
             if (json != null && parameters.contains(name)) {
                 arguments.put(name, json);
-            } else if (json != null
-                    && guesses
-                    && parameters.size() == SEND_PARAMETERS.size()
-                    && !SEND_PARAMETERS.contains(parameters.get(k))) {
+            } else if (json != null && goesByPosition && !SEND_PARAMETERS.contains(parameters.get(k))) {
                 arguments.put(parameters.get(k), json);
             }
         }
@@ -87,9 +85,10 @@ final class ReportedStep {
         if (position != null) {
             return parameters.get(position);
         }
-        String name = bound instanceof FormalParamNode inner && route.inner().contains(inner)
-                ? inner.getName().toString()
-                : null;
-        return name == null || parameters.contains(name) ? null : name;
+        if (!(bound instanceof FormalParamNode inner) || !route.inner().contains(inner)) {
+            return null;
+        }
+        String name = inner.getName().toString();
+        return parameters.contains(name) ? null : name;
     }
 }
