@@ -312,11 +312,9 @@ final class JsonValues {
         if (json instanceof List) {
             return arraysAreSets ? new SetEnumValue(parts, false) : new TupleValue(parts);
         }
-        Value function = new FcnRcdValue(
-                fields(json).keySet().stream().map(this::keyToValue).toArray(Value[]::new), parts, false);
-        return fields(json).keySet().stream().map(this::keyToValue).allMatch(StringValue.class::isInstance)
-                ? function.toRcd()
-                : function;
+        Value[] keys = fields(json).keySet().stream().map(this::keyToValue).toArray(Value[]::new);
+        Value function = new FcnRcdValue(keys, parts, false);
+        return Stream.of(keys).allMatch(StringValue.class::isInstance) ? function.toRcd() : function;
     }
 
     private Value keyToValue(String key) {
