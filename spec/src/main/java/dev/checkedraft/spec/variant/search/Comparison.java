@@ -83,10 +83,8 @@ final class Comparison {
     }
 
     private boolean isSet(List<Value> elements, List<Object> items) {
-        return elements.size() == items.size()
-                && pair(elements, items, (one, item) -> isValue(values, one, item))
-                                .size()
-                        == items.size();
+        BiPredicate<Value, Object> fits = (element, item) -> isValue(values, element, item);
+        return elements.size() == items.size() && pair(elements, items, fits).size() == items.size();
     }
 
     private void suffix(String field, Value[] sequence, int kept, List<Object> items) {
@@ -133,11 +131,8 @@ final class Comparison {
         if (!(json instanceof Map<?, ?> reported)) {
             value(field, now, json);
         } else if (isSplice(field, reported) && Values.asTuple(now) instanceof TupleValue sequence) {
-            splice(
-                    field,
-                    Values.asTuple(old) instanceof TupleValue was ? was.elems : new Value[0],
-                    sequence.elems,
-                    reported);
+            Value[] before = Values.sequence(old);
+            splice(field, before != null ? before : new Value[0], sequence.elems, reported);
         } else if (!membersOf(initial).keySet().equals(membersOf(now).keySet())) {
             value(field, now, json);
         } else {

@@ -65,16 +65,12 @@ record Disjunct(
             }
         }
         OpDefNode definition = Nodes.ownDefinition(node);
-        if (definition != null) {
-            // A branch that is fixed in advance would be taken each time that its disjunction is reached.
-            return definition.getInRecursive()
-                    ? List.of(this)
-                    : split(
-                            Stream.concat(Stream.of(definition.getBody()), Nodes.children(node).stream())
-                                    .toList(),
-                            networks);
+        if (definition == null) {
+            return Nodes.operator(node).equals("$BoundedForall") ? List.of(this) : split(parts(node), networks);
         }
-        return Nodes.operator(node).equals("$BoundedForall") ? List.of(this) : split(parts(node), networks);
+        // A branch that is fixed in advance would be taken each time that its disjunction is reached.
+        Stream<SemanticNode> parts = Stream.concat(Stream.of(definition.getBody()), Nodes.children(node).stream());
+        return definition.getInRecursive() ? List.of(this) : split(parts.toList(), networks);
     }
 
     /** The subformulas that a step can satisfy, as opposed to conditions and values. */

@@ -17,7 +17,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.SemanticNode;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.Value;
 import util.UniqueString;
 
 /** Turns a run into a counterexample whose steps have the names of the user's actions. */
@@ -45,8 +44,8 @@ final class RunText {
         Map<String, TlaValue> values = new LinkedHashMap<>();
         for (UniqueString variable : spec.variables) {
             String written = spec.module.writtenName(variable.toString());
-            values.put(variable.equals(written) ? written : "RaftProperties!" + written, TlcConversion.from((Value)
-                    state.lookup(variable)));
+            String name = variable.equals(written) ? written : "RaftProperties!" + written;
+            values.put(name, TlcConversion.from(Values.of(state, variable)));
         }
         return ReadingOrder.ofVariables(values);
     }
