@@ -8,6 +8,7 @@ import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.ReportedEvent;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -105,9 +106,7 @@ final class ReportedVariables {
         state.set("votesRefused", forAll(NONE));
         state.set("matchIndex", forAll(forAll(number(0L))));
         state.set(MESSAGES, NONE);
-        for (Map.Entry<String, Map<String, Object>> initial : header.initial().entrySet()) {
-            begin(initial.getKey(), initial.getValue());
-        }
+        header.initial().forEach(this::begin);
         for (String server : header.witnesses()) {
             markUnknown("log", server, server + " is a witness, whose log has no values");
         }
@@ -138,16 +137,8 @@ final class ReportedVariables {
         event.state()
                 .forEach((name, value) ->
                         report(server, name, value instanceof LogSize size ? withEntries(event, size) : value));
-        boolean changesNothing =
-                event.action().isRead() || event.action().isSend() || event.action() == TraceAction.HANDLE_REJOIN;
-        for (String field : wanted) {
-            boolean isUnchanged = changesNothing
-                    || (header.observes().contains(field) && !event.unknown().contains(field));
-            if (StateField.named(field) != null
-                    && !isUnchanged
-                    && !event.state().containsKey(field)) {
-                markUnknown(field, server, "the trace does not report " + field);
-            }
+        if (!event.action().isRead() && !event.action().isSend() && event.action() != TraceAction.HANDLE_REJOIN) {
+            markOmitted(event);
         }
         noteEntries(event.msg());
         noteEntries(event.sent());
@@ -168,6 +159,17 @@ final class ReportedVariables {
             }
         }
         fields.forEach((name, value) -> report(server, name, value));
+    }
+
+    /** Marks the state fields as unknown that an event may have changed, but does not report. */
+    private void markOmitted(TraceEvent event) {
+        for (String field : wanted) {
+            boolean isObserved =
+                    header.observes().contains(field) && !event.unknown().contains(field);
+            if (StateField.named(field) != null && !isObserved && !event.state().containsKey(field)) {
+                markUnknown(field, event.node(), "the trace does not report " + field);
+            }
+        }
     }
 
     private void report(String server, String field, Object value) {
@@ -267,12 +269,12 @@ final class ReportedVariables {
     // -------------------------------------------------------------------------------------------------------- messages
 
     private void send(TraceEvent event) {
-        TraceMessage kind =
-                event.action().isSend() ? event.action().told() : event.action().sends();
+        ReportedEvent reported = new ReportedEvent(event);
+        TraceMessage kind = reported.outgoingKind();
         if (kind == null) {
             return;
         }
-        Map<String, Object> told = event.action().isSend() ? event.msg() : event.sent();
+        Map<String, Object> told = reported.outgoingFields();
         Map<String, Object> fields = new HashMap<>(told == null ? Map.of() : told);
         fields.put("from", event.node());
         if (event.action() == TraceAction.START_ELECTION) {
@@ -284,11 +286,8 @@ final class ReportedVariables {
             }
             return;
         }
-        Map<String, Object> handled = event.msg();
-        if (!event.action().isSend()
-                && handled != null
-                && handled.get("from") instanceof String sender
-                && !sender.isEmpty()) {
+        Map<String, Object> handled = event.action().isSend() ? null : event.msg();
+        if (handled != null && handled.get("from") instanceof String sender && !sender.isEmpty()) {
             fields.put("to", sender);
         }
         add(kind, fields);
