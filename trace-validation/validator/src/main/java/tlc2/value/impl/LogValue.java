@@ -131,13 +131,14 @@ public final class LogValue extends Value implements Applicable {
             return copy;
         }
         Object[] copy = resized(node, (size + (1 << level) - 1) >>> level);
-        Object[] full = null;
+        // All children that are filled completely share one node.
+        Object[] full = level == BITS ? leaf : null;
         for (int child = from >>> level; child << level < to; child++) {
             int start = child << level;
             int first = Math.max(0, from - start);
             int end = Math.min(1 << level, to - start);
             if (end - first == 1 << level) {
-                full = full != null ? full : level == BITS ? leaf : filled(NO_NODES, level - BITS, 0, end, end, leaf);
+                full = full != null ? full : filled(NO_NODES, level - BITS, 0, end, end, leaf);
                 copy[child] = full;
             } else {
                 Object[] old = child < node.length ? (Object[]) node[child] : NO_NODES;
