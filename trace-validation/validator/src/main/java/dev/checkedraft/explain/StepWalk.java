@@ -110,18 +110,10 @@ final class StepWalk {
         if (definition == null) {
             return "";
         }
-        Location at = definition.getBody() instanceof SubstInNode instance
-                ? instance.getBody().getLocation()
-                : definition.getLocation();
+        // The location of an instantiated action is that of the INSTANCE statement.
+        Location at = definition.getSource().getLocation();
         List<String> lines = modules.source(at.source());
-        // Of an action in an instantiated module, only the body's location is known, so search for its name above.
-        String name = definition.getName().toString();
-        String start = name.substring(name.indexOf('!') + 1) + "(";
-        boolean isInstantiated = definition.getBody() instanceof SubstInNode;
         int head = at.beginLine() - 1;
-        while (isInstantiated && head > 0 && !lines.get(head).startsWith(start)) {
-            head--;
-        }
         int first = head;
         while (first > 0 && lines.get(first - 1).startsWith("\\*")) {
             first--;

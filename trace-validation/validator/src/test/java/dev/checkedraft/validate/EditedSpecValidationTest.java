@@ -1,11 +1,13 @@
 package dev.checkedraft.validate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
@@ -78,6 +80,18 @@ class EditedSpecValidationTest {
         assertEquals("accepted", verdict(spec, SPARSE, oneAcknowledgement(0), strict));
         assertAcceptedOnlyByAnyRaft(
                 "HandleAppendEntriesResponse", verdict(spec, SPARSE, oneAcknowledgement(1), strict.anyRaft()));
+    }
+
+    @Test
+    @Tag("long") // loads TLC twice
+    void quotesTheCommentOfAnActionInAnyLayout() {
+        TraceSpec spec = edited("AnyRaft", "\nStepDown(i) ==", "\nStepDown (i) ==");
+        TraceValidator validator = TraceValidator.open(
+                SPARSE, ValidatorOptions.DEFAULT.anyRaft(), "trace", SpecEvaluator.of(SPARSE, spec));
+        validator.feed(new TraceEvent(TraceAction.STEP_DOWN, "a", null, null, null, Map.of("role", "Leader")));
+        Verdict.Diverged diverged = assertInstanceOf(Verdict.Diverged.class, validator.verdict());
+        String rule = Explanation.of(diverged.divergence()).rule();
+        assertTrue(rule.startsWith("A candidate or leader becomes a follower"), rule);
     }
 
     private static void assertAcceptedOnlyByAnyRaft(String action, String verdict) {
