@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Maintains the proof's history variables along a trace, by evaluating the spec's own definitions on the reported states. */
 final class ReportedHistory {
@@ -25,7 +26,7 @@ final class ReportedHistory {
     private final Map<String, List<String>> kept = new TreeMap<>(SOURCES);
 
     /** The history variables that are unknown, each with the reason. One that has missed a step stays unknown. */
-    final Map<String, String> unknown = new HashMap<>();
+    private final Map<String, String> unknown = new HashMap<>();
 
     /** @param wanted the variables that some formula reads */
     ReportedHistory(TraceHeader header, State state, Set<String> wanted) {
@@ -45,6 +46,16 @@ final class ReportedHistory {
         Set<String> sources = new TreeSet<>();
         kept.values().forEach(sources::addAll);
         return sources;
+    }
+
+    /** The reason why the first unknown history variable among these is unknown; null if there is none. */
+    @Nullable
+    String whyUnknown(Set<String> variables) {
+        return variables.stream()
+                .filter(unknown::containsKey)
+                .findFirst()
+                .map(unknown::get)
+                .orElse(null);
     }
 
     /**

@@ -55,15 +55,15 @@ final class ResumedStates {
 
     private void add(SpecState from, Set<SpecState> states) {
         PackedMessage wanted = values.handled;
-        PackedMessage sent = wanted == null ? null : findSent(from, wanted);
-        if (wanted != null && sent == null) {
+        PackedMessage handled = wanted == null ? null : findSent(from, wanted);
+        if (wanted != null && handled == null) {
             states.add(assumed(from, from.vars(), wanted));
             return;
         }
-        TLCState step = step(from.vars(), sent);
-        states.add(assumed(from, step == null ? from.vars() : step, sent));
+        TLCState step = step(from.vars(), handled);
+        states.add(assumed(from, step == null ? from.vars() : step, handled));
         if (step != null) {
-            states.add(after(from, Variables.unbind(step.copy()), replies(step, sent)));
+            states.add(after(from, Variables.unbind(step.copy()), replies(step, handled)));
         }
     }
 

@@ -74,8 +74,11 @@ final class Archive {
             return;
         }
         for (Envelope message : run.parent.allSent()) {
-            Situation situation = message.involvesAny(changed) ? Situation.of(message, run.outline()) : null;
-            if (situation != null && !situation.equals(Situation.of(message, run.outlineBefore()))) {
+            if (!message.involvesAny(changed)) {
+                continue;
+            }
+            Situation situation = Situation.of(message, run.outline());
+            if (!situation.equals(Situation.of(message, run.outlineBefore()))) {
                 addSituation(situation, run);
             }
         }

@@ -60,7 +60,7 @@ final class Backlog {
             begin(run);
         }
         Value actor = server;
-        Collections.shuffle(due, random);
+        Collections.shuffle(due, random); // also without an actor: a seed's runs depend on every draw
         if (actor == null) {
             return null;
         }

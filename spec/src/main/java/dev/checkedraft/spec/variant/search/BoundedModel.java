@@ -96,7 +96,7 @@ final class BoundedModel {
         if (spec.find("Send").isPresent() && variant.text().isOriginal("Send")) {
             config.append("CONSTANT Send <- KeepOne_\n");
         }
-        if (target.isEmpty() && isSymmetric(scope.setting) && choosesSymmetrically(properties)) {
+        if (target.isEmpty() && hasAnonymousServers(scope.setting) && choosesSymmetrically(properties)) {
             config.append("SYMMETRY Symmetry_\n");
         }
         return writeFiles();
@@ -214,7 +214,7 @@ final class BoundedModel {
     }
 
     /** Whether the servers are model values that no other constant mentions, as TLC's symmetry reduction requires. */
-    private static boolean isSymmetric(Constants.Setting setting) {
+    private static boolean hasAnonymousServers(Constants.Setting setting) {
         List<String> servers = setting.servers.stream()
                 .map(TlcConversion::from)
                 .map(String::valueOf)

@@ -67,10 +67,12 @@ record Disjunct(
         OpDefNode definition = Nodes.ownDefinition(node);
         if (definition == null) {
             return Nodes.operator(node).equals("$BoundedForall") ? List.of(this) : split(parts(node), networks);
+        } else if (definition.getInRecursive()) {
+            // A branch that is fixed in advance would be taken each time that its disjunction is reached.
+            return List.of(this);
         }
-        // A branch that is fixed in advance would be taken each time that its disjunction is reached.
         Stream<SemanticNode> parts = Stream.concat(Stream.of(definition.getBody()), Nodes.children(node).stream());
-        return definition.getInRecursive() ? List.of(this) : split(parts.toList(), networks);
+        return split(parts.toList(), networks);
     }
 
     /** The subformulas that a step can satisfy, as opposed to conditions and values. */

@@ -103,7 +103,8 @@ final class SentMessages {
             case "$SetEnumerate" -> Effect.sending(Values.elements(step.value(set, context)));
             default -> {
                 List<Value> elements = Values.elements(step.value(set, context));
-                if (MessageUses.mentions(set) && elements.stream().anyMatch(old::member) && isReported) {
+                boolean mayKeep = MessageUses.mentions(set) && elements.stream().anyMatch(old::member);
+                if (isReported && mayKeep) {
                     throw unclear(set);
                 }
                 yield Effect.sending(elements);

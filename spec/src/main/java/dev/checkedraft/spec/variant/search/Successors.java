@@ -97,11 +97,15 @@ final class Successors {
     /** Adds a successor state, and returns whether it is new. */
     private boolean addSuccessor(Candidate next) {
         if (successors.isEmpty()) {
-            return successors.add(next);
+            successors.add(next);
+            return true;
         } else if (known.isEmpty()) {
             known.add(key(successors.get(0)));
         }
-        boolean isNew = known.add(key(next)) && successors.add(next);
+        boolean isNew = known.add(key(next));
+        if (isNew) {
+            successors.add(next);
+        }
         if (successors.size() > limit) {
             throw new NotEvaluated("more than " + limit + " spec states explain the trace. They differ in "
                     + differences(next) + ": report that, or raise --frontier");

@@ -341,10 +341,13 @@ final class ParameterCandidates {
         if (size == null) {
             return query.agreement().determines(values, "log") ? List.of(log) : List.of(log, disk);
         }
-        return Stream.of(log, disk)
-                .filter(whole -> size.length() <= LogValue.length(whole))
-                .map(whole -> LogValue.prefix(whole, (int) size.length()))
-                .toList();
+        List<Value> prefixes = new ArrayList<>();
+        for (Value whole : List.of(log, disk)) {
+            if (size.length() <= LogValue.length(whole)) {
+                prefixes.add(LogValue.prefix(whole, (int) size.length()));
+            }
+        }
+        return prefixes;
     }
 
     // ------------------------------------------------------------------------------------------------------- messages

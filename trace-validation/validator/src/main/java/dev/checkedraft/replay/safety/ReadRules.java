@@ -240,8 +240,9 @@ final class ReadRules {
     /** The leader of a read, and the servers that have confirmed it in a term. */
     private Set<String> confirming(Read read, String leader, int term) {
         Set<String> confirming = new TreeSet<>(Set.of(leader));
+        Map<Confirmer, Long> latest = confirmedAt(leader);
         for (String server : spec.cluster().servers()) {
-            if (confirmedAt(leader).getOrDefault(new Confirmer(server, term), -1L) >= read.number()) {
+            if (latest.getOrDefault(new Confirmer(server, term), -1L) >= read.number()) {
                 confirming.add(server);
             }
         }
