@@ -6,6 +6,7 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.trace.TraceEvent;
+import java.util.Objects;
 import tlc2.value.impl.LogValue;
 
 /** Recognizes mistakes in membership changes, and in the configuration that a server reports. */
@@ -46,7 +47,7 @@ final class VoterHints extends Hints {
                 && Entries.get(at("log"), commitIndex()).term() == term();
         boolean isPending = pending > commitIndex();
         boolean isUnchanged = isPending
-                ? appended.equals(Entries.get(at("log"), pending).voters())
+                ? Objects.equals(appended, Entries.get(at("log"), pending).voters())
                 : votersBefore().contains(appended);
         if (isUnchanged) {
             cause(node
