@@ -192,6 +192,7 @@ public final class SpecText {
             try {
                 write(name, folder);
                 SpecTree tree = SpecTree.readDespiteWarnings(folder, folder.resolve(name + ".tla"));
+                SharedTrees.prepare(tree.modules());
                 tree.modules().forEach(one -> parsed.putIfAbsent(one.getName().toString(), one));
             } finally {
                 Cleanup.delete(folder);
