@@ -26,7 +26,7 @@ theorem Disk_setPromise.safe {Q promise}
     exact post _ _ (.inl ⟨rfl, rfl, rfl⟩)
 
 /-- A snapshot is unneeded only if none of the durable, issued and next writes names it. -/
-theorem Disk_needsSnapshot.safe {Q name} (async : h.Disk.asyncWrites = true) (yes : Q true h)
+theorem Disk_needsSnapshot.safe {Q name} (yes : Q true h)
     (no : h.Disk.snapshot.name ≠ some name ∧ h.Disk.issuedSnapshot.name ≠ some name ∧
       h.Disk.durableSnapshot.name ≠ some name → Q false h) :
     Safe (Disk_needsSnapshot self name) E Q h := by

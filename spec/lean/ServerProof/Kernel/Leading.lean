@@ -26,7 +26,6 @@ theorem Leading_sendEntries.keeps {peer prev last a b} :
 /-- The core counts an acknowledgement that its sender has really made. -/
 theorem Leading_count.keeps {m} (sent : Genuine k.known (.ofBodyAppendResponse m)) :
     Keeps% e time first (Leading_count self m) h := by
-  have async := S.async
   begin_method <;> exact S.step run
     (Raft_handleAppendEntriesResponse.rules S.toCoreInv (S.member ‹_›) sent) (by intros; proceed)
 

@@ -43,7 +43,6 @@ theorem Votes_campaign.keeps (reading : ClockInv e time h.clock)
 theorem Votes_vote.keeps (reading : ClockInv e time h.clock) {m}
     (sent : Genuine k.known (.ofBodyVote m)) :
     Keeps% e time first (Votes_vote self m) h := by
-  have async := S.async
   begin_method <;> rename Pause _ => result <;> first
     | (show _ ∧ _; exact ⟨rfl, by rw [result.1.1]; exact sent⟩)
     | (refine ⟨_, run, ?_⟩; with_reducible exact S.fence)

@@ -25,7 +25,6 @@ final class RandomCaller {
             new Journal.Change(HardState.INITIAL, new Snapshot(0, 0, Voters.of(VOTERS)), new LogChange(1, List.of()));
 
     private final RecordedKernel server;
-    private final boolean isAsync;
     private final RandomArguments any;
     private final Consumer<String> count;
     private final List<String> peers;
@@ -33,9 +32,8 @@ final class RandomCaller {
     /** The sum of all writes taken, so a crash loses only the changes since then. */
     private DiskWrite disk = emptyDisk(false);
 
-    RandomCaller(RecordedKernel server, boolean isAsync, RandomArguments any, Consumer<String> count) {
+    RandomCaller(RecordedKernel server, RandomArguments any, Consumer<String> count) {
         this.server = server;
-        this.isAsync = isAsync;
         this.any = any;
         this.count = count;
         peers = VOTERS.stream().filter(name -> !name.equals(server.id)).toList();
@@ -70,14 +68,13 @@ final class RandomCaller {
 
     private void restart() {
         // Only one server loses its disk, so that a quorum remains.
-        if (server.id.equals(VOTERS.get(0)) && isAsync && any.oneIn(3)) {
+        if (server.id.equals(VOTERS.get(0)) && any.oneIn(3)) {
             disk = emptyDisk(true);
         }
         server.start(
                 RandomArguments.config(server.id, VOTERS),
                 disk,
                 any.orExtreme(any.oneIn(2) ? 0 : disk.snapshot().index(), 20),
-                isAsync,
                 disk.hasRejoined() && disk.number() == 0 ? any.of(List.of("x", "y")) : null,
                 any.oneIn(6) ? 0 : any.orExtreme(LEASE, 50),
                 any.orExtreme(2, 10));

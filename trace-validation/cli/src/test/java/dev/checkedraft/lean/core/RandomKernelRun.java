@@ -20,7 +20,7 @@ final class RandomKernelRun {
                 .toList();
         List<String> lines = new ArrayList<>(List.of(LeanJson.of(keys).toString()));
         List<RandomCaller> servers = RandomArguments.VOTERS.stream()
-                .map(id -> new RandomCaller(new RecordedKernel(id, keys, lines, count), seed % 8 != 7, any, count))
+                .map(id -> new RandomCaller(new RecordedKernel(id, keys, lines, count), any, count))
                 .toList();
         List<Body> undelivered = new ArrayList<>();
         while (lines.size() <= calls) {

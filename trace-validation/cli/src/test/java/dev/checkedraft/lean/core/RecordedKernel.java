@@ -69,18 +69,18 @@ final class RecordedKernel {
         return methods;
     }
 
-    void start(Config config, DiskWrite state, long applied, boolean isAsync, String rejoinId, long lease, long drift) {
+    void start(Config config, DiskWrite state, long applied, String rejoinId, long lease, long drift) {
         now = 0;
         JsonNode outcome = null;
         try {
-            kernel = new Kernel(config, state, applied, isAsync, rejoinId, () -> now, lease, drift);
+            kernel = new Kernel(config, state, applied, rejoinId, () -> now, lease, drift);
             receivers.put(Kernel.class, kernel);
             KernelState.parts(kernel).forEach(part -> receivers.put(part.getClass(), part));
         } catch (RuntimeException | AssertionError e) {
             kernel = null;
             outcome = failure(e);
         }
-        record("Kernel_new", Arrays.asList(config, state, applied, isAsync, rejoinId, null, lease, drift), outcome);
+        record("Kernel_new", Arrays.asList(config, state, applied, rejoinId, null, lease, drift), outcome);
     }
 
     /** Returns the method's result, or null if it throws. */
