@@ -83,7 +83,14 @@ class CoreCoverageTest {
                     VOTERS_CHANGED,
                     RECOVERY -> 0;
             // These need options, which the core does not have.
-            case READ, QUORUM_LOST, TRANSFER, COMPACTED, INSTALLED -> 0;
+            case READ,
+                    QUORUM_LOST,
+                    TRANSFER,
+                    COMPACTED,
+                    INSTALLED,
+                    VOTE_REQUEST_IGNORED,
+                    APPEND_RESPONSE_IGNORED,
+                    COMMIT_WITHHELD -> 0;
             // These need the nodes of a cluster.
             case DISK_REPLACED, MACHINE_REPAIRED, RESTORED, TERM_WENT_BACK, NEW_CLUSTER, PARTIAL_TURN -> 0;
             case WRITE_FORWARDED, READ_FORWARDED, WRITE_FORWARDED_AGAIN, WRITE_REFUSED, WRITE_UNDONE -> 0;

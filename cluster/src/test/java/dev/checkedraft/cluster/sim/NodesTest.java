@@ -191,10 +191,15 @@ class NodesTest {
     void checksumOmitsErrorMessagesButEarlierChecksumsStayValid() {
         Schedule failing = Schedule.parse("nodes 3\nwith node\nrecover 1\n");
         assertEquals("checksum of the run: 008e4248", RunChecksum.comment(failing));
-        assertNull(RunChecksum.doubt(new ScheduleFile(Path.of("saved"), failing, "ff4fd1c2", false)));
-        String reworded = RunChecksum.doubt(new ScheduleFile(Path.of("saved"), failing, "3216925d", false));
+        assertNull(RunChecksum.doubt(saved(failing, "ff4fd1c2")));
+        String reworded = RunChecksum.doubt(saved(failing, "3216925d"));
         assertTrue(reworded.contains("or only an error message"), reworded);
         assertEquals(refusal("busy").withoutProse(), refusal("try later").withoutProse());
+    }
+
+    private static ScheduleFile saved(Schedule schedule, String checksum) {
+        return new ScheduleFile(
+                Path.of("saved"), new Schedule(schedule.setup(), schedule.decisions(), -1, checksum), false);
     }
 
     private static SimulatedMessage refusal(String text) {

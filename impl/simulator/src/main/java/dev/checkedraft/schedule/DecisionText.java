@@ -32,10 +32,21 @@ public final class DecisionText {
 
     /** Says that a run has skipped the required decision with this number, counted from 1, and what to do. */
     public static String ofUnmet(Schedule schedule, int number) {
+        return ofRequired(schedule, number, "does not apply. Correct the schedule");
+    }
+
+    /** Says that the required decision with this number delivers a message that the server ignores, and what to do. */
+    public static String ofIgnored(Schedule schedule, int number) {
+        return ofRequired(
+                schedule,
+                number,
+                "the server ignores its stale message. Remove the decision and review the steps that follow");
+    }
+
+    private static String ofRequired(Schedule schedule, int number, String problem) {
         return "decision " + number + ", \""
-                + schedule.decisions().get(number - 1).text()
-                + "\", is required but does not apply. Correct the schedule, or change its line to \"require "
-                + (number - 1) + "\"";
+                + schedule.decisions().get(number - 1).text() + "\", is required but " + problem
+                + ", or change its line to \"require " + (number - 1) + "\"";
     }
 
     /**

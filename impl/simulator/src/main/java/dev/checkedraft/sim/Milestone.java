@@ -66,6 +66,12 @@ public enum Milestone {
     QUORUM_LOST("leaders that lost their quorum"),
     /** A server started an election because its leader transferred leadership to it. */
     TRANSFER("elections started by leadership transfer"),
+    /** A leader ignored a RequestVote without a newer term, which the core would reject. */
+    VOTE_REQUEST_IGNORED("stale vote requests ignored by a leader"),
+    /** A server that no longer leads ignored an AppendEntries response without a newer term. */
+    APPEND_RESPONSE_IGNORED("stale append responses ignored by a former leader"),
+    /** The only voter sent an entry that its core had committed, but withheld the commit until the entry was durable. */
+    COMMIT_WITHHELD("commits withheld until they were durable"),
     /** A server replaced applied entries by a snapshot. */
     COMPACTED("snapshots created"),
     /** A leader's snapshot replaced a log. */

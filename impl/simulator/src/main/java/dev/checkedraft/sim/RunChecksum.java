@@ -45,41 +45,55 @@ public final class RunChecksum {
     }
 
     /**
-     * Why a schedule may now give a different run than when it was written, with advice; null if it is the same.
+     * Why a file's schedule may now give a different run than when it was written, with advice; null if it is the same.
      */
     public static @Nullable String doubt(ScheduleFile file) {
         Schedule schedule = file.schedule();
-        String saved = file.checksum();
         try (Simulation simulation = new Simulation(schedule.setup())) {
             RunOutcome.run(schedule, simulation);
-            String unmet = simulation.unmetRequirement(schedule);
-            // The released versions differ in their optional features, and in when a non-voter campaigns.
-            boolean needsChecksum =
-                    simulation.hasLearnerDelay() || (!schedule.setup().options().isEmpty() && !file.isScript());
-            if (unmet != null) {
-                return file.path() + ": undecided: " + unmet;
-            } else if (saved == null && (!needsChecksum || schedule.required() >= 0)) {
-                return null;
+            String why = doubt(schedule, simulation);
+            if (why == null && schedule.checksum() == null && needsChecksum(file, simulation)) {
+                why = "this may not be the run that was saved: its servers behave differently in other versions, and"
+                        + " the file has no checksum" + advice("add the line", of(schedule, false));
             }
+            return why == null ? null : file.path() + ": undecided: " + why;
         }
-        String now = of(file.schedule(), false);
-        if (now.equals(saved)) {
-            return null;
+    }
+
+    /**
+     * Why a finished run does not meet its schedule's {@code require} line or checksum, with advice; null if it does.
+     */
+    public static @Nullable String doubt(Schedule schedule, Simulation finished) {
+        String unmet = finished.unmetRequirement(schedule);
+        String saved = schedule.checksum();
+        if (unmet != null || saved == null) {
+            return unmet;
         }
-        String earlier = of(file.schedule(), true);
+        String now = of(schedule, false);
+        String earlier = now.equals(saved) ? now : of(schedule, true);
         if (earlier.equals(saved)) {
             return null;
         }
-        String why = "this is not the run that was saved: the servers or the schedule have changed";
-        if (saved == null) {
-            why = "this may not be the run that was saved: its servers behave differently in other versions, and"
-                    + " the file has no checksum";
-        } else if (!earlier.equals(now)) {
-            why = "the checksum differs: either the run has changed, or only an error message, which the checksums of"
-                    + " earlier versions cover";
-        }
-        return file.path() + ": undecided: " + why + ". If its steps show what you want to test, "
-                + (saved == null ? "add the line" : "change its checksum to") + " \"# " + ScheduleFile.CHECKSUM + now
-                + "\"";
+        String why = earlier.equals(now)
+                ? "this is not the run that was saved: the servers or the schedule have changed"
+                : "the checksum differs: either the run has changed, or only an error message, which the checksums of"
+                        + " earlier versions cover";
+        return why + advice("change its checksum to", now);
+    }
+
+    /**
+     * Whether the version that wrote a file may have given another run. Versions differ in their optional features and
+     * in when a non-voter campaigns, which a {@code require} line detects well enough. They also differ in whether the
+     * simulated server writes its log asynchronously, which seldom makes a decision inapplicable.
+     */
+    private static boolean needsChecksum(ScheduleFile file, Simulation finished) {
+        Schedule schedule = file.schedule();
+        boolean isSavedWithFeatures = !schedule.setup().options().isEmpty() && !file.isScript();
+        return finished.showsAsyncWrites()
+                || (schedule.required() < 0 && (finished.hasLearnerDelay() || isSavedWithFeatures));
+    }
+
+    private static String advice(String edit, String checksum) {
+        return ". If its steps show what you want to test, " + edit + " \"# " + ScheduleFile.CHECKSUM + checksum + "\"";
     }
 }
