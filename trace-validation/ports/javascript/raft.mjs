@@ -336,7 +336,7 @@ function answerTo(line) {
   if (kind === "start") {
     node = makeNode(body); // only the durable state survives, even if the process is reused
     node.answer = { action: "Restart", reuse: true, numbered: true };
-    answer = { ...node.answerWithState(), protocol: 2 };
+    answer = node.answerWithState();
   } else {
     try {
       answer = node.handle(kind, body);

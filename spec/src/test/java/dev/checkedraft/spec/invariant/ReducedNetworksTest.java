@@ -55,6 +55,13 @@ class ReducedNetworksTest {
     }
 
     @Test
+    void refusesAFolderWithoutTheListOfNetworks() throws IOException {
+        Files.delete(directory.resolve("models/networks.json"));
+        IOException refusal = assertThrows(IOException.class, () -> check("MCRaft", "small.cfg", "INVARIANTS Direct"));
+        assertTrue(refusal.getMessage().contains("networks.json"), refusal::getMessage);
+    }
+
+    @Test
     void acceptsWhatReadsOnlyServers() {
         assertDoesNotThrow(() -> check("MCRaft", "small.cfg", "PROPERTIES OfServers"));
     }

@@ -33,7 +33,7 @@ final class RunTotals {
         runs++;
         steps += result.steps().size();
         counts.add(result.counts());
-        repeatedRuns += wasRepeated && !counts.isExisting() ? 1 : 0;
+        repeatedRuns += wasRepeated && !counts.isExisting ? 1 : 0;
         electionTimeouts += result.counts().timeouts.size();
         evidence = evidence.plus(result.checker().evidence());
         result.setup().options().forEach(option -> optionRuns.merge(option, 1, Integer::sum));

@@ -45,7 +45,7 @@ class MisbehavingPortTest {
             if kind == "start":
                 node = raft.Node(body)
                 answer = node.answer("Restart", (node.raft.currentTerm, node.raft.votedFor))
-                answer.update(numbered=%s, protocol=2)
+                answer.update(numbered=%s)
             else:
                 try:
                     answer = node.handle(kind, body)
@@ -124,6 +124,18 @@ class MisbehavingPortTest {
         assertOneLine(
                 check(false, "text = '{}' if '" + refusal + "' in answer.get('error', '') else text"),
                 "accepted " + what + ", which it must reject with an error");
+    }
+
+    /** The run that starts in the highest term needs no declaration by the port. */
+    @Test
+    void findsTermThatOverflows32Bits() throws IOException, InterruptedException {
+        String source = Files.readString(PortingKit.PYTHON_PORT);
+        String narrow = source.replace("self.currentTerm += 1", "self.currentTerm = (self.currentTerm + 1) % 2**32");
+        ConformReport report = PortingKit.check(
+                PortingKit.python(Files.writeString(folder.resolve("narrow.py"), narrow)),
+                PortingKit.options(3, 2, Level.ALL).withRuns(24, 80).withPatience(PortingKit.PATIENCE, Duration.ZERO));
+        assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
+        assertTrue(report.replayable().setup().baseTerm() > Integer.MAX_VALUE, report.text());
     }
 
     @Test

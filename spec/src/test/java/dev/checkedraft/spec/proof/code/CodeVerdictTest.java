@@ -201,6 +201,13 @@ class CodeVerdictTest {
     }
 
     @Test
+    void aSpecWithoutTheObligationForOtherServersIsRejected() throws Exception {
+        Path spec = specWithText("RaftCode.tla", "OthersStay", "Renamed");
+        Exception refusal = assertThrows(Exception.class, () -> verdict(spec, EditedCore.CORE, "Heartbeat"));
+        assertTrue(refusal.getMessage().contains("OthersStay"), refusal::toString);
+    }
+
+    @Test
     void aStepMayNotChangeAnotherServer() throws Exception {
         Path spec = specWithText(
                 "RaftSnapshotsInduction.tla",
