@@ -28,6 +28,25 @@ runs:
         set-default: false
         overwrite-settings: false
         settings-path: ${{ runner.temp }}/checked-raft-maven
+    - run: '"$GITHUB_ACTION_PATH/.ci/action-cache" >>"$GITHUB_OUTPUT"'
+      id: cache
+      shell: bash
+    - uses: actions/cache/restore@v5
+      id: restore
+      with:
+        key: ${{ steps.cache.outputs.key }}
+        path: ${{ steps.cache.outputs.path }}
+    # The build is saved before the check, so that a job with a finding saves it too.
+    - run: '"$GITHUB_ACTION_PATH/raft" --version'
+      if: steps.restore.outputs.cache-hit != 'true'
+      shell: bash
+      env:
+        RAFT_JAVA_HOME: ${{ steps.java.outputs.path }}
+    - uses: actions/cache/save@v5
+      if: steps.restore.outputs.cache-hit != 'true'
+      with:
+        key: ${{ steps.cache.outputs.key }}
+        path: ${{ steps.cache.outputs.path }}
     - run: '"$GITHUB_ACTION_PATH/.ci/action"'
       shell: bash
       env:
