@@ -31,13 +31,18 @@ public final class AtomicFile {
         if (Files.isDirectory(file)) {
             throw new FileSystemException(file + ": expected a file name, found a directory");
         }
-        Path folder = file.toAbsolutePath().getParent();
+        Path folder = target(file).getParent();
         if (folder == null || !Files.isDirectory(folder)) {
             throw new NoSuchFileException(file.toString(), null, "its directory does not exist");
         }
-        if (!Files.isWritable(folder)) {
+        if (!Files.isWritable(folder) || (Files.exists(file) && !Files.isWritable(file))) {
             throw new AccessDeniedException(file.toString());
         }
+    }
+
+    /** The file that a write replaces: the target of a symbolic link, or else the file itself. */
+    private static Path target(Path file) throws IOException {
+        return Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     }
 
     /**
@@ -49,7 +54,7 @@ public final class AtomicFile {
             writeTo(file, file, content);
             return;
         }
-        Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+        Path target = target(file);
         Path next = target.resolveSibling(
                 ".raft-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".new");
         next.toFile().deleteOnExit(); // after Ctrl-C
@@ -71,10 +76,9 @@ public final class AtomicFile {
     }
 
     /**
-     * Checks that a file can be written, before the long computation of its contents. Creates its directory if
-     * necessary.
+     * Like {@link #check}, but first creates the file's directory if necessary.
      *
-     * @throws IllegalArgumentException if it cannot be written; the message says why
+     * @throws IllegalArgumentException if a file is in the place of one of the directories
      */
     public static void prepare(Path file) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
@@ -88,12 +92,7 @@ public final class AtomicFile {
         if (folder != null) {
             Files.createDirectories(folder);
         }
-        if (Files.isDirectory(file)) {
-            throw new IllegalArgumentException(file + " cannot be written: it is a directory");
-        }
-        if (!Files.isWritable(Files.exists(file) || folder == null ? file : folder)) {
-            throw new IllegalArgumentException(file + " cannot be written: permission denied");
-        }
+        check(file);
     }
 
     /** Like {@link #prepare}, for a directory that will receive files. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -50,6 +51,15 @@ class AtomicFileTest {
         AtomicFile.write(link, out -> out.write(bytes("new")));
         assertEquals("new", Files.readString(file));
         assertEquals(List.of("f", "link"), files());
+    }
+
+    @Test
+    void prepareCreatesTheDirectoryThatCheckRequires() throws IOException {
+        Path file = folder.resolve("new/folder/f");
+        assertThrows(NoSuchFileException.class, () -> AtomicFile.check(file));
+        AtomicFile.prepare(file);
+        AtomicFile.check(file);
+        assertThrows(FileSystemException.class, () -> AtomicFile.prepare(folder.resolve("new")));
     }
 
     @Test
