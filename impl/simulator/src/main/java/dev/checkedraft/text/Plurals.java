@@ -25,6 +25,11 @@ public final class Plurals {
         return singular(things.substring(0, end)) + things.substring(end);
     }
 
+    /** Says how often something occurred, and where first: {@code 1 time, at line 7}, {@code 3 times, first at line 7}. */
+    public static String occurrences(long count, String first) {
+        return (count == 1 ? "1 time, at " : count + " times, first at ") + first;
+    }
+
     private static String singular(String noun) {
         if (noun.endsWith("ies")) {
             return noun.substring(0, noun.length() - 3) + "y";

@@ -1,6 +1,7 @@
 package dev.checkedraft.trace;
 
 import dev.checkedraft.text.JsonWriter;
+import dev.checkedraft.text.Plurals;
 import java.util.Map;
 
 /**
@@ -21,7 +22,7 @@ public record LogSize(long length, long lastTerm) implements JsonWriter.Converti
     @Override
     public String toString() {
         return length
-                + (length == 1 ? " entry" : " entries")
+                + " " + Plurals.things(length, "entries")
                 + (lastTerm == UNKNOWN || length == 0 ? "" : ", the last of term " + lastTerm);
     }
 }

@@ -6,6 +6,7 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.text.JsonWriter;
+import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceRotation;
 import java.math.BigDecimal;
@@ -147,10 +148,9 @@ public record TraceReport(
                 .map(action -> action.getKey() + " " + action.getValue())
                 .collect(Collectors.joining(", "));
         List<String> lines = new ArrayList<>(List.of("events: " + actions));
-        evidence.choices().forEach((what, choice) -> {
-            String times = choice.count() == 1 ? "1 time, at " : choice.count() + " times, first at ";
-            lines.add("choice: " + what + ": " + times + choice.first());
-        });
+        evidence.choices()
+                .forEach((what, choice) -> lines.add("choice: " + what + ": "
+                        + Plurals.occurrences(choice.count(), choice.first().toString())));
         int branches = evidence.branches().size();
         List<Branch> never = evidence.neverTaken();
         boolean isOfNext = !evidence.ofNext().isEmpty();

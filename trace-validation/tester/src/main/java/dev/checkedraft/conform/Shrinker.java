@@ -7,6 +7,7 @@ import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.Minimizer;
+import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -57,8 +58,8 @@ final class Shrinker {
         int before = original.steps().size();
         int after = shortest.steps().size();
         if (before > after) {
-            notes.add("The run failed at step " + before + "; its schedule was shrunk to " + after
-                    + (after == 1 ? " step." : " steps."));
+            notes.add("The run failed at step " + before + "; its schedule was shrunk to " + after + " "
+                    + Plurals.things(after, "steps") + ".");
         }
         return shortest;
     }

@@ -1,5 +1,6 @@
 package dev.checkedraft.port;
 
+import dev.checkedraft.text.PrintableText;
 import java.util.regex.Pattern;
 
 /** Shortens text from an implementation under test, so that it fits on one line of a report. */
@@ -16,6 +17,6 @@ public final class ShortText {
     /** Truncates text to the given length, and replaces control characters. */
     public static String of(String text, int max) {
         String printable = CONTROL.matcher(text).replaceAll(" ");
-        return printable.length() <= max ? printable : printable.substring(0, max - 3) + "...";
+        return printable.length() <= max ? printable : PrintableText.part(printable, 0, max - 3);
     }
 }

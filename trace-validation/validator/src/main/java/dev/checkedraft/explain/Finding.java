@@ -2,6 +2,7 @@ package dev.checkedraft.explain;
 
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,8 +49,7 @@ public record Finding(
 
     @Override
     public String toString() {
-        String times = count == 1 ? "1 time, at " : count + " times, first at ";
-        return name + ": " + times + first + (isKnown ? " (known)" : "")
+        return name + ": " + Plurals.occurrences(count, first) + (isKnown ? " (known)" : "")
                 + (after == null ? "" : "; may follow from " + after);
     }
 }

@@ -1,5 +1,6 @@
 package dev.checkedraft.replay.tlc;
 
+import dev.checkedraft.text.PrintableText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -117,6 +118,6 @@ public final class Branches {
                 operator,
                 at.source() + ".tla:" + at.beginLine() + ":" + at.beginColumn(),
                 at.endLine() + ":" + at.endColumn(),
-                text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "..." : text));
+                PrintableText.part(text, 0, MAX_TEXT)));
     }
 }
