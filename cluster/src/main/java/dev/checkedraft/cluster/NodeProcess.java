@@ -1,6 +1,7 @@
 package dev.checkedraft.cluster;
 
 import dev.checkedraft.cli.Main;
+import dev.checkedraft.concurrent.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,9 +22,7 @@ public final class NodeProcess {
 
     private NodeProcess(Process process, Consumer<String> lines) {
         this.process = process;
-        reader = new Thread(() -> read(process, lines), "node output");
-        reader.setDaemon(true);
-        reader.start();
+        reader = Daemons.start("node output", () -> read(process, lines));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.checkedraft.cluster;
 
+import dev.checkedraft.concurrent.Daemons;
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.LiveValidation;
@@ -36,9 +37,7 @@ public final class OnlineValidation {
                 .toList();
         Judge judge = new Judge(ValidatorOptions.DEFAULT.raftOnly(), Acceptance.NOTHING, false);
         LiveValidation validation = new LiveValidation(sources, true, judge);
-        Thread thread = new Thread(() -> run(validation, verdict), "online validation");
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("online validation", () -> run(validation, verdict));
     }
 
     /** One node's trace, across its parts and replaced disks. It ends once the nodes or the validation have stopped. */

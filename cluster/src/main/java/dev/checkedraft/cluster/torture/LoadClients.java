@@ -3,6 +3,7 @@ package dev.checkedraft.cluster.torture;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.KvClient.KvResponse;
 import dev.checkedraft.cluster.torture.Operation.Kind;
+import dev.checkedraft.concurrent.Daemons;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,10 +75,7 @@ final class LoadClients {
     void start() {
         for (int k = 0; k < COUNT; k++) {
             int client = k;
-            Thread thread = new Thread(() -> run(client), "client " + k);
-            thread.setDaemon(true);
-            threads.add(thread);
-            thread.start();
+            threads.add(Daemons.start("client " + k, () -> run(client)));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.checkedraft.cluster.torture;
 
+import dev.checkedraft.concurrent.Daemons;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -43,14 +44,8 @@ final class Proxy implements Closeable {
     /** Opens a link to a port of this machine. */
     static Proxy to(int target) throws IOException {
         Proxy proxy = new Proxy(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), target);
-        thread("proxy to " + target, proxy::accept);
+        Daemons.start("proxy to " + target, proxy::accept);
         return proxy;
-    }
-
-    private static void thread(String name, Runnable body) {
-        Thread thread = new Thread(body, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     int port() {
@@ -78,7 +73,7 @@ final class Proxy implements Closeable {
                 if (cut) {
                     from.close();
                 } else {
-                    thread("proxy to " + target, () -> copy(from));
+                    Daemons.start("proxy to " + target, () -> copy(from));
                 }
             } catch (IOException e) {
                 // Closed, or the connection was gone before it was accepted.

@@ -1,6 +1,7 @@
 package dev.checkedraft.safety;
 
 import com.sun.management.ThreadMXBean;
+import dev.checkedraft.concurrent.Daemons;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.schedule.Schedule;
 import java.lang.management.ManagementFactory;
@@ -132,9 +133,7 @@ public final class HangDetector {
      */
     public static void start(int maxSeconds, BiConsumer<Call, String> onHang) {
         isStarted = true;
-        Thread watch = new Thread(() -> watch(maxSeconds, onHang), "call-watch");
-        watch.setDaemon(true);
-        watch.start();
+        Daemons.start("call-watch", () -> watch(maxSeconds, onHang));
     }
 
     private static void watch(int maxSeconds, BiConsumer<Call, String> onHang) {

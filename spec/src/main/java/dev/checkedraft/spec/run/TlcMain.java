@@ -40,8 +40,8 @@ final class TlcMain {
 
     @SuppressWarnings("nullness:argument") // static methods are invoked on null
     public static void main(String[] arguments) throws Exception {
-        daemon("orphan", TlcMain::awaitEndOfInput);
-        daemon("progress", TlcMain::printProgress);
+        startDaemon("orphan", TlcMain::awaitEndOfInput);
+        startDaemon("progress", TlcMain::printProgress);
         keepLoopbackPrivate();
         if (Arrays.asList(arguments).contains("-recover")) {
             // Force a checkpoint now. Until its first one, TLC deletes queue files that the old checkpoint needs.
@@ -86,7 +86,8 @@ final class TlcMain {
         }
     }
 
-    private static void daemon(String name, Runnable work) {
+    /** Starts a thread that does not keep the JVM from exiting. {@link TlcProcess} also reads TLC's output in such threads. */
+    static void startDaemon(String name, Runnable work) {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
         thread.start();

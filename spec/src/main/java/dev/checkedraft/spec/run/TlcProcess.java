@@ -103,9 +103,7 @@ final class TlcProcess implements TlcOutput {
     }
 
     private void startReading(BufferedReader stream, Kind kind) {
-        Thread thread = new Thread(() -> read(stream, kind), "tlc-" + kind);
-        thread.setDaemon(true);
-        thread.start();
+        TlcMain.startDaemon("tlc-" + kind, () -> read(stream, kind));
     }
 
     private void read(BufferedReader stream, Kind kind) {

@@ -1,5 +1,6 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.concurrent.Daemons;
 import dev.checkedraft.trace.PipeSource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,11 +32,8 @@ final class LivePipe extends PipeSource {
 
     private final Opener opener;
     private final boolean awaitsWriters;
-    private final ExecutorService reader = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "reads a pipe");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService reader =
+            Executors.newSingleThreadExecutor(task -> Daemons.create("reads a pipe", task));
 
     /** The pipe's stream. The second thread opens it, since opening a named pipe blocks until there is a writer. */
     private volatile @Nullable InputStream pipe;

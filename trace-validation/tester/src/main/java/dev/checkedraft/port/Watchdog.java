@@ -1,5 +1,6 @@
 package dev.checkedraft.port;
 
+import dev.checkedraft.concurrent.Daemons;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Set;
@@ -36,7 +37,7 @@ public final class Watchdog {
 
     static {
         // Count ticks instead of reading a clock, so that a pause of the whole JVM does not count.
-        var unused = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "conform-watchdog"))
+        var unused = Executors.newSingleThreadScheduledExecutor(task -> Daemons.create("conform-watchdog", task))
                 .scheduleWithFixedDelay(Watchdog::tickAll, 1, 1, TimeUnit.SECONDS);
     }
 
@@ -111,8 +112,7 @@ public final class Watchdog {
                 result.completeExceptionally(e);
             }
         };
-        Thread runner = daemon(task, "conform-0");
-        runner.start();
+        Thread runner = Daemons.start("conform-0", task);
         try {
             return result.get();
         } catch (ExecutionException e) {
@@ -123,12 +123,6 @@ public final class Watchdog {
         } finally {
             runner.interrupt();
         }
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     private synchronized void enter() {

@@ -1,5 +1,6 @@
 package dev.checkedraft.threads;
 
+import dev.checkedraft.concurrent.Daemons;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +21,7 @@ final class ThreadedNetwork implements AutoCloseable {
 
     private static final class Link {
         private final Random random;
-        private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "link");
-            thread.setDaemon(true);
-            return thread;
-        });
+        private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> Daemons.create("link", task));
 
         Link(long seed) {
             random = new Random(seed);

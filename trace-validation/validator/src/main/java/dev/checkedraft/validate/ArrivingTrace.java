@@ -1,5 +1,6 @@
 package dev.checkedraft.validate;
 
+import dev.checkedraft.concurrent.Daemons;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceInput;
@@ -55,9 +56,7 @@ final class ArrivingTrace implements MergedTrace {
 
     void start() {
         source.onPause(() -> update(() -> isPaused = true));
-        Thread thread = new Thread(this::read, "reads " + source.name());
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("reads " + source.name(), this::read);
     }
 
     private void read() {

@@ -1,5 +1,6 @@
 package dev.checkedraft.validate;
 
+import dev.checkedraft.concurrent.Daemons;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
@@ -59,8 +60,7 @@ final class ReadAhead<T> implements Closeable {
     private ReadAhead(TraceReader reader, Function<TraceEvent, T> convert) {
         this.reader = reader;
         this.convert = convert;
-        thread = new Thread(this::read, "reads " + reader.name());
-        thread.setDaemon(true);
+        thread = Daemons.create("reads " + reader.name(), this::read);
     }
 
     /** Starts reading. The reader must not be used until this object is closed. */
