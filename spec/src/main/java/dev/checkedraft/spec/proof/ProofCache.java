@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
 import com.microsoft.z3.Version;
+import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.spec.proof.ProofVerdict.Result;
 import java.io.IOException;
 import java.io.InputStream;
@@ -69,12 +70,7 @@ public final class ProofCache {
         Mac solver = mac(secret(secret));
         add(solver, Version.getFullVersion().getBytes(UTF_8));
         for (Class<?> type : DECIDING) {
-            try (InputStream code = type.getResourceAsStream(type.getSimpleName() + ".class")) {
-                if (code == null) {
-                    throw new IOException("cannot read the code of " + type);
-                }
-                add(solver, code.readAllBytes());
-            }
+            add(solver, Resources.bytes(type, type.getSimpleName() + ".class"));
         }
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);

@@ -1,11 +1,12 @@
 package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.substitute.Fingerprint;
 import dev.checkedraft.spec.substitute.SpecText;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,12 +31,7 @@ record CheckpointLabel(String text, Set<String> earlier) {
         String modules = fingerprint(files, module);
         Set<String> earlier = new HashSet<>(Set.of(label(config, Long.toHexString(checksum(config, files)))));
         Properties shipped = new Properties();
-        try (InputStream in = CheckpointLabel.class.getResourceAsStream("earlier-checkpoints.properties")) {
-            if (in == null) {
-                throw new IllegalStateException("earlier-checkpoints.properties is missing from the class path");
-            }
-            shipped.load(in);
-        }
+        shipped.load(new StringReader(Resources.text(CheckpointLabel.class, "earlier-checkpoints.properties")));
         if (modules.equals(shipped.getProperty(module))) {
             for (String folder : shipped.getProperty("spec.folders", "").split(" ", -1)) {
                 String[] parts = folder.split("/", -1);

@@ -1,9 +1,6 @@
 package dev.checkedraft.spec.substitute;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import dev.checkedraft.spec.manifest.Resources;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +19,7 @@ final class Sections {
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         Map<String, String> fields = new HashMap<>();
         String key = "";
-        for (String line : text(resource).lines().toList()) {
+        for (String line : Resources.text(Sections.class, resource).lines().toList()) {
             if (line.isBlank() || line.startsWith("#")) {
                 continue;
             }
@@ -48,16 +45,5 @@ final class Sections {
     static List<String> words(Map<String, String> fields, String key) {
         String value = fields.getOrDefault(key, "");
         return value.isEmpty() ? List.of() : List.of(value.split(" "));
-    }
-
-    private static String text(String resource) {
-        try (InputStream in = Sections.class.getResourceAsStream(resource)) {
-            if (in == null) {
-                throw new IllegalStateException(resource + " is missing from the class path");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -1,13 +1,10 @@
 package dev.checkedraft.spec.proof.smt;
 
+import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.spec.proof.smt.SExpression.Group;
 import dev.checkedraft.spec.proof.smt.SExpression.Word;
 import dev.checkedraft.spec.proof.smt.Symbols.Declaration;
 import dev.checkedraft.spec.proof.smt.Term.Variable;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -65,14 +62,7 @@ public final class Theory {
     }
 
     public static String text() {
-        try (InputStream in = Theory.class.getResourceAsStream("axioms.smt2")) {
-            if (in == null) {
-                throw new IllegalStateException("axioms.smt2 is missing");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Resources.text(Theory.class, "axioms.smt2");
     }
 
     public static Theory read(String text, List<String> elements) {

@@ -1,12 +1,12 @@
 package dev.checkedraft.spec.proof.syntax;
 
+import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.SyntaxErrorReader;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -204,15 +204,15 @@ public final class SpecTree {
             if (extracted != null) {
                 return extracted;
             }
-            try (InputStream in =
-                    SimpleFilenameToStream.class.getResourceAsStream("/tla2sany/StandardModules/" + file)) {
-                if (in == null) {
-                    return null;
-                }
+            byte[] text = Resources.find(SimpleFilenameToStream.class, "/tla2sany/StandardModules/" + file);
+            if (text == null) {
+                return null;
+            }
+            try {
                 Path directory = Files.createTempDirectory("checked-raft-modules-");
                 directory.toFile().deleteOnExit();
                 Path copy = directory.resolve(file);
-                Files.writeString(copy, withAllParameters(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
+                Files.writeString(copy, withAllParameters(new String(text, StandardCharsets.UTF_8)));
                 copy.toFile().deleteOnExit();
                 STANDARD.put(file, copy);
                 return copy;

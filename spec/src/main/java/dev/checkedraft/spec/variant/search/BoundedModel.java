@@ -3,6 +3,7 @@ package dev.checkedraft.spec.variant.search;
 import dev.checkedraft.spec.evaluation.TlcConversion;
 import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.Shape;
@@ -12,7 +13,6 @@ import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.run.Literals;
 import dev.checkedraft.spec.variant.VariantCheck;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,12 +104,7 @@ final class BoundedModel {
 
     private Model writeFiles() throws IOException {
         writeModule("BoundedVariant", "EXTENDS RaftProperties, BoundedBehaviors, BoundedConstants\n" + definitions);
-        try (InputStream model = VariantCheck.class.getResourceAsStream(MODULE + ".tla")) {
-            if (model == null) {
-                throw new IOException("the resource " + MODULE + ".tla is missing: build or install raft again");
-            }
-            Files.write(folder.resolve(MODULE + ".tla"), model.readAllBytes());
-        }
+        Files.write(folder.resolve(MODULE + ".tla"), Resources.bytes(VariantCheck.class, MODULE + ".tla"));
         Files.writeString(folder.resolve(MODULE + ".cfg"), config);
         return Model.of(MODULE, MODULE + ".cfg", List.of(), Model.Expectation.ok())
                 .withArguments(List.of("-dump", folder.resolve(STATES).toString()));

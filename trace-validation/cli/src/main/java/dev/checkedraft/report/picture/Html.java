@@ -1,10 +1,7 @@
 package dev.checkedraft.report.picture;
 
+import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.text.PrintableText;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 
 /** Resource loading and escaping for HTML pages. */
 public final class Html {
@@ -12,14 +9,7 @@ public final class Html {
 
     /** Reads a resource for a page, by its path below dev/checkedraft. */
     public static String resource(String name) {
-        try (InputStream in = Html.class.getResourceAsStream("/dev/checkedraft/" + name)) {
-            if (in == null) {
-                throw new IllegalStateException("not packaged: " + name);
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Resources.text(Html.class, "/dev/checkedraft/" + name);
     }
 
     /** Escapes text for use in elements and quoted attributes. */

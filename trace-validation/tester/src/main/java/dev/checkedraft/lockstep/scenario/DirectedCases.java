@@ -1,10 +1,7 @@
 package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Feature;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import dev.checkedraft.spec.manifest.Resources;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -98,13 +95,6 @@ public final class DirectedCases {
     }
 
     private static Stream<List<String>> read(String resource) {
-        try (InputStream in = DirectedCases.class.getResourceAsStream(resource)) {
-            if (in == null) {
-                throw new IOException("the jar lacks " + resource + ": build it again");
-            }
-            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)).stream();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return parse(Resources.text(DirectedCases.class, resource)).stream();
     }
 }

@@ -2,10 +2,8 @@ package dev.checkedraft.replay.tlc;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.eval.CompiledAction;
+import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.trace.Membership;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -116,15 +114,10 @@ record CompiledSpec(
     }
 
     private static List<String> lines(String file) {
-        try (InputStream in = CompiledSpec.class.getResourceAsStream(file)) {
-            return in == null
-                    ? List.of()
-                    : new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                            .lines()
-                            .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        byte[] contents = Resources.find(CompiledSpec.class, file);
+        return contents == null
+                ? List.of()
+                : new String(contents, StandardCharsets.UTF_8).lines().toList();
     }
 
     /** The constants of RaftTrace.cfg. */

@@ -1,8 +1,8 @@
 package dev.checkedraft.replay.tlc;
 
+import dev.checkedraft.spec.manifest.Resources;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,17 +27,18 @@ public final class ModuleResolver extends SimpleFilenameToStream {
     public File resolve(String name, boolean isModule) {
         String file = isModule && !name.endsWith(".tla") ? name + ".tla" : name;
         Path here = folder.resolve(file);
-        boolean isStandard = false;
-        if (isModule && !Files.exists(here)) {
-            try (InputStream in = SimpleFilenameToStream.class.getResourceAsStream(STANDARD_MODULES + file)) {
-                if (in != null) {
-                    Files.copy(in, here);
-                    isStandard = true;
-                }
+        byte[] standard = isModule && !Files.exists(here)
+                ? Resources.find(SimpleFilenameToStream.class, STANDARD_MODULES + file)
+                : null;
+        if (standard != null) {
+            try {
+                Files.write(here, standard);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        return Files.exists(here) ? new TLAFile(here.toString(), isStandard, this) : super.resolve(name, isModule);
+        return Files.exists(here)
+                ? new TLAFile(here.toString(), standard != null, this)
+                : super.resolve(name, isModule);
     }
 }
