@@ -3,16 +3,12 @@ package dev.checkedraft.report;
 import dev.checkedraft.trace.FirstLine;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +22,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * evidence is a new <i>sibling</i>: a file in the same directory with a rotated name, such as {@code t.ndjson.1} or
  * {@code t-2026-01-31.ndjson}. A sibling may still be empty and get its lines later, so it is watched.
  *
- * <p>logrotate's {@code renamecopy} moves the log to a temporary name, copies it to a sibling, and deletes it. So an
- * open file that never became a sibling accounts for one sibling with the same contents.
+ * <p>This works only while the latest renamed file stays a sibling. If a copy replaces that file, as with logrotate's
+ * {@code compress} or {@code renamecopy}, a missed file would look like the copy of a file that was read.
  */
 final class MissedFiles implements Closeable {
     /** The number or date that log rotation adds to a name. */
@@ -45,11 +41,15 @@ final class MissedFiles implements Closeable {
     private final Path path;
     private final String name;
     private final Pattern rotatedName;
+
+    /** Matches a rotated name with or without a compressor's extension. */
+    private final Pattern siblingName;
+
     private final Deque<Suspect> suspects = new ArrayDeque<>();
     private Map<Version, Path> known;
 
-    /** For each open file that was rotated, the identity of the sibling that it became or was copied to. */
-    private final Map<Object, Object> rotatedTo = new HashMap<>();
+    /** Whether a sibling has ever appeared that is none of the open files. It may be compressed. */
+    private boolean hasUnopenedSibling;
 
     MissedFiles(Path path) {
         this.path = path;
@@ -57,7 +57,8 @@ final class MissedFiles implements Closeable {
         int extension = name.contains(".") ? name.lastIndexOf('.') : name.length();
         rotatedName = Pattern.compile(Pattern.quote(name) + SUFFIX + "|" + Pattern.quote(name.substring(0, extension))
                 + SUFFIX + Pattern.quote(name.substring(extension)));
-        known = siblings(path, rotatedName);
+        siblingName = Pattern.compile("(" + rotatedName + ")(\\.\\w+)?");
+        known = siblings();
     }
 
     /**
@@ -69,19 +70,24 @@ final class MissedFiles implements Closeable {
         Map<Version, Path> before = known;
         Map<Path, Object> identities = new HashMap<>();
         before.forEach((version, file) -> identities.put(file, version.identity));
-        known = siblings(path, rotatedName);
-        rotatedTo.keySet().retainAll(opened);
+        known = siblings();
         for (Map.Entry<Version, Path> sibling : known.entrySet()) {
             Object identity = sibling.getKey().identity;
-            if (opened.contains(identity)) {
-                rotatedTo.put(identity, identity);
-            }
             boolean isKnown =
                     before.containsKey(sibling.getKey()) || identity.equals(identities.get(sibling.getValue()));
             if (!isKnown && !opened.contains(identity)) {
-                watch(sibling.getValue(), opened);
+                hasUnopenedSibling = true;
+                if (hasName(sibling.getValue(), rotatedName)) {
+                    watch(sibling.getValue(), opened);
+                }
             }
         }
+    }
+
+    /** Whether a renamed file was no sibling at the last {@link #lookForSiblings}, and another file may be its copy. */
+    boolean isReplacedByCopy(OpenLog renamed) {
+        return hasUnopenedSibling
+                && known.keySet().stream().noneMatch(sibling -> sibling.identity.equals(renamed.identity));
     }
 
     private void watch(Path sibling, List<Object> opened) throws IOException {
@@ -105,63 +111,33 @@ final class MissedFiles implements Closeable {
      * The name of a watched sibling that has lines of the followed trace; null if none has.
      *
      * @param hasHeader whether the followed trace has its header, so that a sibling with a header is another trace
-     * @param renamed the open files that no longer have the followed name
      */
     @Nullable
-    String withLines(BooleanSupplier hasHeader, List<OpenLog> renamed) throws IOException {
-        for (Suspect suspect : List.copyOf(suspects)) {
+    String withLines(BooleanSupplier hasHeader) throws IOException {
+        for (Suspect suspect : suspects) {
             suspect.file.poll();
             FirstLine start = suspect.file.firstLine();
             // Unrelated traces are often named like t-2.ndjson, but hardly like t.ndjson.2.
             boolean isOurs = suspect.name.startsWith(name)
                     ? suspect.file.size() > 0 && !(start == FirstLine.HEADER && hasHeader.getAsBoolean())
                     : start == FirstLine.EVENT;
-            if (isOurs && !dismissAsCopy(suspect, renamed)) {
+            if (isOurs) {
                 return suspect.name;
             }
         }
         return null;
     }
 
-    /** Stops watching a sibling if it is the copy of an open file. Returns whether it is. */
-    private boolean dismissAsCopy(Suspect suspect, List<OpenLog> renamed) throws IOException {
-        Object identity = suspect.file.identity;
-        for (OpenLog original : renamed) {
-            if (identity.equals(rotatedTo.getOrDefault(original.identity, identity))
-                    && suspect.file.isCopyOf(original)) {
-                rotatedTo.put(original.identity, identity);
-                suspects.remove(suspect);
-                suspect.file.close();
-                return true;
-            }
-        }
-        return false;
+    private static boolean hasName(Path file, Pattern pattern) {
+        return pattern.matcher(String.valueOf(file.getFileName())).matches();
     }
 
-    /** The original size of the newest sibling in gzip format, modulo 2^32; negative if there is no such sibling. */
-    long lastCompressedSize() throws IOException {
-        Path newest = siblings(path, Pattern.compile("(" + rotatedName + ")\\.gz")).values().stream()
-                .max(Comparator.comparingLong(file -> file.toFile().lastModified()))
-                .orElse(null);
-        if (newest == null) {
-            return -1;
-        }
-        try (FileChannel file = FileChannel.open(newest)) {
-            ByteBuffer trailer = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-            file.read(trailer, Math.max(0, file.size() - Integer.BYTES));
-            return Integer.toUnsignedLong(trailer.getInt(0));
-        } catch (FileSystemException e) {
-            return -1; // It is being rotated again, or it belongs to another user.
-        }
-    }
-
-    private static Map<Version, Path> siblings(Path path, Pattern rotatedName) {
+    private Map<Version, Path> siblings() {
         Map<Version, Path> found = new HashMap<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(path.resolveSibling("."))) {
             for (Path file : all) {
                 try {
-                    if (rotatedName.matcher(String.valueOf(file.getFileName())).matches()
-                            && Files.isRegularFile(file)) {
+                    if (hasName(file, siblingName) && Files.isRegularFile(file)) {
                         found.put(new Version(GrowingFile.identity(file), Files.size(file)), file);
                     }
                 } catch (FileSystemException e) {

@@ -1,7 +1,5 @@
 package dev.checkedraft.report;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.checkedraft.trace.FirstLine;
 import dev.checkedraft.trace.TraceSource;
 import java.io.Closeable;
@@ -33,14 +31,6 @@ final class OpenLog implements Closeable {
     /** Whether a truncation has been noticed, and not yet {@linkplain #takeTruncation taken}. */
     private boolean isTruncated;
 
-    /** The file's size before the truncation, if all of it had been read; else negative. */
-    private long readBeforeTruncation = -1;
-
-    /** Whether the file was seen intact after the server had moved on to a later file. */
-    private boolean wasIntactWhenComplete;
-
-    private boolean isDiscarded;
-
     private OpenLog(Object identity, FileChannel file) {
         this.identity = identity;
         this.file = file;
@@ -65,14 +55,8 @@ final class OpenLog implements Closeable {
 
     /** Notes the current size. After a truncation, reading starts over with the new contents. */
     void poll() throws IOException {
-        if (isDiscarded) {
-            return;
-        }
         long now = file.size();
         if (now < size || !hasAt(0, first) || !hasAt(position - lastRead.length, lastRead)) {
-            if (!isTruncated) {
-                readBeforeTruncation = hasUnread() ? -1 : size;
-            }
             isTruncated = true;
             position = 0;
             first = new byte[0];
@@ -84,53 +68,6 @@ final class OpenLog implements Closeable {
         if (first.length < Math.min(SAMPLE, size)) {
             first = bytesAt(0, (int) Math.min(SAMPLE, size));
         }
-    }
-
-    /**
-     * Like {@link #poll}, for a file that is known to have lost the followed name.
-     *
-     * @param isComplete whether a later file has data. Until then, the server may still append to this one
-     */
-    void pollRenamed(boolean isComplete) throws IOException {
-        poll();
-        wasIntactWhenComplete |= isComplete && !isTruncated;
-    }
-
-    /**
-     * Whether this file, which is truncated or overwritten, had been read to its end.
-     *
-     * @param compressedSize the original size of the file's compressed copy, modulo 2^32; negative if there is none
-     */
-    boolean wasReadToEnd(long compressedSize) {
-        return readBeforeTruncation >= 0
-                && (compressedSize < 0 ? wasIntactWhenComplete : (int) compressedSize == (int) readBeforeTruncation);
-    }
-
-    /** Treats the file as empty from now on. */
-    void discard() {
-        isDiscarded = true;
-        size = 0;
-    }
-
-    /** Whether a discarded file ends with a new line of JSON, because the server still writes to it. */
-    boolean isWrittenAfterDiscard() throws IOException {
-        if (!isDiscarded) {
-            return false;
-        }
-        long now = file.size();
-        String end = new String(bytesAt(Math.max(0, now - 3), 3), ISO_8859_1);
-        return now != readBeforeTruncation && (end.endsWith("}\n") || end.endsWith("}\r\n"));
-    }
-
-    /** Whether this file is a copy of another, or of its first lines. Compares only samples from both ends. */
-    boolean isCopyOf(OpenLog original) throws IOException {
-        long tail = Math.max(0, size - SAMPLE);
-        // Any two files start with the same few bytes.
-        boolean isLongEnough = size == original.size || tail > 0 || new String(first, ISO_8859_1).contains("\n");
-        return size > 0
-                && isLongEnough
-                && original.hasAt(0, first)
-                && original.hasAt(tail, bytesAt(tail, (int) (size - tail)));
     }
 
     private boolean hasAt(long offset, byte[] expected) throws IOException {

@@ -22,8 +22,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *   <li>The server reopens the name, and writes to the new file. Only this shows that the renamed file is complete.
  * </ol>
  *
- * <p>Rotation by copying and truncating can lose lines without a sign, so a truncation is reported as a gap. The
- * exception is a renamed file that is destroyed after it was read to its end, as by logrotate's {@code shred}.
+ * <p>Any other rotation can lose lines without a sign, so it is reported as a gap: truncating or overwriting a file,
+ * and replacing the renamed file with a copy before the next rotation.
  */
 final class RotatedFile implements GrowingFile {
     /**
@@ -34,8 +34,10 @@ final class RotatedFile implements GrowingFile {
 
     private static final long MAX_FINISHED_BYTES = 1L << 30;
 
-    private static final String DESTROYED =
-            "a renamed file was truncated or overwritten, so lines may be missing: keep it longer, as with delaycompress";
+    private static final String ADVICE =
+            "rotate only by renaming (in logrotate, set delaycompress, nocopytruncate, norenamecopy and noshred)";
+
+    private static final String TRUNCATED = "the file was truncated or overwritten, so lines may be missing: " + ADVICE;
 
     private final Path path;
     private final Consumer<String> gaps;
@@ -69,35 +71,32 @@ final class RotatedFile implements GrowingFile {
         if (isFinal) {
             return;
         }
-        boolean isNewestRenamed = false;
         try {
             if (!newest().identity.equals(GrowingFile.identity(path))) {
+                OpenLog renamed = newest();
                 files.add(OpenLog.open(path));
-                lookForSiblings();
+                lookForSiblings(renamed);
             }
         } catch (NoSuchFileException e) {
-            isNewestRenamed = true; // and the new file does not exist yet
+            // The file was renamed, and the new file does not exist yet.
         }
         // Newest first: once a file has data, the older ones are complete, so the sizes taken after that are final.
-        if (!isNewestRenamed) {
-            newest().poll();
+        for (int k = files.size() - 1; k >= 0; k--) {
+            files.get(k).poll();
         }
-        List<OpenLog> renamed = isNewestRenamed ? files : files.subList(0, files.size() - 1);
-        boolean isComplete = !isNewestRenamed && newest().size() > 0;
-        for (int k = renamed.size() - 1; k >= 0; k--) {
-            renamed.get(k).pollRenamed(isComplete);
-            isComplete |= renamed.get(k).size() > 0;
-        }
-        checkForMissedLines(renamed);
+        checkForMissedLines();
     }
 
-    private void lookForSiblings() throws IOException {
+    /** @param renamed the open file that lost the followed name most recently */
+    private void lookForSiblings(OpenLog renamed) throws IOException {
         missed.lookForSiblings(files.stream().map(file -> file.identity).toList());
+        if (gapAhead == null && missed.isReplacedByCopy(renamed)) {
+            gapAhead = "the renamed file was compressed or copied, so a missed rotation would go unnoticed: " + ADVICE;
+        }
     }
 
-    /** @param renamed the open files that no longer have the followed name */
-    private void checkForMissedLines(List<OpenLog> renamed) throws IOException {
-        String name = gapAhead != null ? null : missed.withLines(this::hasHeader, renamed);
+    private void checkForMissedLines() throws IOException {
+        String name = gapAhead != null ? null : missed.withLines(this::hasHeader);
         if (name != null) {
             gapAhead = name + " was rotated away before it was read: validate the concatenated files";
         }
@@ -114,18 +113,18 @@ final class RotatedFile implements GrowingFile {
     public int read(ByteBuffer into) throws IOException {
         while (true) {
             poll();
-            if (hasLateLines()) {
+            if (finished().stream().anyMatch(OpenLog::isTruncated)) {
+                report(TRUNCATED);
+            } else if (finished().stream().anyMatch(OpenLog::hasUnread)) {
                 report("a renamed file grew after its successor had begun, so its last lines were skipped:"
                         + " validate the concatenated files");
             }
-            for (OpenLog each : files) {
-                if (each.isWrittenAfterDiscard()) {
-                    report(DESTROYED);
-                }
-            }
             OpenLog file = files.get(current);
             if (file.takeTruncation()) {
-                passTruncation(file);
+                report(TRUNCATED);
+                if (!later().isEmpty()) {
+                    file.end(0); // What overwrites a renamed file is no part of the trace.
+                }
             }
             if (file.hasUnread()) {
                 int count = file.read(into);
@@ -147,32 +146,12 @@ final class RotatedFile implements GrowingFile {
         }
     }
 
-    private void passTruncation(OpenLog file) throws IOException {
-        if (hasFollowedName(file)) {
-            report("the file was truncated, so lines may be missing: rotate it by renaming");
-            return;
-        }
-        if (!file.wasReadToEnd(missed.lastCompressedSize())) {
-            report(DESTROYED);
-        }
-        file.discard();
-        canRewind = false;
-    }
-
-    private boolean hasFollowedName(OpenLog file) throws IOException {
-        try {
-            return file.identity.equals(GrowingFile.identity(path));
-        } catch (NoSuchFileException e) {
-            return false;
-        }
+    private List<OpenLog> finished() {
+        return files.subList(0, current);
     }
 
     private List<OpenLog> later() {
         return files.subList(current + 1, files.size());
-    }
-
-    private boolean hasLateLines() {
-        return files.subList(0, current).stream().anyMatch(file -> file.hasUnread() && !file.isTruncated());
     }
 
     private void report(String gap) {
@@ -182,11 +161,7 @@ final class RotatedFile implements GrowingFile {
 
     private void closeOldFiles() throws IOException {
         while (current > MAX_FINISHED
-                || (current > 1
-                        && files.subList(0, current).stream()
-                                        .mapToLong(OpenLog::size)
-                                        .sum()
-                                > MAX_FINISHED_BYTES)) {
+                || (current > 1 && finished().stream().mapToLong(OpenLog::size).sum() > MAX_FINISHED_BYTES)) {
             files.remove(0).close();
             current--;
             canRewind = false;
@@ -198,9 +173,11 @@ final class RotatedFile implements GrowingFile {
         if (!isFinal) {
             poll();
             if (!Files.exists(path)) {
-                lookForSiblings();
-                checkForMissedLines(files);
+                lookForSiblings(newest());
+            } else if (files.size() > 1) {
+                lookForSiblings(files.get(files.size() - 2));
             }
+            checkForMissedLines();
             files.forEach(file -> file.end(Long.MAX_VALUE));
             newest().end(limit);
             isFinal = true;
@@ -213,7 +190,10 @@ final class RotatedFile implements GrowingFile {
         for (OpenLog file : files) {
             file.poll();
         }
-        if (!canRewind || gapAhead != null || hasLateLines() || files.stream().anyMatch(OpenLog::isTruncated)) {
+        if (!canRewind
+                || gapAhead != null
+                || finished().stream().anyMatch(OpenLog::hasUnread)
+                || files.stream().anyMatch(OpenLog::isTruncated)) {
             return false;
         }
         files.forEach(OpenLog::rewind);
