@@ -1,5 +1,6 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.text.LineReader;
 import dev.checkedraft.trace.TraceLimits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,9 +15,6 @@ import java.util.function.Consumer;
  * file that has shrunk to grow again.
  */
 final class NodePart implements GrowingFile {
-    /** The number of bytes to search for a newline at a time. */
-    private static final int BLOCK = 8192;
-
     /** The maximum length of a line without its newline, which may end with a CR. */
     private static final int MAX_UNENDED = TraceLimits.DEFAULT.lineBytes() + 1;
 
@@ -81,22 +79,11 @@ final class NodePart implements GrowingFile {
         if (position < endOfLongLine && endOfLongLine <= size) {
             return endOfLongLine;
         }
-        endOfLongLine = 0;
-        ByteBuffer block = ByteBuffer.allocate(BLOCK);
-        for (long end = size; end > position; end -= BLOCK) {
-            long start = Math.max(position, end - BLOCK);
-            int count = file.read(block.clear().limit((int) (end - start)), start);
-            for (int k = count - 1; k >= 0; k--) {
-                if (block.get(k) == '\n') {
-                    return start + k + 1;
-                }
-            }
-            if (size - start > MAX_UNENDED) {
-                endOfLongLine = size;
-                return size;
-            }
-        }
-        return position;
+        long from = Math.max(position, size - MAX_UNENDED - 1);
+        long end = LineReader.endOfLastLine(file, from, size);
+        boolean isTooLong = size - end > MAX_UNENDED;
+        endOfLongLine = isTooLong ? size : 0;
+        return isTooLong ? size : end;
     }
 
     @Override
