@@ -13,6 +13,7 @@ import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.table.Proposal;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
@@ -147,7 +148,7 @@ class IdleClusterTest {
         for (String id : IDS) {
             nodes.remove(0).close();
             Path file = directory.resolve(id + isShort).resolve(NodeTrace.file(1));
-            try (TraceReader reader = TraceReader.open(Files.newInputStream(file), id, TraceLimits.DEFAULT)) {
+            try (TraceReader reader = new TraceInput(Files.newInputStream(file), id, TraceLimits.DEFAULT).trace()) {
                 for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
                     Object sent = event.action() == TraceAction.SEND_APPEND_ENTRIES ? event.msg() : event.sent();
                     if (!essentials.contains(sent)) {

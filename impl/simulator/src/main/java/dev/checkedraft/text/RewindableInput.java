@@ -39,11 +39,6 @@ public final class RewindableInput extends InputStream {
         return count;
     }
 
-    @Override
-    public int available() throws IOException {
-        return in.available();
-    }
-
     /** Returns a stream from the first byte, to use instead of this one; null if more than the limit has been read. */
     public @Nullable InputStream rewind() throws IOException {
         return kept == null ? null : new SequenceInputStream(new ByteArrayInputStream(kept.toByteArray()), in);

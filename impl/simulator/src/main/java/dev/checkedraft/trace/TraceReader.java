@@ -16,7 +16,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * supported encodings.
  *
  * <p>Reads block only when no complete line is buffered, so a reader of a growing trace returns each event as soon as
- * its line is complete. Not thread-safe.
+ * its line is complete. Only gzip data is read ahead, by up to 1 KiB of text. Not thread-safe.
  */
 public final class TraceReader implements Closeable {
     private final TraceInput in;
@@ -44,7 +44,7 @@ public final class TraceReader implements Closeable {
      * @throws TraceFormatException if the first line is not a header
      */
     public static TraceReader open(InputStream in, String name, TraceLimits limits) throws IOException {
-        return new TraceReader(new TraceInput(in, name, limits));
+        return new TraceReader(new TraceInput(TraceInput.decoded(in, name), name, limits));
     }
 
     /**

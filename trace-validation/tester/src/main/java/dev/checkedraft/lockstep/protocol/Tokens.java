@@ -1,6 +1,6 @@
 package dev.checkedraft.lockstep.protocol;
 
-import dev.checkedraft.text.TextInput;
+import dev.checkedraft.text.Utf8;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -91,7 +91,7 @@ public final class Tokens {
 
     public static String name(String token) {
         byte[] bytes = unescaped(token);
-        if (!TextInput.isUtf8(bytes, 0, bytes.length)) {
+        if (!Utf8.isValid(bytes, 0, bytes.length)) {
             throw new BadLineException("a name in UTF-8", token);
         }
         return new String(bytes, StandardCharsets.UTF_8);

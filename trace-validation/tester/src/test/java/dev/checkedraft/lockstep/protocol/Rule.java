@@ -1,6 +1,6 @@
 package dev.checkedraft.lockstep.protocol;
 
-import dev.checkedraft.text.TextInput;
+import dev.checkedraft.text.Utf8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -121,7 +121,7 @@ enum Rule {
 
     private static boolean isGoodText(Field field, byte[] bytes) {
         int from = endOfNumber(field, bytes);
-        return TextInput.isUtf8(bytes, from, field.to() - from)
+        return Utf8.isValid(bytes, from, field.to() - from)
                 && (from < field.to() || field.type().equals("text"));
     }
 
