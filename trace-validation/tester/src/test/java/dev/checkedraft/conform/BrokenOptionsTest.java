@@ -178,6 +178,9 @@ class BrokenOptionsTest {
                     answer.state(),
                     answer.error(),
                     false,
+                    false,
+                    Set.of(),
+                    List.of(),
                     false);
         }
 

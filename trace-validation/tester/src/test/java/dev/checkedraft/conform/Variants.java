@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -44,7 +45,18 @@ enum Variants {
         @Override
         Answer reported(Answer answer) {
             return new Answer(
-                    false, null, answer.persist(), answer.send(), null, Map.of(), answer.error(), false, false);
+                    false,
+                    null,
+                    answer.persist(),
+                    answer.send(),
+                    null,
+                    Map.of(),
+                    answer.error(),
+                    false,
+                    false,
+                    Set.of(),
+                    List.of(),
+                    false);
         }
     }),
     /** Ignores responses that arrive too late to matter, and election timeouts while it is the leader. */
@@ -85,6 +97,9 @@ enum Variants {
                     state,
                     answer.error(),
                     false,
+                    false,
+                    Set.of(),
+                    List.of(),
                     false);
         }
     });
@@ -182,6 +197,9 @@ enum Variants {
                     answer.state(),
                     answer.error(),
                     false,
+                    false,
+                    Set.of(),
+                    List.of(),
                     false);
         }
     }

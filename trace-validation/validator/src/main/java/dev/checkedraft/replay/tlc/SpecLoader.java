@@ -88,7 +88,7 @@ public final class SpecLoader {
         for (String folder : List.of("spec/tla/", "replay/tla/", "spec/tla/proof/", "spec/tla/models/")) {
             try (InputStream in = SpecLoader.class.getResourceAsStream("/dev/checkedraft/" + folder + file)) {
                 if (in != null) {
-                    return plain(new String(in.readAllBytes(), StandardCharsets.UTF_8), file);
+                    return plain(new String(TextInput.utf8(in).readAllBytes(), StandardCharsets.UTF_8), file);
                 }
             }
         }
