@@ -78,6 +78,18 @@ class SimulatedServerTest {
         }
     }
 
+    /** A failure that was not shrunk completely can have such a delivery before its first wrong step. */
+    @Test
+    void newChecksumCoversAnIgnoredDeliveryBeforeTheLastRequiredDecision() throws IOException {
+        Schedule saved = Schedule.load(SAVED.resolve("ignored-vote-request.schedule"));
+        Schedule covered = saved.withRequired(10);
+        assertNull(doubt("# " + RunChecksum.comment(covered) + "\n" + covered.text()));
+
+        Schedule uncovered = saved.withRequired(9);
+        String doubt = doubt("# " + RunChecksum.comment(uncovered) + "\n" + uncovered.text());
+        assertTrue(String.valueOf(doubt).contains("is required but the server ignores"), doubt);
+    }
+
     @Test
     void messagesThatAreIgnoredWithinTheFinalRecoveryNeedNoChecksum() throws IOException {
         Schedule saved = Schedule.load(SAVED.resolve("ignored-append-response.schedule"));

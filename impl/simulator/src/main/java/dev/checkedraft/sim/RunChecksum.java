@@ -23,14 +23,12 @@ public final class RunChecksum {
     }
 
     /**
-     * Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply. The
-     * checksum ends before the last required decision, which in a saved failure is the first one that a fix changes.
+     * Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply.
      *
      * @param hasErrorMessages whether it also covers error messages, as the checksums of earlier versions do
      */
     private static String of(Schedule whole, boolean hasErrorMessages) {
-        int end = whole.required() > 0 && whole.required() <= whole.size() ? whole.required() - 1 : whole.size();
-        Schedule schedule = new Schedule(whole.setup(), whole.decisions().subList(0, end));
+        Schedule schedule = new Schedule(whole.setup(), whole.decisions().subList(0, covered(whole)));
         CRC32 checksum = new CRC32();
         long skipped;
         try (TraceWriter events =
@@ -42,6 +40,14 @@ public final class RunChecksum {
             checksum.update(Transcript.forChecksum(schedule, hasErrorMessages).getBytes(StandardCharsets.UTF_8));
         }
         return String.format(Locale.ROOT, "%08x", (int) (checksum.getValue() + skipped));
+    }
+
+    /**
+     * The number of decisions that the checksum covers. It ends before the last required decision, which in a saved
+     * failure is the first one that a fix changes.
+     */
+    private static int covered(Schedule whole) {
+        return whole.required() > 0 && whole.required() <= whole.size() ? whole.required() - 1 : whole.size();
     }
 
     /**
@@ -64,11 +70,14 @@ public final class RunChecksum {
      * Why a finished run does not meet its schedule's {@code require} line or checksum, with advice; null if it does.
      */
     public static @Nullable String doubt(Schedule schedule, Simulation finished) {
-        String unmet = finished.unmetRequirement(schedule);
         String saved = schedule.checksum();
-        if (unmet != null || saved == null) {
-            return unmet;
-        }
+        String mismatch = saved == null ? null : mismatch(schedule, saved);
+        String unmet = finished.unmetRequirement(schedule, saved != null && mismatch == null ? covered(schedule) : 0);
+        return unmet != null ? unmet : mismatch;
+    }
+
+    /** How a schedule's run differs from the saved checksum, with advice; null if it has that checksum. */
+    private static @Nullable String mismatch(Schedule schedule, String saved) {
         String now = of(schedule, false);
         String earlier = now.equals(saved) ? now : of(schedule, true);
         if (earlier.equals(saved)) {
