@@ -78,6 +78,13 @@ class SimulatedServerTest {
         }
     }
 
+    @Test
+    void savedScheduleThatIsPastedIntoATestKeepsItsChecksum() throws IOException {
+        Schedule pasted = Schedule.parse(Files.readString(SAVED.resolve("withheld-commit.schedule")));
+        NoVerdictError error = assertThrows(NoVerdictError.class, () -> SimulatedCore.run(pasted));
+        assertTrue(error.getMessage().contains("this is not the run that was saved"), error::getMessage);
+    }
+
     /** A failure that was not shrunk completely can have such a delivery before its first wrong step. */
     @Test
     void newChecksumCoversAnIgnoredDeliveryBeforeTheLastRequiredDecision() throws IOException {
