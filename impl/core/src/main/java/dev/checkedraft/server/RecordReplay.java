@@ -19,8 +19,8 @@ final class RecordReplay {
 
     private RecordReplay() {}
 
-    /** Returns the recovered state, or null if there are no records. */
-    static @Nullable Save replay(Iterable<byte[]> records) {
+    /** Implements {@link Save#sum}. */
+    static Save replay(Iterable<byte[]> records) {
         RecordReplay replay = new RecordReplay();
         long position = 0;
         for (byte[] bytes : records) {
@@ -56,11 +56,12 @@ final class RecordReplay {
         last = next;
     }
 
-    private @Nullable Save fullState() {
+    private Save fullState() {
         Save latest = last;
         Save.Base latestBase = base;
         if (latest == null || sum == null) {
-            return null;
+            throw new IllegalArgumentException(
+                    "expected one record or more: a server that has none is either created, or rejoins");
         }
         Journal.Change fullState = sum.whole();
         if (fullState == null || latestBase == null) {
