@@ -27,9 +27,4 @@ record Arrow(int from, int to, int fromLane, int toLane, String type, boolean ag
     int first() {
         return from == NONE ? to : from;
     }
-
-    /** The number of the handling event or, if that is missing, of the sending event. */
-    int last() {
-        return to == NONE ? from : to;
-    }
 }
