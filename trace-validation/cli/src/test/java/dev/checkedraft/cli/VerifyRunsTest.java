@@ -39,6 +39,14 @@ class VerifyRunsTest {
     }
 
     @Test
+    void stepsShortenTheRunsOfTheFaultsWorkload() {
+        CommandRun run = raft("verify", "--part", "faults", "--runs", "20", "--steps", "10");
+        assertEquals(0, run.exit(), run.out() + run.err());
+        String events = run.out().replaceAll("(?s).*from seed 1: +([\\d,]+) events.*", "$1");
+        assertTrue(Integer.parseInt(events.replace(",", "")) < 500, run.out());
+    }
+
+    @Test
     void printsCountersOnlyOnRequest() {
         String brief = raft("verify", "--part", "options", "--runs", "1").out();
         assertTrue(brief.contains("passed  RaftServer: 1 simulated run,"), brief);
