@@ -177,6 +177,17 @@ class NodesTest {
         assertEquals("checksum of the run: 736cb329", RunChecksum.comment(schedule));
     }
 
+    /**
+     * The checksum of this file covers the transcript of forwarded writes, reads, a restart and network faults. Never
+     * replace the file with current output.
+     */
+    @Test
+    void scheduleOfEarlierVersionKeepsItsChecksum() throws IOException {
+        Schedule saved =
+                Schedule.load(Path.of("src/test/resources/dev/checkedraft/cluster/sim/nodes-of-a4aef459.schedule"));
+        assertEquals("checksum of the run: " + saved.checksum(), RunChecksum.comment(saved));
+    }
+
     /** The transcript of a failing schedule shows what the nodes did. */
     @Test
     void printsTranscriptOfNodes() {
