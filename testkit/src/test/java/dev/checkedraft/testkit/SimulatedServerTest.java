@@ -49,12 +49,10 @@ class SimulatedServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "ignored-vote-request, 'decision 9, \"deliver n3 n1 RequestVote 1\", is required but the server ignores'",
-        "ignored-append-response, 'change its line to \"require 6\"'",
-        "withheld-commit, this is not the run that was saved"
-    })
-    void savedScheduleWithAnotherRunIsUndecided(String name, String advice) throws IOException {
+    @ValueSource(
+            strings = {"ignored-vote-request", "ignored-append-response", "withheld-commit", "changed-after-checksum"})
+    void savedScheduleWithAnotherRunIsUndecided(String name) throws IOException {
+        String advice = "change its checksum to";
         ScheduleFile file = ScheduleFile.load(SAVED.resolve(name + ".schedule"));
         NoVerdictError error = assertThrows(NoVerdictError.class, () -> SimulatedCore.run(file.schedule()));
         assertTrue(error.getMessage().contains(advice), error::getMessage);
@@ -85,16 +83,30 @@ class SimulatedServerTest {
         assertTrue(error.getMessage().contains("this is not the run that was saved"), error::getMessage);
     }
 
-    /** A failure that was not shrunk completely can have such a delivery before its first wrong step. */
-    @Test
-    void newChecksumCoversAnIgnoredDeliveryBeforeTheLastRequiredDecision() throws IOException {
-        Schedule saved = Schedule.load(SAVED.resolve("ignored-vote-request.schedule"));
-        Schedule covered = saved.withRequired(10);
-        assertNull(doubt("# " + RunChecksum.comment(covered) + "\n" + covered.text()));
+    /** A failure that was not shrunk completely can have such a delivery among its required decisions. */
+    @ParameterizedTest
+    @ValueSource(ints = {9, 10})
+    void newChecksumAllowsAnIgnoredDelivery(int required) throws IOException {
+        Schedule schedule =
+                Schedule.load(SAVED.resolve("ignored-vote-request.schedule")).withRequired(required);
+        assertNull(doubt("# " + RunChecksum.comment(schedule) + "\n" + schedule.text()));
+    }
 
-        Schedule uncovered = saved.withRequired(9);
-        String doubt = doubt("# " + RunChecksum.comment(uncovered) + "\n" + uncovered.text());
-        assertTrue(String.valueOf(doubt).contains("is required but the server ignores"), doubt);
+    @ParameterizedTest
+    @CsvSource({
+        "ignored-vote-request, 'decision 9, \"deliver n3 n1 RequestVote 1\", is required but the server ignores'",
+        "ignored-append-response, 'change its line to \"require 6\"'"
+    })
+    void requiredDeliveryThatIsIgnoredIsUndecidedWithoutAChecksum(String name, String advice) throws IOException {
+        Schedule pasted =
+                Schedule.parse(Schedule.load(SAVED.resolve(name + ".schedule")).text());
+        NoVerdictError error = assertThrows(NoVerdictError.class, () -> SimulatedCore.run(pasted));
+        assertTrue(error.getMessage().contains(advice), error::getMessage);
+    }
+
+    @Test
+    void savedScheduleWithTheSameRunPasses() throws IOException {
+        assertNull(RunChecksum.doubt(ScheduleFile.load(SAVED.resolve("same-run.schedule"))));
     }
 
     @Test

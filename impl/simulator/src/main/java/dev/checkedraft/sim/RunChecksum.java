@@ -23,12 +23,15 @@ public final class RunChecksum {
     }
 
     /**
-     * Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply.
+     * Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply. The
+     * checksum ends before the last required decision, which in a saved failure is the first one that a fix changes.
      *
-     * @param hasErrorMessages whether it also covers error messages, as the checksums of earlier versions do
+     * @param isEarlier whether to compute the checksum of earlier versions, which covers a {@link ServerProvider}'s
+     *     error messages, and does not say that a {@link SimulatedRaftServer} writes asynchronously
      */
-    private static String of(Schedule whole, boolean hasErrorMessages) {
-        Schedule schedule = new Schedule(whole.setup(), whole.decisions().subList(0, covered(whole)));
+    private static String of(Schedule whole, boolean isEarlier) {
+        int end = whole.required() > 0 && whole.required() <= whole.size() ? whole.required() - 1 : whole.size();
+        Schedule schedule = new Schedule(whole.setup(), whole.decisions().subList(0, end));
         CRC32 checksum = new CRC32();
         long skipped;
         try (TraceWriter events =
@@ -37,17 +40,11 @@ public final class RunChecksum {
         }
         if (ServerProvider.of(schedule.setup()) != null) {
             // The servers of a ServerProvider write their own events or none, so hash the transcript too.
-            checksum.update(Transcript.forChecksum(schedule, hasErrorMessages).getBytes(StandardCharsets.UTF_8));
+            checksum.update(Transcript.forChecksum(schedule, isEarlier).getBytes(StandardCharsets.UTF_8));
+        } else if (!isEarlier && !schedule.setup().options().isEmpty()) {
+            checksum.update("asynchronous".getBytes(StandardCharsets.UTF_8));
         }
         return String.format(Locale.ROOT, "%08x", (int) (checksum.getValue() + skipped));
-    }
-
-    /**
-     * The number of decisions that the checksum covers. It ends before the last required decision, which in a saved
-     * failure is the first one that a fix changes.
-     */
-    private static int covered(Schedule whole) {
-        return whole.required() > 0 && whole.required() <= whole.size() ? whole.required() - 1 : whole.size();
     }
 
     /**
@@ -71,19 +68,20 @@ public final class RunChecksum {
      */
     public static @Nullable String doubt(Schedule schedule, Simulation finished) {
         String saved = schedule.checksum();
-        String mismatch = saved == null ? null : mismatch(schedule, saved);
-        String unmet = finished.unmetRequirement(schedule, saved != null && mismatch == null ? covered(schedule) : 0);
-        return unmet != null ? unmet : mismatch;
-    }
-
-    /** How a schedule's run differs from the saved checksum, with advice; null if it has that checksum. */
-    private static @Nullable String mismatch(Schedule schedule, String saved) {
+        String unmet = finished.unmetRequirement(schedule);
+        if (unmet != null || saved == null) {
+            return unmet != null ? unmet : finished.ignoredRequirement(schedule);
+        }
         String now = of(schedule, false);
-        String earlier = now.equals(saved) ? now : of(schedule, true);
-        if (earlier.equals(saved)) {
+        if (now.equals(saved)) {
             return null;
         }
-        String why = earlier.equals(now)
+        // Earlier versions simulated synchronous log writes, so even the steps after their checksum's end may differ.
+        String earlier = of(schedule, true);
+        if (earlier.equals(saved) && !finished.showsAsyncWrites()) {
+            return null;
+        }
+        String why = earlier.equals(now) || ServerProvider.of(schedule.setup()) == null
                 ? "this is not the run that was saved: the servers or the schedule have changed"
                 : "the checksum differs: either the run has changed, or only an error message, which the checksums of"
                         + " earlier versions cover";
