@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.proof;
 
-import com.microsoft.z3.Context;
 import com.microsoft.z3.FuncDecl;
 import com.microsoft.z3.Model;
 import com.microsoft.z3.Params;
@@ -452,14 +451,14 @@ final class Grounding {
 
     Answer solve(int limit) {
         finish();
-        try (Context context = new Context()) {
+        try (RepeatableContext context = new RepeatableContext()) {
             Solver solver = context.mkSimpleSolver();
             Params params = context.mkParams();
             params.add("rlimit", limit);
             // This arithmetic solver is twice as fast as the default on these formulas.
             params.add("arith.solver", 2);
             solver.setParameters(params);
-            solver.add(Prover.parse(declarations.toString() + assertions, context));
+            solver.add(context.parse(declarations.toString() + assertions));
             Status status = solver.check();
             long effort = Prover.effort(solver);
             if (status != Status.SATISFIABLE) {

@@ -47,7 +47,7 @@ public final class ProofCache {
 
     /** The classes that decide whether a query counts as proved. Their bytecode is part of every entry's HMAC key. */
     private static final List<Class<?>> DECIDING =
-            List.of(Prover.class, ProofCache.class, ProofVerdict.class, Obligation.class);
+            List.of(Prover.class, RepeatableContext.class, ProofCache.class, ProofVerdict.class, Obligation.class);
 
     private final Path file;
     private final byte[] key;

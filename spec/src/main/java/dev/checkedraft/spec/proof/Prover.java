@@ -1,14 +1,9 @@
 package dev.checkedraft.spec.proof;
 
-import com.microsoft.z3.BoolExpr;
-import com.microsoft.z3.Context;
-import com.microsoft.z3.FuncDecl;
 import com.microsoft.z3.Params;
 import com.microsoft.z3.Solver;
-import com.microsoft.z3.Sort;
 import com.microsoft.z3.Statistics;
 import com.microsoft.z3.Status;
-import com.microsoft.z3.Symbol;
 import dev.checkedraft.spec.proof.ProofVerdict.Result;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -84,7 +79,7 @@ public record Prover(
 
     /** Says on one line why Z3 does not run on this machine; null if it does. */
     public static @Nullable String missing() {
-        return missing(() -> new Context().close());
+        return missing(() -> new RepeatableContext().close());
     }
 
     static @Nullable String missing(Runnable solver) {
@@ -123,7 +118,7 @@ public record Prover(
         Object lock = new Object();
         return inThreads(batches(obligations), batch -> {
             List<ProofVerdict> verdicts = new ArrayList<>();
-            try (Context context = new Context()) {
+            try (RepeatableContext context = new RepeatableContext()) {
                 for (List<Obligation> group : batch) {
                     List<ProofVerdict> some = prove(group, context, false);
                     verdicts.addAll(some);
@@ -153,7 +148,7 @@ public record Prover(
     }
 
     private List<ProofVerdict> firstFailures(List<List<Obligation>> batch) {
-        try (Context context = new Context()) {
+        try (RepeatableContext context = new RepeatableContext()) {
             for (List<Obligation> group : batch) {
                 List<ProofVerdict> failures = prove(group, context, true).stream()
                         .filter(verdict -> !verdict.isProved())
@@ -209,7 +204,7 @@ public record Prover(
      */
     public List<ProofVerdict> proveUntilLimit(List<Obligation> obligations) {
         List<ProofVerdict> verdicts = new ArrayList<>();
-        try (Context context = new Context()) {
+        try (RepeatableContext context = new RepeatableContext()) {
             for (List<Obligation> group :
                     batches(obligations).stream().flatMap(List::stream).toList()) {
                 verdicts.addAll(prove(group, context, true));
@@ -240,7 +235,7 @@ public record Prover(
         return batches;
     }
 
-    private List<ProofVerdict> prove(List<Obligation> group, Context context, boolean untilLimit) {
+    private List<ProofVerdict> prove(List<Obligation> group, RepeatableContext context, boolean untilLimit) {
         return cache == null
                 ? solve(group, context, untilLimit)
                 : cache.prove(group, limit, seed, () -> solve(group, context, untilLimit));
@@ -249,7 +244,7 @@ public record Prover(
     /**
      * Discharges a group of obligations. Those that the group's shared solver does not prove are retried separately.
      */
-    private List<ProofVerdict> solve(List<Obligation> group, Context context, boolean untilLimit) {
+    private List<ProofVerdict> solve(List<Obligation> group, RepeatableContext context, boolean untilLimit) {
         Map<Integer, ProofVerdict> proved = group.size() > 1 ? proveTogether(group, context) : Map.of();
         List<ProofVerdict> verdicts = new ArrayList<>();
         for (Obligation obligation : group) {
@@ -272,7 +267,7 @@ public record Prover(
      *
      * @return the verdicts of the proved obligations, by index in the group
      */
-    private Map<Integer, ProofVerdict> proveTogether(List<Obligation> group, Context context) {
+    private Map<Integer, ProofVerdict> proveTogether(List<Obligation> group, RepeatableContext context) {
         List<List<String>> texts = group.stream()
                 .map(one -> List.of(commands(one.text()).split("\n")))
                 .toList();
@@ -282,14 +277,14 @@ public record Prover(
             return Map.of();
         }
         Solver solver = solver(context, Math.max(1, limit / GROUP_LIMIT_DIVISOR));
-        solver.add(parse(String.join("\n", common), context));
+        solver.add(context.parse(String.join("\n", common)));
         Map<Integer, ProofVerdict> proved = new HashMap<>();
         for (int k = 0; k < group.size(); k++) {
             long start = System.nanoTime();
             List<String> own = new ArrayList<>(texts.get(k));
             own.removeIf(line -> line.startsWith("(assert ") && common.contains(line));
             solver.push();
-            solver.add(parse(String.join("\n", own), context));
+            solver.add(context.parse(String.join("\n", own)));
             long before = effort(solver);
             if (solver.check() == Status.UNSATISFIABLE) {
                 double seconds = (System.nanoTime() - start) / 1e9;
@@ -298,6 +293,7 @@ public record Prover(
             }
             solver.pop();
         }
+        solver.reset();
         return proved;
     }
 
@@ -331,21 +327,23 @@ public record Prover(
 
     /** Discharges one obligation. */
     public ProofVerdict prove(Obligation obligation) {
-        try (Context context = new Context()) {
+        try (RepeatableContext context = new RepeatableContext()) {
             return prove(obligation, context);
         }
     }
 
-    private ProofVerdict prove(Obligation obligation, Context context) {
+    private ProofVerdict prove(Obligation obligation, RepeatableContext context) {
         long start = System.nanoTime();
         int most = obligation.isOfConsistency() ? Math.max(1, limit / CONSISTENCY_LIMIT_DIVISOR) : limit;
         Solver solver = solver(context, most);
-        solver.add(parse(commands(obligation.text()), context));
+        solver.add(context.parse(commands(obligation.text())));
         long before = effort(solver);
         Status status = solver.check();
         double seconds = (System.nanoTime() - start) / 1e9;
         long effort = effort(solver) - before;
         boolean refuted = status == Status.UNSATISFIABLE;
+        String whyUnknown = refuted ? "" : solver.getReasonUnknown();
+        solver.reset();
         if (refuted && obligation.isOfConsistency()) {
             String reason = "this branch is never enabled, or its next-state assignments contradict each other";
             return new ProofVerdict(obligation, Result.CONTRADICTION, seconds, effort, reason);
@@ -354,10 +352,10 @@ public record Prover(
             return new ProofVerdict(obligation, Result.PROVED, seconds, refuted ? effort : 0, "");
         }
         Result result = effort >= limit ? Result.LIMIT : Result.OPEN;
-        return new ProofVerdict(obligation, result, seconds, effort, solver.getReasonUnknown());
+        return new ProofVerdict(obligation, result, seconds, effort, whyUnknown);
     }
 
-    Solver solver(Context context, int mostEffort) {
+    Solver solver(RepeatableContext context, int mostEffort) {
         Solver solver = context.mkSimpleSolver();
         Params params = context.mkParams();
         // Instantiate quantifiers by triggers only, so that the solver gives up quickly when no trigger matches.
@@ -366,10 +364,6 @@ public record Prover(
         params.add("random_seed", seed);
         solver.setParameters(params);
         return solver;
-    }
-
-    static BoolExpr[] parse(String commands, Context context) {
-        return context.parseSMTLIB2String(commands, new Symbol[0], new Sort[0], new Symbol[0], new FuncDecl<?>[0]);
     }
 
     /** The effort that all solvers of the context have spent so far. */

@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.proof;
 
 import com.microsoft.z3.BoolExpr;
-import com.microsoft.z3.Context;
 import com.microsoft.z3.Solver;
 import com.microsoft.z3.Status;
 import java.util.LinkedHashSet;
@@ -54,14 +53,14 @@ final class UsedFacts {
         }
         // Use a fresh context. Z3's search depends on a context's history, so sharing one would let other claims change
         // the result.
-        try (Context context = new Context()) {
+        try (RepeatableContext context = new RepeatableContext()) {
             return core(text.toString(), facts, context);
         }
     }
 
-    private static @Nullable Set<String> core(String commands, Set<String> facts, Context context) {
+    private static @Nullable Set<String> core(String commands, Set<String> facts, RepeatableContext context) {
         Solver solver = EASY.solver(context, EASY.limit());
-        solver.add(Prover.parse(commands, context));
+        solver.add(context.parse(commands));
         BoolExpr[] assumed =
                 facts.stream().map(fact -> context.mkBoolConst(USE + fact)).toArray(BoolExpr[]::new);
         if (solver.check(assumed) != Status.UNSATISFIABLE) {

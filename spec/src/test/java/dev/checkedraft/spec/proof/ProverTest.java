@@ -1,11 +1,14 @@
 package dev.checkedraft.spec.proof;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Obligations of one claim and step share a solver, yet each is proved from its own assertions only. */
@@ -57,6 +60,30 @@ class ProverTest {
         List<Boolean> expected = new ArrayList<>(Collections.nCopies(70, true));
         expected.set(40, false);
         assertEquals(expected, proved(texts));
+    }
+
+    /** Z3 frees a term that the collector finds unreachable, which changes the IDs of later terms, and so the search. */
+    @Test
+    void contextKeepsItsSolversAndFormulasReachable() {
+        try (RepeatableContext context = new RepeatableContext()) {
+            WeakReference<Object> solver = new WeakReference<>(context.mkSimpleSolver());
+            WeakReference<Object> formula = new WeakReference<>(context.parse(X + "(assert (< 0 x))")[0]);
+            System.gc();
+            assertNotNull(solver.get());
+            assertNotNull(formula.get());
+        }
+    }
+
+    @Test
+    @Tag("prover") // generates the obligations of a whole proof
+    void effortDoesNotDependOnGarbageCollection() throws InterruptedException {
+        List<Obligation> some = Proving.all("RaftInduction").subList(300, 380);
+        Prover prover = new Prover(1, Prover.LIMIT, 0);
+        assertEquals(efforts(prover.prove(some, verdict -> {})), efforts(prover.prove(some, verdict -> System.gc())));
+    }
+
+    private static List<Long> efforts(List<ProofVerdict> verdicts) {
+        return verdicts.stream().map(ProofVerdict::effort).toList();
     }
 
     private static List<Boolean> proved(List<String> texts) throws InterruptedException {

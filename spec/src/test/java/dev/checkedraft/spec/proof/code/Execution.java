@@ -1,12 +1,9 @@
 package dev.checkedraft.spec.proof.code;
 
-import com.microsoft.z3.Context;
-import com.microsoft.z3.FuncDecl;
 import com.microsoft.z3.Params;
 import com.microsoft.z3.Solver;
-import com.microsoft.z3.Sort;
 import com.microsoft.z3.Status;
-import com.microsoft.z3.Symbol;
+import dev.checkedraft.spec.proof.RepeatableContext;
 import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
 import dev.checkedraft.spec.proof.code.SymbolicMachine.Check;
 import dev.checkedraft.spec.proof.smt.Query;
@@ -85,18 +82,13 @@ final class Execution {
     }
 
     /** Whether Z3 finds a contradiction. Unlike the prover it tries only once, since half of the queries have none. */
-    static boolean isRefuted(String query, int effort, Context context) {
+    static boolean isRefuted(String query, int effort, RepeatableContext context) {
         Solver solver = context.mkSimpleSolver();
         Params params = context.mkParams();
         params.add("mbqi", false);
         params.add("rlimit", effort);
         solver.setParameters(params);
-        solver.add(context.parseSMTLIB2String(
-                query.replace("(set-logic ALL)\n", "").replace("(check-sat)\n", ""),
-                new Symbol[0],
-                new Sort[0],
-                new Symbol[0],
-                new FuncDecl<?>[0]));
+        solver.add(context.parse(query.replace("(set-logic ALL)\n", "").replace("(check-sat)\n", "")));
         return solver.check() == Status.UNSATISFIABLE;
     }
 }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.microsoft.z3.Context;
 import dev.checkedraft.spec.manifest.JsonFile;
+import dev.checkedraft.spec.proof.RepeatableContext;
 import dev.checkedraft.spec.proof.code.EditedCore.Edit;
 import dev.checkedraft.spec.proof.code.GeneratedPrograms.Judged;
 import dev.checkedraft.spec.proof.code.GeneratedPrograms.Verdict;
@@ -59,7 +59,7 @@ class ExecutorFaultsTest {
     @Tag("code") // up to 2,000 programs for each
     void aWrongRuleIsFound(Edit fault, @TempDir Path directory) throws IOException, ReflectiveOperationException {
         try (URLClassLoader loader = executorWith(fault, directory);
-                Context context = new Context()) {
+                RepeatableContext context = new RepeatableContext()) {
             Predicate<String> isRefuted = query -> REFUTED.computeIfAbsent(
                     (long) query.length() << 32 ^ query.hashCode(),
                     key -> Execution.isRefuted(query, GeneratedPrograms.EFFORT, context));

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
-import com.microsoft.z3.Context;
+import dev.checkedraft.spec.proof.RepeatableContext;
 import dev.checkedraft.spec.proof.code.Execution.Ending;
 import dev.checkedraft.spec.proof.code.JavaGrammar.Program;
 import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
@@ -109,7 +109,7 @@ final class GeneratedPrograms {
     /** Compares all calls. */
     List<Judged> judge() throws ReflectiveOperationException {
         List<Judged> all = new ArrayList<>();
-        try (Context context = new Context()) {
+        try (RepeatableContext context = new RepeatableContext()) {
             for (int k = 0; k < programs.size(); k++) {
                 all.addAll(judge(k, true, query -> Execution.isRefuted(query, EFFORT, context)));
             }

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.microsoft.z3.Context;
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.RepeatableContext;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import dev.checkedraft.spec.proof.code.Execution.Ending;
 import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
@@ -134,7 +134,7 @@ class RealCallsTest {
         List<Term> given = new ArrayList<>(proof.given(call, uses, spec));
         given.addAll(Query.prepared(spec.optional(call.name() + "WellFormed")));
 
-        try (Context context = new Context()) {
+        try (RepeatableContext context = new RepeatableContext()) {
             for (int count = 0; count < EACH; count++) {
                 List<Object> real = samples.apply(call.name());
                 Agreement agreement = new Agreement(machine.values.symbols, SERVERS);
