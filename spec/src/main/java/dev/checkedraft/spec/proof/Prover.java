@@ -369,7 +369,12 @@ public record Prover(
     /** The effort that all solvers of the context have spent so far. */
     static long effort(Solver solver) {
         Statistics.Entry count = solver.getStatistics().get("rlimit count");
-        return count == null ? 0 : Integer.toUnsignedLong(count.getUIntValue());
+        return count == null ? 0 : valueOf(count);
+    }
+
+    /** Z3 reports a count as a double once it exceeds 32 bits. */
+    static long valueOf(Statistics.Entry count) {
+        return count.isDouble() ? (long) count.getDoubleValue() : Integer.toUnsignedLong(count.getUIntValue());
     }
 
     /**

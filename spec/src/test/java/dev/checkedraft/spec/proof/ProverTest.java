@@ -3,7 +3,9 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import com.microsoft.z3.Statistics;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -80,6 +82,14 @@ class ProverTest {
         List<Obligation> some = Proving.all("RaftInduction").subList(300, 380);
         Prover prover = new Prover(1, Prover.LIMIT, 0);
         assertEquals(efforts(prover.prove(some, verdict -> {})), efforts(prover.prove(some, verdict -> System.gc())));
+    }
+
+    /** A real effort of that size takes Z3 many minutes. */
+    @Test
+    void readsAnEffortBeyond32Bits() throws ReflectiveOperationException {
+        Constructor<Statistics.Entry> entry = Statistics.Entry.class.getDeclaredConstructor(String.class, double.class);
+        entry.setAccessible(true);
+        assertEquals(5_000_000_000L, Prover.valueOf(entry.newInstance("rlimit count", 5e9)));
     }
 
     private static List<Long> efforts(List<ProofVerdict> verdicts) {
