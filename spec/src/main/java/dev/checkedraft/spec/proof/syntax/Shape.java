@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tla2sany.semantic.DecimalNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.NumeralNode;
@@ -13,6 +14,7 @@ import tla2sany.semantic.OpArgNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
+import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
 /**
@@ -65,6 +67,12 @@ public final class Shape {
             addNames(" ==", List.of(definition.getParams()));
         } else if (node instanceof LetInNode let) {
             addNames("LET", List.of(let.getLets()));
+        } else if (node instanceof SubstInNode instance) {
+            text.append("WITH");
+            Stream.of(instance.getSubsts())
+                    .forEach(one -> text.append(' ').append(one.getOp().getName()));
+        } else if (node instanceof DecimalNode decimal) {
+            text.append(decimal);
         } else if (node instanceof StringNode string) {
             text.append('"').append(string.getRep()).append('"');
         } else {
