@@ -132,6 +132,23 @@ class VariantCheckTest {
         assertEquals(isListed, output.contains("CASE that were never taken: Raft.tla:"), output);
     }
 
+    /** Each case adds an arm to Receive that no message reaches. */
+    @ParameterizedTest
+    @Tag("long") // walks a variant for each case
+    @CsvSource(delimiter = ';', textBlock = """
+            OTHER -> Assert(FALSE, "unknown message type");                        NO_VIOLATION
+            OTHER -> Fail(m);                                                      NO_VIOLATION
+            OTHER -> Assert(FALSE, m) /\\ Restart(m.to);                            NO_VIOLATION
+            m.type = "Typo" -> Assert(m.term > 0, m);                              UNDECIDED
+            m.type = "Typo" -> IF m.term = 0 THEN Fail(m) ELSE Restart(m.to);      UNDECIDED
+            """)
+    void onlyAnArmThatAssertsFalseNeedNotBeTaken(String arm, Kind kind) throws IOException {
+        edit("EXTENDS Naturals,", "EXTENDS TLC, Naturals,");
+        edit("\nReceive(m) ==", "\nFail(m) == Assert(FALSE, m) /\\ log' = log\nReceive(m) ==");
+        addArms("[] " + arm);
+        assertVerdict(kind, kind == Kind.UNDECIDED ? "was never taken" : "No violation");
+    }
+
     private void assertFullSearchRefutes(String text) throws IOException {
         // The higher limit keeps a slow machine from ending the search early.
         VariantVerdict verdict = VariantCheck.run(spec, WalkedSpec.RAFT, 1, 3 * VariantCheck.STEPS, steps -> {});
