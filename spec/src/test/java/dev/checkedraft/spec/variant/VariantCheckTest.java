@@ -149,6 +149,22 @@ class VariantCheckTest {
         assertVerdict(kind, kind == Kind.UNDECIDED ? "was never taken" : "No violation");
     }
 
+    /** Each case replaces Receive in Next by two actions. */
+    @ParameterizedTest
+    @Tag("long") // walks a variant for each case
+    @CsvSource(delimiter = ';', textBlock = """
+            Receive(m) /\\ UNCHANGED durableVars; Receive(m) /\\ durableVars' # durableVars; NO_VIOLATION
+            UNCHANGED durableVars /\\ Receive(m); Receive(m) /\\ ~UNCHANGED durableVars;     NO_VIOLATION
+            Receive(m) /\\ log' = log;            Receive(m) /\\ log # log';                 NO_VIOLATION
+            Receive(m) /\\ UNCHANGED durableVars; Receive(m) /\\ log' # log;                 UNDECIDED
+            Receive(m) /\\ UNCHANGED role;        Restart(m.to) /\\ role' # role;            UNDECIDED
+            """)
+    void anActionMayBeSplitByWhetherItChangesAVariable(String keeps, String changes, Kind kind) throws IOException {
+        edit("\nNext ==\n", "\nKeeps(m) == " + keeps + "\nChanges(m) == " + changes + "\nNext ==\n");
+        edit("messages : Receive(m)", "messages : Keeps(m)\n    \\/ \\E m \\in messages : Changes(m)");
+        assertVerdict(kind, kind == Kind.UNDECIDED ? "a second value" : "No violation");
+    }
+
     private void assertFullSearchRefutes(String text) throws IOException {
         // The higher limit keeps a slow machine from ending the search early.
         VariantVerdict verdict = VariantCheck.run(spec, WalkedSpec.RAFT, 1, 3 * VariantCheck.STEPS, steps -> {});

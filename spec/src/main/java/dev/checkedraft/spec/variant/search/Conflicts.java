@@ -16,11 +16,13 @@ final class Conflicts {
      * A formula that has ruled out a step, because a variable got two values.
      *
      * @param disjunction the disjunction in which the formula only tests a value that is assigned outside; null if none
+     * @param keeper the UNCHANGED that has given the variable its first value, if {@code site} then assigns another
      */
     record Conflict(
             SemanticNode site,
             UniqueString variable,
-            @Nullable SemanticNode disjunction) {}
+            @Nullable SemanticNode disjunction,
+            @Nullable SemanticNode keeper) {}
 
     /** A disjunction that is being solved, or has been. */
     private static final class Disjunction {
@@ -89,11 +91,11 @@ final class Conflicts {
         }
         Keeper keeper = keepers.get(variable);
         if (keeper == null && innermost != null && position < innermost.firstAssigned) {
-            found.add(new Conflict(site, variable, innermost.node));
+            found.add(new Conflict(site, variable, innermost.node, null));
         } else if (keeper != null && keeper.within != null && keeper.within.isSolved) {
-            found.add(new Conflict(keeper.site, variable, keeper.within.node));
+            found.add(new Conflict(keeper.site, variable, keeper.within.node, null));
         } else {
-            found.add(new Conflict(site, variable, null));
+            found.add(new Conflict(site, variable, null, keeper == null ? null : keeper.site));
         }
     }
 }
