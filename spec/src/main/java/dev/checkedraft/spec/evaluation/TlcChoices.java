@@ -13,9 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -37,29 +35,20 @@ import tlc2.value.impl.Value;
  * (a string or model value) that it saw first, which may have been in an earlier trace.
  *
  * <p>{@link #choose} orders names by their text instead, and {@link #steps} evaluates an action with every combination of
- * picks. There is a verdict only if all results agree. If there are too many combinations, as when nine servers are
- * sorted, it tries a random sample of them and prints a warning. Among numbers, TLC always picks the smallest candidate,
+ * picks. There is a verdict only if all results agree. There is none if there are too many combinations to try, as when
+ * eight servers are sorted. Among numbers, TLC always picks the smallest candidate,
  * and this class leaves the choice to TLC.
  */
 public final class TlcChoices {
     /** The most combinations of picks to try in one step: enough for all orders of seven servers. */
     private static final int MAX_COMBINATIONS = 10_000;
 
-    /** A search that seems to exceed {@link #MAX_COMBINATIONS} still tries this many, since the estimate can be far too high. */
-    private static final int MIN_COMBINATIONS = 1000;
-
-    /** The number of random combinations to try in a step that has more than {@link #MAX_COMBINATIONS}. */
-    private static final int SAMPLES = 200;
-
-    /** The places of the CHOOSE expressions whose sampling has been reported. */
-    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-
     private static final ThreadLocal<@Nullable Picks> PICKS = new ThreadLocal<>();
 
     /** The CHOOSE expressions of the formulas whose pick among several names may matter. */
     private final List<SemanticNode> sites;
 
-    /** The current combination of picks, in a depth-first search of all combinations or in a random sample. */
+    /** The current combination of picks, in a depth-first search of all combinations. */
     private static final class Picks {
         final List<SemanticNode> sites;
 
@@ -71,12 +60,6 @@ public final class TlcChoices {
 
         /** The keys of {@link #positions}, in the order in which the evaluation reaches them. */
         private final Deque<List<String>> order = new ArrayDeque<>();
-
-        /** Draws the picks once there are too many combinations. Its seed is fixed, so that verdicts are reproducible. */
-        private @Nullable Random sampler;
-
-        /** The number of combinations tried since the search, or the sampling, began. */
-        private int tried;
 
         Picks(List<SemanticNode> sites) {
             this.sites = sites;
@@ -90,7 +73,7 @@ public final class TlcChoices {
             List<String> texts = candidates.stream().map(Candidate::text).toList();
             Integer position = positions.get(texts);
             if (position == null) {
-                position = sampler == null ? 0 : sampler.nextInt(texts.size());
+                position = 0;
                 positions.put(texts, position);
                 order.addLast(texts);
             }
@@ -99,17 +82,6 @@ public final class TlcChoices {
 
         /** Moves to the next combination; false if there is none. */
         boolean advance() {
-            tried++;
-            boolean seemsTooMany = tried > MIN_COMBINATIONS && estimatedCombinations() > MAX_COMBINATIONS;
-            if (sampler == null && (tried > MAX_COMBINATIONS || seemsTooMany)) {
-                sampler = new Random(0);
-                tried = 0;
-            }
-            if (sampler != null) {
-                positions.clear();
-                order.clear();
-                return tried < SAMPLES;
-            }
             while (!order.isEmpty()) {
                 List<String> last = order.getLast();
                 int next = positions.getOrDefault(last, 0) + 1;
@@ -120,11 +92,6 @@ public final class TlcChoices {
                 positions.remove(order.removeLast());
             }
             return false;
-        }
-
-        /** The number of combinations, if every evaluation meets lists of the same sizes as the last one did. */
-        private double estimatedCombinations() {
-            return order.stream().mapToDouble(List::size).reduce(1, (a, b) -> a * b);
         }
 
         String places() {
@@ -167,7 +134,7 @@ public final class TlcChoices {
     /**
      * Evaluates the steps of an action, once for each combination of picks of its CHOOSE expressions.
      *
-     * @throws NotEvaluated if the results differ
+     * @throws NotEvaluated if the results differ, or there are too many combinations
      */
     public <T extends Collection<?>> T steps(Supplier<T> evaluation) {
         if (sites.isEmpty()) {
@@ -178,17 +145,17 @@ public final class TlcChoices {
         PICKS.set(picks);
         try {
             T first = evaluateFully(evaluation);
-            while (picks.advance()) {
+            for (int tried = 1; picks.advance(); tried++) {
+                if (tried == MAX_COMBINATIONS) {
+                    throw new NotEvaluated(
+                            "the CHOOSE at " + picks.places() + " has over " + MAX_COMBINATIONS
+                                    + " combinations of candidates, too many to check that the pick does not matter: choose a number instead");
+                }
                 T other = evaluateFully(evaluation);
                 if (!first.containsAll(other) || !other.containsAll(first)) {
                     throw new NotEvaluated("the result depends on which candidate the CHOOSE at " + picks.places()
                             + " picks, which TLA+ leaves open: write \\E instead, or a condition that only one meets");
                 }
-            }
-            if (picks.sampler != null && WARNED.add(picks.places())) {
-                System.err.println("raft: the CHOOSE at " + picks.places() + " has too many combinations of candidates,"
-                        + " so the verdict assumes that a sample of " + SAMPLES
-                        + " is typical: choose a number instead");
             }
             return first;
         } finally {

@@ -322,9 +322,9 @@ class VariantOracleTest {
         assertVerdict("undecided after 0", validator, electionAmongEight(2));
     }
 
-    /** Eight servers have 40,320 orders. The order of a plain sum cannot matter, and other orders are sampled. */
+    /** Eight servers have 40,320 orders. The order of a plain sum cannot matter, but that of another may. */
     @Test
-    void tooManyChoicesAreSampled() throws ReflectiveOperationException {
+    void tooManyChoicesGiveNoVerdict() throws ReflectiveOperationException {
         String sum = "replace Max(a, b) == ==> RECURSIVE Sum(_, _) Sum(f, S) == IF S = {} THEN 0 ELSE"
                 + " LET j == CHOOSE j \\in S : TRUE IN %s Max(a, b) ==";
         String guard = "replace IN /\\ role[i] # Leader ==> IN /\\ role[i] # Leader /\\ Sum(currentTerm, Server) = 0";
@@ -332,22 +332,23 @@ class VariantOracleTest {
         assertVerdict("accepted 1", plain, electionAmongEight(1));
         assertVerdict("diverged after 0", plain, electionAmongEight(2));
         UnaryOperator<String> weighted = validator(sum.formatted("f[j] * Cardinality(S) + Sum(f, S \\ {j})"), guard);
-        assertVerdict("accepted 1", weighted, electionAmongEight(1));
-        assertVerdict("diverged after 0", weighted, electionAmongEight(2));
+        String verdict = weighted.apply(electionAmongEight(1).replace('\'', '"'));
+        assertTrue(verdict.startsWith("undecided after 0") && verdict.contains("over 10000 combinations"), verdict);
         String lastIsN1 = "(IF S = {\"n1\"} THEN 1 ELSE 0) + Sum(f, S \\ {j})";
         assertVerdict("undecided after 0", validator(sum.formatted(lastIsN1), guard), electionAmongEight(1));
     }
 
     /** The recursion has only 325 combinations of picks, although its longest path passes 9, 8, 7, 6 and 5 candidates. */
     @Test
-    void aRecursionThatUsuallyStopsEarlyIsNotSampled() throws ReflectiveOperationException {
+    void aRecursionThatUsuallyStopsEarlyIsTriedInFull() throws ReflectiveOperationException {
         UnaryOperator<String> validator = validator(
                 "replace Max(a, b) == ==> RECURSIVE Walk(_) Walk(S) == LET j == CHOOSE j \\in S : TRUE IN"
                         + " IF j \\in {\"n1\", \"n2\", \"n3\", \"n4\"} THEN <<j>> \\o Walk(S \\ {j}) ELSE << >>"
                         + " Max(a, b) ==",
                 "replace IN /\\ role[i] # Leader ==> IN /\\ role[i] # Leader"
                         + " /\\ Walk(Server \\cup {\"n9\"}) # <<\"n1\", \"n2\", \"n4\", \"n3\">>");
-        assertVerdict("undecided after 0", validator, electionAmongEight(1));
+        String verdict = validator.apply(electionAmongEight(1).replace('\'', '"'));
+        assertTrue(verdict.contains("depends on which candidate the CHOOSE"), verdict);
     }
 
     private static String electionAmongEight(int term) {
