@@ -2,10 +2,12 @@ package dev.checkedraft.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.explain.TraceAssertions;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.trace.NoVerdictError;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,7 +142,9 @@ class ValidateVariantTest {
                 "{'event':'HandleRequestVote','node':'b'}",
                 "{'event':'HandleRequestVoteResponse','node':'a','state':{'role':'Leader'}}");
         Path spec = EditedSpecs.with("/\\ upToDate", "/\\ FALSE");
-        assertThrows(AssertionError.class, () -> TraceAssertions.assertConformsTo(spec, trace));
+        assertThrowsExactly(AssertionError.class, () -> TraceAssertions.assertConformsTo(spec, trace));
+        List<String> header = Files.readAllLines(trace).subList(0, 1);
+        assertThrows(NoVerdictError.class, () -> TraceAssertions.assertConformsTo(spec, header));
         assertEquals(3, TraceAssertions.assertConformsStrictly(trace).events());
 
         Files.copy(

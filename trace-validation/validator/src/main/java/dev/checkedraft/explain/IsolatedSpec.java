@@ -6,6 +6,7 @@ import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.spec.evaluation.Evaluator;
+import dev.checkedraft.trace.NoVerdictError;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceSource;
 import java.io.IOException;
@@ -53,7 +54,10 @@ final class IsolatedSpec {
             if (cause instanceof IOException unreadable) {
                 throw unreadable;
             } else if (cause instanceof Error failure) {
-                throw failure;
+                // The other class loader has its own NoVerdictError, which no caller could catch.
+                throw failure.getClass().getName().equals(NoVerdictError.class.getName())
+                        ? new NoVerdictError(String.valueOf(failure.getMessage()), failure)
+                        : failure;
             }
             throw cause instanceof RuntimeException other ? other : new IllegalStateException(e);
         } catch (ReflectiveOperationException e) {
