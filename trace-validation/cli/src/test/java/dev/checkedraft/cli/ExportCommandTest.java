@@ -83,6 +83,17 @@ class ExportCommandTest {
         assertTrue(none.err().contains("has only 7 events: there is none from 9"), none.err());
     }
 
+    @Test
+    void refusesMoreTextThanMermaidDraws() throws IOException {
+        String proposal = "{\"event\":\"Propose\",\"node\":\"end\",\"value\":\"" + ";".repeat(40) + "\"}\n";
+        String trace = TRACE + proposal.repeat(490);
+        CommandRun run = export(trace, "mermaid", dir.resolve("long"));
+        assertEquals(2, run.exit());
+        assertTrue(run.err().contains("at most 50000 characters"), run.err());
+        assertEquals(0, export(trace, "mermaid", dir.resolve("part"), "--to=100").exit());
+        assertEquals(0, export(trace, "plantuml", dir.resolve("other")).exit());
+    }
+
     /** Checks that every value is valid in the format, and that the states are those of the trace. */
     @Test
     void exportsStatesAsItf() throws IOException {

@@ -20,6 +20,9 @@ public final class SequenceDiagram {
     /** The maximum number of events. Neither tool draws larger diagrams legibly. */
     public static final int MAX_EVENTS = 500;
 
+    /** Mermaid's default {@code maxTextSize}, above which it draws only an error. */
+    private static final int MAX_MERMAID_CHARACTERS = 50_000;
+
     /** An output format: its keywords, arrows and format strings. */
     public record Syntax(
             String start,
@@ -93,11 +96,17 @@ public final class SequenceDiagram {
     /**
      * Converts the events from {@code first} to {@code last}, both inclusive and starting at 1.
      *
-     * @throws IllegalArgumentException if there are none or too many
+     * @throws IllegalArgumentException if there are none or too many, or if the text is too long for Mermaid
      */
     public static String of(Path trace, int first, int last, Syntax syntax) throws IOException {
         try (TraceReader reader = TraceReader.open(trace)) {
-            return new SequenceDiagram(reader, first, last, syntax).text();
+            String text = new SequenceDiagram(reader, first, last, syntax).text();
+            if (syntax.equals(Syntax.MERMAID) && text.length() > MAX_MERMAID_CHARACTERS) {
+                throw new IllegalArgumentException(
+                        "Mermaid draws at most " + MAX_MERMAID_CHARACTERS + " characters, but this diagram has "
+                                + text.length() + ": choose a part of " + reader.name() + " with --from and --to");
+            }
+            return text;
         }
     }
 
