@@ -90,7 +90,8 @@ class ExportCommandTest {
         CommandRun run = export(trace, "mermaid", dir.resolve("long"));
         assertEquals(2, run.exit());
         assertTrue(run.err().contains("at most 50000 characters"), run.err());
-        assertEquals(0, export(trace, "mermaid", dir.resolve("part"), "--to=100").exit());
+        assertEquals(
+                0, export(trace, "mermaid", dir.resolve("part"), "--to=100").exit());
         assertEquals(0, export(trace, "plantuml", dir.resolve("other")).exit());
     }
 
@@ -117,6 +118,9 @@ class ExportCommandTest {
         assertEquals(8, states.size());
         for (int k = 0; k < states.size(); k++) {
             assertEquals(k, states.get(k).at("/#meta/index").asInt());
+            assertEquals(
+                    k == 0 ? null : String.valueOf(k),
+                    states.get(k).at("/#meta/event").textValue());
             Set<String> names = new HashSet<>();
             states.get(k).fieldNames().forEachRemaining(names::add);
             assertTrue(names.remove("#meta"));

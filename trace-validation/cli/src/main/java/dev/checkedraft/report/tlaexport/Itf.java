@@ -65,7 +65,7 @@ public final class Itf {
         meta.put("index", index);
         if (number > 0) {
             TraceEvent event = behavior.trace.events().get(number - 1);
-            meta.put("event", number);
+            meta.put("event", String.valueOf(number)); // Rust's itf crate allows only strings beside the index
             meta.put("action", event.action().label());
             meta.put("node", event.node());
         }
