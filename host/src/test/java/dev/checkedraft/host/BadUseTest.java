@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,6 +32,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bad use gets a clear error, and loses nothing. */
 class BadUseTest {
@@ -63,6 +66,20 @@ class BadUseTest {
                 assertTrue(other.readLine().contains("in use by another node"));
             }
             assertEquals("1", first.write("x").join());
+        }
+    }
+
+    /** If its temporary directory is missing, the node unpacks SQLite's library in its own directory. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-Djava.io.tmpdir=.", "-Dorg.sqlite.tmpdir=.", "-Dorg.sqlite.tmpdir=missing"})
+    void killedNodeLeavesNoNativeLibrary(String option) throws Exception {
+        try (NodeJvm node = NodeJvm.of(data, "", option, TallyNode.class.getName(), "a")) {
+            assertEquals("1", node.readLine());
+        }
+        try (Stream<Path> files = Files.walk(data)) {
+            assertEquals(
+                    List.of(),
+                    files.filter(file -> file.toString().contains("sqlite")).toList());
         }
     }
 

@@ -28,7 +28,6 @@ final class NodeJvm implements AutoCloseable {
                 .collect(Collectors.joining(File.pathSeparator));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of("sh", "-c", before + "exec \"$@\"", "sh", java));
-        // A killed JVM leaves SQLite's library in its temporary directory.
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + directory, "-cp", classPath));
         command.addAll(List.of(arguments));
         return new NodeJvm(new ProcessBuilder(command)

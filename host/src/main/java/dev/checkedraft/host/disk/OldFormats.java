@@ -129,7 +129,8 @@ final class OldFormats {
      * Returns the node that owns this database, if it belongs to the cluster and does not record its members; else
      * nothing.
      */
-    private static List<String> oldNode(Path file, String cluster) {
+    private static List<String> oldNode(Path file, String cluster) throws IOException {
+        SqliteLibrary.load(file.toAbsolutePath().resolveSibling(""));
         // The database may be in use. It is opened as immutable, since the rows that are read do not change after its
         // creation.
         try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + file.toUri() + "?immutable=1")) {
