@@ -208,7 +208,7 @@ class StopTest {
     }
 
     @Test
-    void outvotedNodeReplacesNoBackupUntilItHasANewDatabase() throws IOException, StoreException {
+    void outvotedNodeNeitherStartsNorReplacesABackupUntilItHasANewDatabase() throws IOException, StoreException {
         Path backup = data.resolve("backup.db");
         RaftHost.backup(data.resolve("a"), backup);
         node.loop.submit(new Input.Read("", result -> {
@@ -218,12 +218,21 @@ class StopTest {
             node.loop.submit(new Input.Received(new Envelope(ClusterStamp.of(List.of("a"), state), false, verdict)));
         }));
         assertInstanceOf(NodeFailure.class, failure());
-        assertNull(checkpointedCount());
         assertThrows(IOException.class, () -> RaftHost.backup(data.resolve("a"), backup));
+        IOException refusal =
+                assertThrows(IOException.class, () -> hosts.builder("a").start(new Tally()));
+        Path mark = data.resolve("a/distrusted");
+        assertTrue(refusal.getMessage().contains("an empty one, or delete " + mark), refusal::toString);
+
+        String reason = Files.readString(mark);
+        Files.delete(mark);
+        assertNull(checkpointedCount());
+
+        Files.writeString(mark, reason);
         Files.delete(data.resolve("a/raft.db"));
         Files.delete(data.resolve("a/raft.db-saves"));
         assertNull(checkpointedCount());
-        assertFalse(Files.exists(data.resolve("a/distrusted")));
+        assertFalse(Files.exists(mark));
     }
 
     @Test

@@ -28,7 +28,7 @@ public final class DataDirectory implements Closeable {
     /**
      * Locks and validates a directory, which may be empty or missing.
      *
-     * @throws StoreException if the data belongs to another node, is damaged, or is in use
+     * @throws StoreException if the data belongs to another node, is damaged or distrusted, or is in use
      */
     public static DataDirectory check(Path path, NodeIdentity owner) throws StoreException {
         try {
@@ -49,6 +49,7 @@ public final class DataDirectory implements Closeable {
         Path file = path.resolve(SqliteStore.FILE);
         Path inner = path.resolve(owner.node());
         if (Files.exists(file)) {
+            DistrustMark.checkAbsent(path, "move this directory away and start the node with an empty one");
             BackupLock backups = BackupLock.forStart(file);
             try (backups) {
                 WriteAheadLog.invalidateIndex(file);

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * The marker file that a node leaves when it stops because its data contradicts the cluster's. That data passes all
- * checksums, so without the marker it could be backed up as if it were good.
+ * checksums, so without the marker it could be served after a restart, or backed up, as if it were good.
  */
 public final class DistrustMark {
     private DistrustMark() {}
@@ -20,10 +20,11 @@ public final class DistrustMark {
         DiskFiles.sync(directory);
     }
 
-    static void checkAbsent(Path directory) throws StoreException {
+    /** @param advice what to do instead, unless the node's data is right */
+    static void checkAbsent(Path directory, String advice) throws StoreException {
         if (Files.exists(in(directory))) {
-            throw new StoreException(directory + ": has contradicted the data of its cluster: use another node, or"
-                    + " delete " + in(directory) + " if this node is right or has been repaired");
+            throw new StoreException(directory + ": has contradicted the data of its cluster: " + advice
+                    + ", or delete " + in(directory) + " if this node is right or has been repaired");
         }
     }
 }

@@ -122,7 +122,7 @@ class BackupWriterTest {
     }
 
     @Test
-    void distrustedNodeIsNeitherBackedUpNorRestored() throws IOException, StoreException {
+    void distrustedNodeIsNeitherStartedNorBackedUpNorRestored() throws IOException, StoreException {
         Path database = database("a", "0 7:2 2 5");
         Path file = directory.resolve("backup.db");
         DistrustMark.write(directory.resolve("a"), "outvoted");
@@ -130,6 +130,10 @@ class BackupWriterTest {
         assertThrows(StoreException.class, () -> BackupWriter.write(database, file));
         assertFalse(Files.exists(file));
         assertThrows(StoreException.class, () -> sourceOf(database));
+        NodeIdentity owner = new NodeIdentity("c", "a", List.of("a"));
+        StoreException refusal =
+                assertThrows(StoreException.class, () -> DataDirectory.check(directory.resolve("a"), owner));
+        assertTrue(refusal.getMessage().contains("has contradicted"), refusal::toString);
     }
 
     @Test
