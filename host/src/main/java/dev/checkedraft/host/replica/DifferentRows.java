@@ -25,8 +25,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * has changed them. The leader regularly starts a <i>round</i>, in which it asks every node for the digest of its rows
  * at one log index. The rows that a majority of the voters has count as correct, even if the leader's differ.
  *
- * <p>By default, an outvoted node stops, and a leader refuses requests while no majority confirms its rows. With
- * {@link NodeSettings#repairs}, the majority's rows replace the diverged ones, and all requests are answered.
+ * <p>A leader refuses requests while no majority confirms its rows. By default, an outvoted node stops. With
+ * {@link NodeSettings#repairs}, the majority's rows replace the diverged ones.
  */
 final class DifferentRows {
     private static final int PERIOD_TICKS = 20;
@@ -166,20 +166,22 @@ final class DifferentRows {
      * as a vote for them.
      */
     boolean maySendRows() {
-        return settings.repairs() ? betterLeader() == null : doubt(rounds.stream()) == null;
+        return doubt(rounds.stream()) == null;
     }
 
     /**
      * The error with which this leader refuses all requests; null if it serves them. Doubt in the newest round alone is
-     * not enough, since the deciding digest may still be on its way.
+     * not enough, since the deciding digest may still be on its way, unless a majority has already outvoted this leader.
      */
     @Nullable
     Result refusal() {
-        return settings.repairs()
-                        || doubt(rounds.stream()) == null
-                        || doubt(rounds.stream().skip(1)) == null
-                ? null
-                : Result.failed(Reason.DIVERGED, "the nodes have different rows, and no majority agrees: " + CAUSES);
+        boolean isInDoubt =
+                doubt(rounds.stream()) != null && doubt(rounds.stream().skip(1)) != null;
+        return isInDoubt || betterLeader() != null
+                ? Result.failed(
+                        Reason.DIVERGED,
+                        "the nodes have different rows, and no majority agrees with the leader: " + CAUSES)
+                : null;
     }
 
     // At a follower ---------------------------------------------------------------------------------------------------

@@ -28,7 +28,7 @@ public final class RaftException extends RuntimeException {
          * The table has reached its memory limit. Commands that do not {@link StateMachine#grows grow} it still work.
          */
         FULL,
-        /** The replicas have diverged and no majority agrees, so no reply can be trusted. */
+        /** The replicas have diverged and no majority agrees with the leader, so no reply can be trusted. */
         DIVERGED,
         /** Membership changes and leadership transfers must go to the {@link #leader}. */
         NOT_LEADER,

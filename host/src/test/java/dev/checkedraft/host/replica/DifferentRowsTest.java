@@ -102,8 +102,22 @@ class DifferentRowsTest {
     }
 
     @Test
-    void copyOfDoubtfulRowsDoesNotOutvoteTheRightNode() {
-        TestCluster cluster = withWrongLeader(false);
+    void outvotedLeaderRefusesRequestsWhileItCannotTransferLeadership() {
+        TestCluster cluster = withWrongLeader(true);
+        cluster.write("a", "x");
+        cluster.passes = message -> !(message instanceof StateDigest);
+        cluster.runUntil(() -> cluster.held.size() == 2);
+        // The leader's successor gets no more messages.
+        cluster.passes = message -> !message.to().equals("b");
+        List.copyOf(cluster.held).forEach(cluster::deliver);
+        cluster.run(1);
+        assertEquals(Reason.DIVERGED, cluster.read("a", "").result.reason());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copyOfDoubtfulRowsDoesNotOutvoteTheRightNode(boolean repairs) {
+        TestCluster cluster = withWrongLeader(repairs);
         cluster.loseDisk("c");
         cluster.write("a", "x");
         cluster.run(30);
@@ -113,9 +127,10 @@ class DifferentRowsTest {
         assertEquals(Reason.DIVERGED, cluster.await(cluster.read("b", "")).reason());
     }
 
-    @Test
-    void withoutAMajorityRequestsAreRefused() {
-        TestCluster cluster = cluster("abc", false);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutAMajorityRequestsAreRefused(boolean repairs) {
+        TestCluster cluster = cluster("abc", repairs);
         cluster.run(50);
         assertEquals(Reason.DIVERGED, cluster.await(cluster.read("b", "")).reason());
         assertEquals(Reason.DIVERGED, cluster.await(cluster.write("a", "x")).reason());
@@ -188,8 +203,7 @@ class DifferentRowsTest {
         cluster.run(2);
         assertNull(cluster.read("b", "").result.reason());
         cluster.run(20);
-        assertEquals(
-                repairs ? null : Reason.DIVERGED, cluster.read("b", "").result.reason());
+        assertEquals(Reason.DIVERGED, cluster.read("b", "").result.reason());
         cluster.deliver(cluster.held.get(0));
         assertEquals(repairs ? Set.of() : Set.of("c"), cluster.failures.keySet());
         cluster.run(1);

@@ -122,7 +122,7 @@ class RepairTest {
         assertEquals(Set.of(true, false), oddNodeLed);
     }
 
-    /** Then an operator has to choose, by giving the other nodes an empty disk. */
+    /** Then an operator has to choose, by restoring a backup of one node. */
     @Test
     void replacesNothingWithoutMajority() throws StoreException {
         for (String id : IDS) {
