@@ -1,6 +1,7 @@
 package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,11 +12,14 @@ import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.host.table.Proposal;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,8 +46,24 @@ class TraceAcrossLivesTest {
     }
 
     private String refusal() {
-        return String.valueOf(
-                assertThrows(StoreException.class, () -> runNode(true)).getMessage());
+        StoreException refusal = assertThrows(StoreException.class, () -> runNode(true));
+        assertEquals(List.of(), openTraceFiles());
+        return String.valueOf(refusal.getMessage());
+    }
+
+    /** The files of the trace that this process has open; none on a system that does not show them. */
+    private List<String> openTraceFiles() {
+        File[] descriptors = Objects.requireNonNullElse(new File("/proc/self/fd").listFiles(), new File[0]);
+        List<String> open = new ArrayList<>();
+        for (File descriptor : descriptors) {
+            try {
+                open.add(descriptor.getCanonicalPath());
+            } catch (IOException e) {
+                // The descriptor has been closed meanwhile.
+            }
+        }
+        open.removeIf(path -> !path.contains(directory.getFileName() + "/trace"));
+        return open;
     }
 
     /** Leaves the files as after a crash between the last transaction and the write of its lines to the trace. */
