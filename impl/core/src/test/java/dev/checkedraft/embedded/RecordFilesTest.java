@@ -9,11 +9,14 @@ import dev.checkedraft.server.RaftServer;
 import dev.checkedraft.server.Save;
 import dev.checkedraft.server.ServerBuilder;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +57,16 @@ class RecordFilesTest {
         List<byte[]> records = new ArrayList<>();
         RecordFiles.open(directory, ONE_FILE, records).close();
         return records;
+    }
+
+    /** Like Windows, a zip file system has no POSIX attributes, and does not open directories. */
+    @Test
+    void startsWhereADirectoryCannotBeOpened() throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(directory.resolve("a.zip"), Map.of("create", "true"))) {
+            directory = Files.createDirectory(zip.getPath("/data"));
+            run(ONE_FILE, 1, false);
+            assertEquals(2, read().size());
+        }
     }
 
     @Test
