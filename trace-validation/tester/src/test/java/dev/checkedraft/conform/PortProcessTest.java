@@ -57,6 +57,24 @@ class PortProcessTest {
         }
     }
 
+    /** On Linux, the process shrinks its pipe to the size that Windows has. */
+    @Test
+    void inputBeyondASmallPipeTimesOut() throws Exception {
+        String program = """
+                import fcntl
+                sys.stdin.readline()
+                if sys.platform == 'linux': fcntl.fcntl(0, 1031, 4096) # F_SETPIPE_SZ
+                print('small', flush=True)
+                time.sleep(30)
+                """;
+        try (PortProcess port = ready(program)) {
+            assertEquals("small", port.ask("shrink", PortingKit.PATIENCE));
+            PortException e =
+                    assertThrows(PortException.class, () -> port.ask("v".repeat(20_000), Duration.ofMillis(100)));
+            assertEquals(Failure.Kind.LATE, e.kind());
+        }
+    }
+
     /** A leader saves a value, and sends it to all others in the same answer. */
     @Test
     void acceptsLongAnswerOnlyAfterLongInput() throws Exception {
