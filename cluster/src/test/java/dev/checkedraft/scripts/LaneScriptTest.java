@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which tests {@code .ci/run} starts, and with which seed. It runs in a small repository, where Maven only prints these. */
+@Tag("saved") // tests the project's CI, which a user's "mvn verify" does not need
 class LaneScriptTest {
     private static final String PROOF = "dev/checkedraft/spec/proof/";
     private static final String PROVER = "spec/src/main/java/" + PROOF;
