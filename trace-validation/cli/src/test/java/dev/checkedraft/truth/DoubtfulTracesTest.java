@@ -1,0 +1,33 @@
+package dev.checkedraft.truth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.truth.WaysIn.Result;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Small traces whose evidence allows neither a pass nor an accusation. */
+class DoubtfulTracesTest {
+    private static final List<String> FAIL_ON_UNSAFE = List.of("--fail-on=unsafe");
+
+    private static List<String> file(String name) {
+        return List.of("cli/src/test/resources/doubtful/" + name + ".ndjson");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        no-log-acknowledges-missing-entry         | b acknowledges index 2
+        vote-never-cast                           | with the votes of a, but needs 2
+        propose-overwrites                        | its log does not grow
+        propose-overwrites-log-unchanged          | its log does not grow
+        """)
+    void isIncompleteAndSaysWhy(String name, String reason) throws IOException {
+        Result result = WaysIn.validate(file(name), FAIL_ON_UNSAFE);
+        assertEquals(3, result.exit(), result::toString);
+        assertEquals("incomplete", result.json().path("grade").asText(), result::toString);
+        assertTrue(result.json().path("unchecked").toString().contains(reason), result::toString);
+    }
+}
