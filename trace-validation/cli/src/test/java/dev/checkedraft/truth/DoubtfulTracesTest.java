@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.truth.WaysIn.Result;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small traces whose evidence allows neither a pass nor an accusation. */
 class DoubtfulTracesTest {
@@ -29,5 +31,18 @@ class DoubtfulTracesTest {
         assertEquals(3, result.exit(), result::toString);
         assertEquals("incomplete", result.json().path("grade").asText(), result::toString);
         assertTrue(result.json().path("unchecked").toString().contains(reason), result::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"response-of-another-type", "vote-never-cast", "vote-never-cast-with-no-op"})
+    void knownHabitExcusesNoOtherMessage(String name) throws IOException {
+        Result result = WaysIn.validate(file(name), List.of("--known=HandleRequestVote: sent.term"));
+        assertEquals(1, result.exit(), result::toString);
+    }
+
+    @Test
+    void messageMayFollowFromAnyDivergenceOfItsSender() throws IOException {
+        Result result = WaysIn.validate(file("second-divergence"), List.of("--go-on"));
+        assertTrue(result.json().at("/found/2/after").asText().endsWith(":4"), result::toString);
     }
 }
