@@ -21,6 +21,9 @@ class DoubtfulTracesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+        restarted-cluster-elects-outdated-log     | and votes in term 2 for c
+        restarted-cluster-in-a-later-term         | and votes in term 3 for c
+        restarted-cluster-read                    | initial entries that a quorum holds
         no-log-acknowledges-missing-entry         | b acknowledges index 2
         vote-never-cast                           | with the votes of a, but needs 2
         propose-overwrites                        | its log does not grow

@@ -4,8 +4,10 @@ import dev.checkedraft.replay.safety.ReportedCommits;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.safety.rules.UncheckedReasons;
+import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -13,6 +15,7 @@ import dev.checkedraft.trace.TraceHeader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -32,6 +35,9 @@ final class AnsweredReads {
             long committed, boolean mayLackCommits, boolean mayLead, boolean isDeposed, SourceLine source) {}
 
     private final ReportedCommits commits;
+    /** The length that a quorum of the initial logs reaches. A restart may hide that these entries are committed. */
+    private final long possiblyCommitted;
+
     /** The unanswered reads, by server and then by read ID. */
     private final Map<String, Map<String, Read>> pending = new HashMap<>();
 
@@ -44,6 +50,14 @@ final class AnsweredReads {
 
     AnsweredReads(TraceHeader header) {
         commits = new ReportedCommits(header);
+        Quorums quorums = Objects.requireNonNullElse(
+                header.quorums(), Quorums.majorities(header.servers().size()));
+        long[] lengths = header.servers().stream()
+                .mapToLong(server -> Position.endOfInitial(ReportedState.initial(header, server))
+                        .index())
+                .sorted()
+                .toArray();
+        possiblyCommitted = lengths[Math.max(0, lengths.length - quorums.commit())];
     }
 
     /**
@@ -111,6 +125,8 @@ final class AnsweredReads {
             return UncheckedReasons.UNKNOWN_COMMIT_INDEX;
         } else if (read.isDeposed && commits.of(answer.node()) < read.committed) {
             return UncheckedReasons.DEPOSED_LEADER;
+        } else if (commits.staleness(answer, read.mayLead || now.mayLead, possiblyCommitted) != null) {
+            return UncheckedReasons.UNSEEN_INITIAL_ENTRIES;
         }
         return Checked.FULLY;
     }

@@ -14,6 +14,8 @@ public final class UncheckedReasons {
     public static final String NO_READ_INDEX = "the trace reports neither the read index nor the server's commitIndex";
     public static final String UNKNOWN_COMMIT_INDEX =
             "some server's commitIndex is unknown at the time the reads arrived";
+    public static final String UNSEEN_INITIAL_ENTRIES =
+            "the reads miss initial entries that a quorum holds, and the trace starts too late to show whether those were committed";
     public static final String DEPOSED_LEADER =
             "a deposed leader's log may differ from the committed log at or before the read index";
     public static final String NO_LEADER_LINE = "no line identifies the leader";

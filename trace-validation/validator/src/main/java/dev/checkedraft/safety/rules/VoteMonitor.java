@@ -166,7 +166,7 @@ public final class VoteMonitor {
     // Acknowledgements ------------------------------------------------------------------------------------------------
 
     /** Holds a server to its acknowledgement of the log of a term's leader, up to a position in that term. */
-    void acknowledge(String server, Position position) {
+    public void acknowledge(String server, Position position) {
         Promised own = promisesOf(server);
         if (logs.isWritten(position) && position.index() > acknowledged(server, position.term())) {
             own.acknowledged.put(position.term(), position.index());

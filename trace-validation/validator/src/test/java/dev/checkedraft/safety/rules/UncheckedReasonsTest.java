@@ -36,6 +36,7 @@ class UncheckedReasonsTest {
             the log was not fully read
             the logs are not described, or messages disagree with them
             the message rules need AppendEntries, which this level discards; the elections were compared with Raft.tla
+            the reads miss initial entries that a quorum holds, and the trace starts too late to show whether those were committed
             the terms of these entries are unknown
             the test did not request a read with that ID
             the trace does not show when the reads arrived
