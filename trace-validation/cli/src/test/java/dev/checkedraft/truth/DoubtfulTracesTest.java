@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.truth.WaysIn.Result;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,12 +31,25 @@ class DoubtfulTracesTest {
         vote-never-cast                           | with the votes of a, but needs 2
         propose-overwrites                        | its log does not grow
         propose-overwrites-log-unchanged          | its log does not grow
+        short-initial-logs-differ                 | list the entries of each log
+        starts-during-a-rejoin                    | no server is rejoining
         """)
     void isIncompleteAndSaysWhy(String name, String reason) throws IOException {
         Result result = WaysIn.validate(file(name), FAIL_ON_UNSAFE);
         assertEquals(3, result.exit(), result::toString);
         assertEquals("incomplete", result.json().path("grade").asText(), result::toString);
         assertTrue(result.json().path("unchecked").toString().contains(reason), result::toString);
+    }
+
+    @Test
+    void emptyLogExcusesNoOtherMatchIndex(@TempDir Path dir) throws IOException {
+        String trace = Files.readString(Path.of(file("starts-during-a-rejoin").get(0)))
+                .replace("\"x\"}]}},\"b\"", "\"x\"},{\"term\":1,\"value\":\"z\"}]}},\"b\"")
+                .replace("\"b\":1,", "\"b\":2,");
+        Path written = Files.writeString(dir.resolve("t"), trace);
+        Result result = WaysIn.validate(List.of(written.toString()), FAIL_ON_UNSAFE);
+        assertEquals("MatchIndexIsTrue", result.json().path("property").asText(), result::toString);
+        assertEquals(1, result.exit(), result::toString);
     }
 
     @ParameterizedTest

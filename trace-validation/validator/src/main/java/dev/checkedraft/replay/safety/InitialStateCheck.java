@@ -4,6 +4,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
@@ -17,17 +18,54 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class InitialStateCheck {
     private final TraceHeader header;
 
-    private InitialStateCheck(TraceHeader header) {
+    /** Whether a server without entries or a vote is taken to have lost its disk, so that it contradicts no matchIndex. */
+    private final boolean allowsRejoin;
+
+    private InitialStateCheck(TraceHeader header, boolean allowsRejoin) {
         this.header = header;
+        this.allowsRejoin = allowsRejoin;
     }
 
     /** The first contradiction between two servers; null if there is none. */
     public static @Nullable SafetyViolation contradiction(TraceHeader header) {
-        InitialStateCheck check = new InitialStateCheck(header);
+        return new InitialStateCheck(header, false).contradiction();
+    }
+
+    /**
+     * Why a violated property may be due only to what the initial states cannot show, and what to record instead; null if
+     * they do not explain the violation.
+     */
+    public static @Nullable String doubtAbout(String property, TraceHeader header) {
+        InitialStateCheck check = new InitialStateCheck(header, true);
+        if (check.contradiction() != null) {
+            return null;
+        } else if (contradiction(header) != null) {
+            return "a server with an empty log may have lost its disk: begin the trace while no server is rejoining";
+        }
+        boolean dependsOnLogs = TraceSafety.PROPERTIES.stream()
+                .filter(each -> each != Property.ELECTION_SAFETY && each != Property.ONE_VOTE_A_TERM)
+                .anyMatch(each -> each.label().equals(property));
+        return dependsOnLogs && header.servers().stream().anyMatch(check::hidesTerms)
+                ? "the terms in a short initial log were guessed: list the entries of each log under \"initial\""
+                : null;
+    }
+
+    private boolean mayBeRejoining(String server) {
+        ReportedState state = state(server);
+        LogSize size = state.logSize();
+        return (size == null || size.length() == 0) && (state.votedFor() == null || state.hasNoVote());
+    }
+
+    private boolean hidesTerms(String server) {
+        LogSize size = state(server).sizeOnly();
+        return size != null && size.length() > 1 && size.lastTerm() != 1;
+    }
+
+    private @Nullable SafetyViolation contradiction() {
         List<String> servers = List.copyOf(header.initial().keySet());
         for (int k = 0; k < servers.size(); k++) {
             for (String other : servers.subList(k + 1, servers.size())) {
-                SafetyViolation found = check.compare(servers.get(k), other);
+                SafetyViolation found = compare(servers.get(k), other);
                 if (found != null) {
                     return found;
                 }
@@ -91,7 +129,7 @@ public final class InitialStateCheck {
      */
     private @Nullable SafetyViolation checkMatchIndex(String leader, String other, int same) {
         boolean isTooHigh = leads(leader) && state(leader).matchIndex().getOrDefault(other, 0L) > same;
-        return !isTooHigh
+        return !isTooHigh || (allowsRejoin && mayBeRejoining(other))
                 ? null
                 : violation(
                         Property.MATCH_INDEX_IS_TRUE,

@@ -96,7 +96,7 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
     }
 
     /** This verdict, made undecided because the described part of the recording was not checked. */
-    RuleVerdict without(String part) {
+    public RuleVerdict without(String part) {
         return new RuleVerdict(
                 violations, Stream.concat(Stream.of(part), unchecked.stream()).toList(), true, checked);
     }
