@@ -52,6 +52,12 @@ class DoubtfulTracesTest {
         assertEquals(1, result.exit(), result::toString);
     }
 
+    @Test
+    void responseFromADroppedStateIsUndecided() throws IOException {
+        Result result = WaysIn.validate(file("response-after-70-terms"), List.of());
+        assertEquals(3, result.exit(), result::toString);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"response-of-another-type", "vote-never-cast", "vote-never-cast-with-no-op"})
     void knownHabitExcusesNoOtherMessage(String name) throws IOException {

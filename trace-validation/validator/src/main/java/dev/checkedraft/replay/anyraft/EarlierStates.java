@@ -17,7 +17,7 @@ public final class EarlierStates {
     public static final EarlierStates NONE = new EarlierStates(Map.of());
 
     /** The number of states to keep for each server as leader, and again for its other roles together. */
-    private static final int MAX_STATES = 64;
+    public static final int MAX_STATES = 64;
 
     /** Each server's earlier states, most recent first. */
     private final Map<Value, List<TLCState>> states;
@@ -66,6 +66,14 @@ public final class EarlierStates {
         return commitsLast
                 ? Variables.set(before.copy(), "commitIndex", node, Variables.valueAt(after, "commitIndex", node))
                 : before;
+    }
+
+    /** Whether a state that a server had in a term, as leader or else in another role, may be too old to be kept. */
+    public boolean mayHaveDropped(Value node, long term, boolean asLeader) {
+        List<TLCState> kept = of(node).stream()
+                .filter(state -> Variables.leads(state, node) == asLeader)
+                .toList();
+        return kept.size() == MAX_STATES && term >= 0 && term <= Variables.term(kept.get(MAX_STATES - 1), node);
     }
 
     /** A server's earlier states, most recent first. */
