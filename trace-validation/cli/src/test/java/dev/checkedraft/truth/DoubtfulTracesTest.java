@@ -33,6 +33,9 @@ class DoubtfulTracesTest {
         propose-overwrites-log-unchanged          | its log does not grow
         short-initial-logs-differ                 | list the entries of each log
         starts-during-a-rejoin                    | no server is rejoining
+        sorted-by-skewed-clocks                   | only a later line shows b sending
+        sorted-by-skewed-clocks                   | use --merge
+        sorted-by-skewed-clocks-without-responses | the responses of b
         """)
     void isIncompleteAndSaysWhy(String name, String reason) throws IOException {
         Result result = WaysIn.validate(file(name), FAIL_ON_UNSAFE);

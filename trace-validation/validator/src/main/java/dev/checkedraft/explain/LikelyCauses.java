@@ -42,8 +42,8 @@ record LikelyCauses(Divergence divergence, DivergenceCandidates candidates, Rank
             return event + " is missing before this event, or out of order";
         }
         return step.action() == Action.SEND_APPEND_ENTRIES
-                ? event + " is missing: it could have sent this message here"
-                : event + " is missing, which would have sent this message";
+                ? event + " is missing or out of order: it could have sent this message here"
+                : event + " is missing or out of order, and would have sent this message";
     }
 
     /**

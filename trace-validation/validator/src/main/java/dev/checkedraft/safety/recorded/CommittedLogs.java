@@ -32,6 +32,9 @@ final class CommittedLogs {
 
     private static final class Server {
         long length = UNKNOWN;
+
+        /** The greatest length that the log has had. */
+        long longest;
         /** The most entries that the server has both held and treated as committed since its last restart. */
         long ownCommitted;
 
@@ -135,7 +138,7 @@ final class CommittedLogs {
         committed = Math.max(committed, state.commitIndex());
         update(server, state, isOrdered ? committed : committedAtStart, source);
         if (log != null) {
-            checkLoss(name, before, state.commitIndex(), source);
+            checkLoss(name, before, step, source);
         }
         if (doubt == null && server.length != UNKNOWN && state.commitIndex() > server.length) {
             doubt = "the commit at " + source.where() + ", because " + name + "'s log ends before that index";
@@ -143,16 +146,19 @@ final class CommittedLogs {
     }
 
     /** Checks a server whose line has reported its log, which had {@code before} entries until then. */
-    private void checkLoss(String name, long before, long commitIndex, SourceLine source) {
+    private void checkLoss(String name, long before, TraceStep step, SourceLine source) {
         Server server = server(name);
         // The line must repeat the commit index. With a lower one, or none, it may follow an unrecorded restart.
-        if (server.length < Math.min(server.ownCommitted, commitIndex)) {
+        if (server.length < Math.min(server.ownCommitted, step.state().commitIndex())) {
             broken(
                     source.says(name + " has committed " + Plurals.of(server.ownCommitted, "entries")
                             + ", but its log ends at index " + server.length),
                     List.of(server.ownSource.says(name + " has commitIndex " + server.ownCommitted)));
         } else if (before == UNKNOWN || server.length < before) {
-            checkQuorum(name, source);
+            // With skewed clocks, a commit may only seem to come first. So the server must have dropped that entry,
+            // and not for a leader's entries, unless the commit is in the header.
+            boolean isReplaced = step.action() == TraceAction.HANDLE_APPEND_ENTRIES;
+            checkQuorum(name, Math.max(committedAtStart, isReplaced ? 0 : server.longest), source);
         }
         if (uncounted == null && hasChangedVoters && server.length < server.heldAtStart) {
             uncounted = lossAt(source) + "membership may have changed";
@@ -169,6 +175,7 @@ final class CommittedLogs {
     private static void update(Server server, ReportedState state, long committed, SourceLine source) {
         LogSize log = state.logSize();
         server.length = log == null ? server.length : log.length();
+        server.longest = Math.max(server.longest, server.length);
         if (Math.min(state.commitIndex(), server.length) > server.ownCommitted) {
             server.ownCommitted = Math.min(state.commitIndex(), server.length);
             server.ownSource = source;
@@ -182,7 +189,7 @@ final class CommittedLogs {
      * Reports a violation if this line leaves a whole quorum without some committed entry. Every quorum includes a
      * server on whose copy the commit depended, and that server must never lose the entry.
      */
-    private void checkQuorum(String name, SourceLine source) {
+    private void checkQuorum(String name, long highestIndex, SourceLine source) {
         Shortfall own = server(name).shortfall;
         if (own == null || !own.source.equals(source)) {
             return;
@@ -191,7 +198,7 @@ final class CommittedLogs {
             Shortfall its = some.shortfall;
             long index = its == null ? 0 : its.length + 1;
             Map<String, Shortfall> lacking = lacking(index);
-            if (isQuorum(lacking::containsKey) && lacking.remove(name) != null) {
+            if (index <= highestIndex && isQuorum(lacking::containsKey) && lacking.remove(name) != null) {
                 List<RuleVerdict.Line> others = new ArrayList<>();
                 lacking.forEach((other, log) ->
                         others.add(log.source.says("the log of " + other + " ends at index " + log.length)));
