@@ -51,11 +51,16 @@ final class CausalOrder {
     /** The highest commit index that has been reported so far. */
     private long committed;
 
-    private CausalOrder() {}
+    private final boolean omitsSends;
+
+    private CausalOrder(boolean omitsSends) {
+        this.omitsSends = omitsSends;
+    }
 
     /** Passes on all events of the traces. */
-    static void read(List<TraceReader> readers, BiConsumer<TraceStep, TraceLocation> each) throws IOException {
-        CausalOrder order = new CausalOrder();
+    static void read(List<TraceReader> readers, boolean omitsSends, BiConsumer<TraceStep, TraceLocation> each)
+            throws IOException {
+        CausalOrder order = new CausalOrder(omitsSends);
         for (TraceReader reader : readers) {
             order.advance(reader);
         }
@@ -96,7 +101,7 @@ final class CausalOrder {
     /**
      * The index of the longest-waiting head that handles no unsent message. A new commit goes last among those, since
      * the acknowledgements that it needs may have no message that leads to it. If there is no such head, the one with
-     * the earliest message.
+     * the earliest message. A request whose send is omitted also precedes a new commit that it does not announce.
      */
     private int next() {
         List<Transfer> unsent = new ArrayList<>();
@@ -111,6 +116,19 @@ final class CausalOrder {
                 committing = k;
             }
         }
-        return committing >= 0 ? committing : unsent.indexOf(Collections.min(unsent, EARLIEST));
+        if (committing < 0) {
+            return unsent.indexOf(Collections.min(unsent, EARLIEST));
+        }
+        long term = terms.getOrDefault(heads.get(committing).step.event().node(), 0L);
+        for (int k = 0; omitsSends && k < heads.size(); k++) {
+            Transfer transfer = heads.get(k).received;
+            if (transfer != null
+                    && transfer.channel.kind == TraceMessage.APPEND_ENTRIES
+                    && transfer.channel.term <= term
+                    && transfer.progress <= committed) {
+                return k;
+            }
+        }
+        return committing;
     }
 }
