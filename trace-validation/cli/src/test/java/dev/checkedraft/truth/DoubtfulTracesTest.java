@@ -1,8 +1,10 @@
 package dev.checkedraft.truth;
 
+import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.cli.CommandRun;
 import dev.checkedraft.truth.WaysIn.Result;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,5 +74,19 @@ class DoubtfulTracesTest {
     void messageMayFollowFromAnyDivergenceOfItsSender() throws IOException {
         Result result = WaysIn.validate(file("second-divergence"), List.of("--go-on"));
         assertTrue(result.json().at("/found/2/after").asText().endsWith(":4"), result::toString);
+    }
+
+    @Test
+    void byTheBookRefusesOmittedSends(@TempDir Path dir) throws IOException {
+        String trace = """
+            {"format":"checked-raft-trace","version":1,"servers":["a"],"observes":[],"omits":["SendAppendEntries"]}
+            {"event":"StartElection","node":"a"}
+            """;
+        CommandRun run = raft(
+                "validate",
+                "--by-the-book",
+                Files.writeString(dir.resolve("t"), trace).toString());
+        assertEquals(2, run.exit(), run::toString);
+        assertTrue(run.err().contains("omits"), run::toString);
     }
 }

@@ -53,6 +53,10 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
                 throw new IllegalArgumentException(
                         trace + ": expected trace format version " + TraceHeader.VERSION + ", which targets Raft.tla");
             }
+            if (reader.header().omits().stream().anyMatch(omitted -> !omitted.equals("ConfirmRead"))) {
+                throw new IllegalArgumentException(trace + ": expected a trace without sends in \"omits\","
+                        + " since RaftTrace.tla needs an event for each message that is sent");
+            }
             TraceEvent event = last == 0 ? null : reader.next();
             while (event != null) {
                 if (events.size() == MAX_EVENTS) {
