@@ -74,6 +74,14 @@ class GradedTracesTest {
         assertTrue(run.out().contains("a acts as both follower and leader in term 2"), run.out());
     }
 
+    @Test
+    void conformIsUndecidedIfALearnerCountsForACommit() {
+        Path transcript = FOLDER.resolve("bad-learner-counts-for-commit.transcript");
+        CommandRun run = raft("conform", "--fail-on=unsafe", "--replay", transcript.toString());
+        assertEquals(3, run.exit(), run::toString);
+        assertTrue(run.out().contains("CommitRule cannot be confirmed"), run.out());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"bad-ack-without-storing", "bad-drops-acknowledged-entry"})
     void conformIsUndecidedUnlessTheRulesAreConfirmed(String name) {

@@ -31,7 +31,7 @@ public record Reason(
     }
 
     /** Whether the step differs from the event in this field, or in a part of it. */
-    boolean differsIn(String field) {
+    public boolean differsIn(String field) {
         return differences.stream().anyMatch(each -> each.baseField().equals(field));
     }
 }
