@@ -106,6 +106,13 @@ class TruthTest {
         });
     }
 
+    /** A no-op of one server turns into a value. Both are committed, but no value is reported as applied. */
+    @Example
+    void committedNoOpAndValueDoNotConform() throws IOException {
+        long seed = 1402759863706365716L;
+        assertEquals(GradeCheck.LOSES_DATA, new GradeCheck(ErringRun.from(seed), new Random(seed)).checkAllForms());
+    }
+
     /** Runs that once got a wrong verdict. */
     @Example
     @Tag("saved") // dozens of runs

@@ -121,6 +121,12 @@ final class EntryValues {
                 .orElse(null);
     }
 
+    /** The first difference, even if a witness would explain it; null if there is none. */
+    @Nullable
+    Violation anyDifference() {
+        return differences.values().stream().findFirst().orElse(null);
+    }
+
     /** Describes the values that could not be compared for lack of memory; empty if there are none. */
     List<String> unchecked() {
         return seen.unchecked();
