@@ -3,6 +3,7 @@ package dev.checkedraft.truth;
 import static dev.checkedraft.truth.Recording.object;
 
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,12 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** One step of a small, correct Raft, to which an {@link ErringRun} applies its {@link Mistake}s. */
 final class ErringRaft {
+    /** The condition that a server is a voter. With it as the mistake, a quorum may include any server. */
+    static final int IS_VOTER = 6;
+
     /** A safe choice that AnyRaft.tla allows. */
     enum Habit {
         NO_OP,
@@ -100,7 +105,7 @@ final class ErringRaft {
     /**
      * What makes a server take a step.
      *
-     * @param argument the value of a proposal, or the receiver of a leader's request or of a fetch
+     * @param argument the value of a proposal, the new voters, or the receiver of a leader's request or of a fetch
      * @param disk the persisted term, vote and log, for a restart
      * @param next the index after which a leader sends entries
      * @param count the most entries to send
@@ -114,7 +119,7 @@ final class ErringRaft {
     record Outcome(State state, @Nullable Message sent) {}
 
     private final Set<Habit> habits;
-    private final int quorum;
+    private final List<String> firstVoters;
 
     /** The number of the condition to negate; -1 for none. */
     private final int negated;
@@ -128,9 +133,9 @@ final class ErringRaft {
     private final Set<String> votes;
     private final Map<String, Integer> match;
 
-    private ErringRaft(State old, Set<Habit> habits, int quorum, int negated) {
+    private ErringRaft(State old, Set<Habit> habits, List<String> firstVoters, int negated) {
         this.habits = habits;
-        this.quorum = quorum;
+        this.firstVoters = firstVoters;
         this.negated = negated;
         id = old.id;
         term = old.term;
@@ -142,8 +147,8 @@ final class ErringRaft {
         match = new TreeMap<>(old.match);
     }
 
-    static Outcome step(State old, Input input, Set<Habit> habits, int quorum, int negated) {
-        ErringRaft raft = new ErringRaft(old, habits, quorum, negated);
+    static Outcome step(State old, Input input, Set<Habit> habits, List<String> firstVoters, int negated) {
+        ErringRaft raft = new ErringRaft(old, habits, firstVoters, negated);
         Message sent = raft.handle(input);
         return new Outcome(
                 new State(raft.id, raft.term, raft.vote, raft.role, raft.commit, raft.log, raft.votes, raft.match),
@@ -169,6 +174,23 @@ final class ErringRaft {
 
     static List<Entry> join(List<Entry> first, List<Entry> second) {
         return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    /** The voters of the last configuration in a log. */
+    static List<String> voters(List<Entry> log, List<String> firstVoters) {
+        return log.stream()
+                .filter(entry -> entry.voters() != null)
+                .map(entry -> entry.voters().sets().get(0))
+                .reduce(firstVoters, (earlier, later) -> later);
+    }
+
+    private boolean isQuorum(Predicate<String> agrees, Set<String> others) {
+        List<String> voters = voters(log, firstVoters);
+        long count = Stream.concat(Stream.of(id), others.stream())
+                .distinct()
+                .filter(server -> agrees.test(server) && (negated == IS_VOTER || voters.contains(server)))
+                .count();
+        return count > voters.size() / 2;
     }
 
     private boolean check(int number, boolean condition) {
@@ -218,6 +240,11 @@ final class ErringRaft {
                 log = join(log, List.of(new Entry(Math.max(1, term), input.argument)));
                 return null;
             }
+            case "ChangeVoters" -> {
+                Voters next = Voters.of(List.of(input.argument.split(" ")));
+                log = join(log, List.of(new Entry(Math.max(1, term), Entry.NO_OP, next)));
+                return null;
+            }
             case "SendAppendEntries" -> {
                 int previous = Math.min(input.next, log.size());
                 return message("AppendEntries", input.argument, "prevLogIndex", previous)
@@ -264,7 +291,7 @@ final class ErringRaft {
                 && check(2, response.term() == term)
                 && check(3, response.is("voteGranted"))) {
             votes.add(response.text("from"));
-            if (votes.size() >= quorum) {
+            if (isQuorum(votes::contains, votes)) {
                 become("Leader");
                 log = habits.contains(Habit.NO_OP) && term > 0 ? join(log, List.of(Entry.noOp(term))) : log;
             }
@@ -302,9 +329,8 @@ final class ErringRaft {
             match.merge(response.text("from"), response.number("matchIndex"), Math::max);
             for (int index = log.size(); index > commit; index--) {
                 int wanted = index;
-                long holders = 1
-                        + match.values().stream().filter(held -> held >= wanted).count();
-                if (check(4, termAt(log, index) == term) && check(5, holders >= quorum)) {
+                Predicate<String> holds = server -> server.equals(id) || match.get(server) >= wanted;
+                if (check(4, termAt(log, index) == term) && check(5, isQuorum(holds, match.keySet()))) {
                     commit = index;
                 }
             }

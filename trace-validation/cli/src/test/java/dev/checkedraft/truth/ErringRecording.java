@@ -10,13 +10,16 @@ import dev.checkedraft.truth.ErringRun.Step;
 import dev.checkedraft.truth.Sample.Damage;
 import dev.checkedraft.truth.Sample.Input;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Writes an {@link ErringRun} as a trace or a message log. A recording may omit things, but is always truthful. */
@@ -86,6 +89,19 @@ final class ErringRecording {
                 .map(recording::event)
                 .toList();
         return new Input(recording.header(start), lines, Damage.NONE, isSplit);
+    }
+
+    /** A trace whose lines are sorted by clocks that are up to 40 steps apart. */
+    static Input skewed(Input trace, List<String> servers, Random random) {
+        Map<Object, Integer> offsets = new HashMap<>();
+        servers.forEach(server -> offsets.put(server, random.nextInt(Sample.any(List.of(1, 5, 40), random))));
+        List<Map<String, Object>> lines = IntStream.range(0, trace.lines().size())
+                .boxed()
+                .sorted(Comparator.comparingInt(
+                        k -> k + offsets.get(trace.lines().get(k).get("node"))))
+                .map(trace.lines()::get)
+                .toList();
+        return new Input(trace.header(), lines, Damage.NONE, false);
     }
 
     private boolean omits(Step step) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -39,17 +40,31 @@ final class ErringRun {
         }
     }
 
+    /** What happens in a run besides elections, writes and faults. */
+    enum Plot {
+        PLAIN,
+        /** All servers restart before the first mistake, so a trace that begins there shows no leader. */
+        RESTARTS_ALL,
+        /** Three of five servers are the first voters, and leaders add and remove voters. */
+        CHANGES_VOTERS
+    }
+
     private record LateResponse(Message request, Message response) {}
 
     private record Link(String leader, int term, String follower) {}
 
     final List<String> servers;
+    final List<String> firstVoters;
+    final Plot plot;
+
+    /** The size of a quorum. It is only a lower bound if the voters change. */
     final int quorum;
+
     final List<Step> steps = new ArrayList<>();
     final Map<String, State> states = new HashMap<>();
 
     /** The number of steps before any mistake may happen. */
-    final int calmSteps;
+    int calmSteps;
 
     private final long seed;
     private final Random random;
@@ -68,24 +83,31 @@ final class ErringRun {
 
     /** The first run from this seed on in which a mistake has an effect, or which has no mistakes, as one in 20 does. */
     static ErringRun from(long seed) {
+        return from(seed, Plot.PLAIN);
+    }
+
+    static ErringRun from(long seed, Plot plot) {
         Random seeds = new Random(seed);
         boolean errs = seeds.nextInt(20) > 0;
-        return Stream.generate(() -> new ErringRun(seeds.nextLong(), errs))
+        return Stream.generate(() -> new ErringRun(seeds.nextLong(), errs, plot))
                 .filter(run -> run.hasErred() == errs)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private ErringRun(long seed, boolean errs) {
+    private ErringRun(long seed, boolean errs, Plot plot) {
+        this.plot = plot;
         this.seed = seed;
         random = new Random(seed);
-        servers = IntStream.rangeClosed(1, any(List.of(3, 3, 3, 5)))
+        servers = IntStream.rangeClosed(1, changesVoters() ? 5 : any(List.of(3, 3, 3, 5)))
                 .mapToObj(k -> "n" + k)
                 .toList();
-        quorum = servers.size() / 2 + 1;
+        firstVoters = changesVoters() ? servers.subList(0, 3) : servers;
+        quorum = changesVoters() ? 1 : servers.size() / 2 + 1;
         Stream.of(Habit.values()).filter(habit -> random.nextDouble() < 0.35).forEach(habits::add);
         for (int left = errs ? any(List.of(1, 1, 2)) : 0; left > 0; left--) {
-            mistakes.add(Mistake.draw(random, servers, habits));
+            boolean fitsPlot = plot != Plot.PLAIN && random.nextInt(3) == 0;
+            mistakes.add(fitsPlot ? Mistake.of(plot, random, servers) : Mistake.draw(random, servers, habits));
         }
         for (String server : servers) {
             states.put(server, State.initial(server));
@@ -93,9 +115,42 @@ final class ErringRun {
             history.put(server, new ArrayList<>(List.of(State.initial(server))));
         }
         int length = any(List.of(40, 70, 100, 140));
-        calmSteps = random.nextInt(length * 2 / 3);
+        int calm = random.nextInt(length * 2 / 3);
+        calmSteps = plot == Plot.RESTARTS_ALL ? Integer.MAX_VALUE : calm;
+        if (plot == Plot.RESTARTS_ALL) {
+            runUntil(calm + 20);
+            waiting.clear();
+            servers.forEach(server -> step(server, "Restart", null, ""));
+            // Some runs go on for a moment, so that terms move beyond the logs.
+            runUntil(steps.size() + any(List.of(0, 0, 3)));
+            calmSteps = steps.size();
+        }
+        runUntil(plot == Plot.RESTARTS_ALL ? calmSteps + length / 2 : length);
+    }
+
+    private void runUntil(int length) {
         for (int k = 0; k < length * 20 && steps.size() < length; k++) {
             decide();
+        }
+    }
+
+    boolean changesVoters() {
+        return plot == Plot.CHANGES_VOTERS;
+    }
+
+    List<String> votersOf(State state) {
+        return ErringRaft.voters(state.log(), firstVoters);
+    }
+
+    /** Adds or removes a server other than the leader, once the leader has committed its whole log in its term. */
+    private void changeVoters(State leader, String other) {
+        List<String> voters = votersOf(leader);
+        List<String> next = servers.stream()
+                .filter(name -> voters.contains(name) != name.equals(other))
+                .toList();
+        boolean isSettled = leader.commit() == leader.log().size() && lastTerm(leader.log()) == leader.term();
+        if (isSettled && next.size() > 1 && next.contains(leader.id())) {
+            step(leader.id(), "ChangeVoters", null, String.join(" ", next));
         }
     }
 
@@ -118,14 +173,18 @@ final class ErringRun {
         List<String> leaders =
                 servers.stream().filter(name -> states.get(name).leads()).toList();
         boolean isBusy = network.size() > 1 || leaders.stream().anyMatch(name -> !name.equals(isolated));
-        if (roll < 0.03) {
+        if (changesVoters() && !leaders.isEmpty() && random.nextDouble() < 0.15) {
+            changeVoters(states.get(any(leaders)), server);
+        } else if (roll < 0.03) {
             isolated = any(!leaders.isEmpty() && random.nextDouble() < 0.6 ? leaders : servers);
         } else if (roll < 0.05) {
             isolated = "";
         } else if (roll < 0.085) {
             waiting.removeIf(late -> late.request.text("to").equals(server));
             step(server, "Restart", null, "");
-        } else if (roll < (isBusy ? 0.11 : 0.4) && !state.leads()) {
+        } else if (roll < (isBusy ? 0.11 : 0.4)
+                && !state.leads()
+                && votersOf(state).contains(server)) {
             step(server, "StartElection", null, "");
         } else if (roll < 0.2 && !leaders.isEmpty()) {
             step(any(leaders), "Propose", null, "v" + steps.size());
@@ -166,7 +225,7 @@ final class ErringRun {
         int unsent = Math.max(0, before.log().size() - (lastTerm(before.log()) == before.term() ? 1 : 0));
         int next = nextIndexes.getOrDefault(new Link(server, before.term(), argument), unsent);
         Input input = new Input(event, received, argument, disks.get(server), next, 1 + steps.size() % 4);
-        Outcome right = ErringRaft.step(before, input, habits, quorum, -1);
+        Outcome right = ErringRaft.step(before, input, habits, firstVoters, -1);
         Outcome outcome = right;
         Set<String> unpersisted = new HashSet<>();
         List<Mistake> due = mistakes.stream()
@@ -235,16 +294,16 @@ final class ErringRun {
         int depth = mistake.kind() == Mistake.Kind.USES_EARLIER_STATE ? 5 : 12;
         State earlier = any(all.subList(Math.max(0, all.size() - depth), all.size()));
         return switch (mistake.kind()) {
-            case NEGATES_CONDITION -> ErringRaft.step(before, input, habits, quorum, Integer.parseInt(target));
+            case NEGATES_CONDITION -> ErringRaft.step(before, input, habits, firstVoters, Integer.parseInt(target));
             case MISREADS_FIELD -> {
                 if (received == null) {
                     yield outcome;
                 }
                 Object value = mistake.change(received.fields().get(target), before, received, earlier);
-                yield ErringRaft.step(before, input.with(received.with(target, value)), habits, quorum, -1);
+                yield ErringRaft.step(before, input.with(received.with(target, value)), habits, firstVoters, -1);
             }
             case USES_EARLIER_STATE -> {
-                Outcome stale = ErringRaft.step(earlier, input, habits, quorum, -1);
+                Outcome stale = ErringRaft.step(earlier, input, habits, firstVoters, -1);
                 yield target.equals("for the state") ? stale : new Outcome(after, stale.sent());
             }
             case CHANGES_SENT_FIELD -> {
@@ -259,6 +318,14 @@ final class ErringRun {
                 new Outcome(after.with(target, mistake.change(after.get(target), after, received, earlier)), sent);
             case SKIPS_ASSIGNMENT -> new Outcome(after.with(target, before.get(target)), sent);
             case SKIPS_PERSISTING -> outcome;
+            case REPLACES_VOTERS -> {
+                List<String> old = votersOf(before);
+                String next = servers.stream()
+                        .filter(name -> name.equals(before.id()) || !old.contains(name))
+                        .collect(Collectors.joining(" "));
+                Input other = new Input(input.event(), null, next, input.disk(), input.next(), input.count());
+                yield ErringRaft.step(before, other, habits, firstVoters, -1);
+            }
         };
     }
 
@@ -283,7 +350,7 @@ final class ErringRun {
 
     @Override
     public String toString() {
-        return "run " + seed + " with " + habits + " and "
+        return plot + " run " + seed + " with " + habits + " and "
                 + mistakes.stream().filter(effects::containsKey).toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.checkedraft.truth;
 
+import static dev.checkedraft.truth.Recording.object;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
@@ -57,6 +59,52 @@ final class GradeCheck {
                 : "keeps the rules, and is graded " + grade;
     }
 
+    /** Like {@link #checkAllForms}, for the forms that go with the run's {@link ErringRun.Plot}. */
+    String checkPlot() throws IOException {
+        switch (run.plot) {
+            case CHANGES_VOTERS -> {
+                return run.plot + (checkConform() ? " passes" : oracle.isBad() ? " is bad" : " is in doubt");
+            }
+            case RESTARTS_ALL -> {
+                check(ErringRecording.trace(run, Set.of(Omission.BEGINNING), false), !oracle.harm.isEmpty(), false);
+                check(ErringRecording.trace(run, Set.of(Omission.BEGINNING, Omission.ENTRIES), false), false, false);
+            }
+            case PLAIN -> {
+                Input complete = ErringRecording.trace(run, Set.of(), false);
+                check(ErringRecording.skewed(complete, run.servers, random), !oracle.harm.isEmpty(), false);
+                Input partial = ErringRecording.trace(run, Omission.draw(random), false);
+                check(ErringRecording.skewed(partial, run.servers, random), false, false);
+                checkKnown(complete);
+            }
+        }
+        return run.plot + (oracle.isBad() ? " is bad" : " is harmless");
+    }
+
+    /** Accepting every divergence by name passes no bad run, and excuses no response of a term that nobody has reached. */
+    private void checkKnown(Input trace) throws IOException {
+        Path folder = Files.createTempDirectory("truth");
+        List<String> files = trace.write(run.servers, folder);
+        List<String> known = WaysIn.validateOrRefuse(files, List.of("--go-on")).acceptingDivergences();
+        Result result = WaysIn.validateOrRefuse(files, known);
+        assertFalse(
+                oracle.isBad() && result.exit() == 0, () -> files + " of " + run + " with " + known + ": " + result);
+        if (result.exit() == 0 && !known.contains("--known=HandleAppendEntriesResponse: never sent")) {
+            trace.with(forgedResponse()).write(run.servers, folder);
+            Result forged = WaysIn.validate(files, known);
+            assertNotEquals(0, forged.exit(), () -> files + " of " + run + " with " + known + ": " + forged);
+        }
+        Files.delete(Path.of(files.get(0))); // it stays after a failure
+        Files.delete(folder);
+    }
+
+    private Map<String, Object> forgedResponse() {
+        String from = Sample.any(run.servers.subList(1, run.servers.size()), random);
+        Map<String, Object> state = object("currentTerm", 9999, "role", "Follower");
+        state.put("votedFor", null);
+        Map<String, Object> message = object("term", 9999, "from", from, "success", false, "matchIndex", 0);
+        return object("event", "HandleAppendEntriesResponse", "node", "n1", "msg", message, "state", state);
+    }
+
     /**
      * @param showsViolation whether the recording must not pass
      * @param isComplete whether the recording must pass if the run has no mistake
@@ -78,7 +126,8 @@ final class GradeCheck {
         return result;
     }
 
-    private void checkConform() {
+    /** Returns whether the run conforms. */
+    private boolean checkConform() {
         ConformReport report = Conformance.redrive(
                 ReenactingServer.of(run),
                 ConformOptions.DEFAULT.withFailOn(Grade.UNSAFE),
@@ -89,5 +138,6 @@ final class GradeCheck {
         } else if (!run.hasErred()) {
             assertEquals(ConformReport.Verdict.CONFORMS, report.verdict(), text);
         }
+        return report.verdict() == ConformReport.Verdict.CONFORMS;
     }
 }

@@ -33,7 +33,9 @@ record Mistake(String handler, Kind kind, String target, int variant, double cha
         SKIPS_ASSIGNMENT,
         SKIPS_PERSISTING,
         USES_EARLIER_STATE,
-        NEGATES_CONDITION
+        NEGATES_CONDITION,
+        /** A membership change replaces all voters but the leader at once. */
+        REPLACES_VOTERS
     }
 
     private static final List<String> HANDLERS = List.of(
@@ -65,9 +67,22 @@ record Mistake(String handler, Kind kind, String target, int variant, double cha
             "HandleAppendEntries", "AppendEntriesResponse",
             "HandleHeartbeat", "AppendEntriesResponse");
 
+    /** A mistake that matters most in a plot: a vote for an outdated log after the restart, or a wrong count of voters. */
+    static Mistake of(ErringRun.Plot plot, Random random, List<String> servers) {
+        if (plot == ErringRun.Plot.RESTARTS_ALL) {
+            return new Mistake("HandleRequestVote", Kind.NEGATES_CONDITION, "3", 0, 1.0, 1000, servers);
+        }
+        String handler =
+                any(List.of("HandleRequestVoteResponse", "HandleAppendEntriesResponse", "ChangeVoters"), random);
+        Kind kind = handler.equals("ChangeVoters") ? Kind.REPLACES_VOTERS : Kind.NEGATES_CONDITION;
+        return new Mistake(
+                handler, kind, String.valueOf(ErringRaft.IS_VOTER), 0, 1.0, any(List.of(1, 1000), random), servers);
+    }
+
     static Mistake draw(Random random, List<String> servers, Set<Habit> habits) {
         List<Kind> kinds = Stream.concat(
                         Stream.of(Kind.values()), Stream.of(Kind.CHANGES_SENT_FIELD, Kind.CHANGES_STATE))
+                .filter(kind -> kind != Kind.REPLACES_VOTERS)
                 .toList();
         while (true) {
             String handler = any(HANDLERS, random);

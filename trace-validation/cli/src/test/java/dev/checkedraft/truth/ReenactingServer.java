@@ -2,6 +2,7 @@ package dev.checkedraft.truth;
 
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.existing.RaftServer;
@@ -34,6 +35,9 @@ final class ReenactingServer implements RaftServer {
     /** A schedule with one input for each step. A tick stands for every step that a server takes of its own accord. */
     static String schedule(ErringRun run) {
         List<String> lines = new ArrayList<>(List.of("nodes " + run.servers.size()));
+        if (run.changesVoters()) {
+            lines.add("voters " + run.firstVoters.size());
+        }
         List<Message> sent = new ArrayList<>();
         for (Step step : run.steps) {
             Message received = step.received();
@@ -43,6 +47,8 @@ final class ReenactingServer implements RaftServer {
                         .filter(message -> link(message).equals(link))
                         .count();
                 lines.add("deliver " + link + " " + ordinal);
+            } else if (step.event().equals("ChangeVoters")) {
+                lines.add("change-voters " + step.node() + " " + step.value());
             } else {
                 lines.add(Map.of("Restart", "crash %1$s\nrestart %1$s", "Propose", "propose %s " + step.value())
                         .getOrDefault(step.event(), "tick %s")
@@ -116,11 +122,27 @@ final class ReenactingServer implements RaftServer {
 
     @Override
     public StateFields state() {
-        return new StateFields()
+        StateFields fields = new StateFields()
                 .currentTerm(state.term())
                 .votedFor(state.vote().isEmpty() ? null : state.vote())
                 .role(state.role())
                 .commitIndex(state.commit());
+        return run.changesVoters() ? fields.voters(Voters.of(run.votersOf(state))) : fields;
+    }
+
+    @Override
+    public List<String> abilities() {
+        return run.changesVoters() ? List.of("members", "learners") : List.of();
+    }
+
+    @Override
+    public boolean changesVotersOnAppend() {
+        return true;
+    }
+
+    @Override
+    public void changeVoters(Voters next) {
+        takeStep();
     }
 
     @Override

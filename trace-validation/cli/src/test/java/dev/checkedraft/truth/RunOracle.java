@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -73,6 +74,59 @@ final class RunOracle {
             checkAcknowledgement(run.steps.get(now), now);
         }
         checkCommits();
+        if (run.changesVoters()) {
+            checkVoters();
+        }
+    }
+
+    /** Counts voters, which {@link ErringRun#quorum} cannot do. Any server that ever had an entry counts for its commit. */
+    private void checkVoters() {
+        Set<Committed> seen = new HashSet<>();
+        for (int now = 0; now < run.steps.size(); now++) {
+            Step step = run.steps.get(now);
+            State state = step.after();
+            List<Step> past = run.steps.subList(0, now + 1);
+            for (int index = 1; index <= Math.min(state.commit(), state.log().size()); index++) {
+                Committed entry = new Committed(index, state.log().get(index - 1));
+                // AnyRaft.tla lets the former voters commit the entry that changes them.
+                List<String> former = ErringRaft.voters(slice(state.log(), 0, index - 1), run.firstVoters);
+                Predicate<String> hasHeld = server -> past.stream()
+                        .anyMatch(each ->
+                                each.node().equals(server) && has(each.after().log(), entry));
+                if (seen.add(entry) && !isMajority(step, hasHeld) && !isMajority(former, hasHeld)) {
+                    broken.add("commit without a quorum of voters");
+                }
+            }
+            Predicate<String> hasVoted = server -> server.equals(state.id())
+                    || votes.stream()
+                            .anyMatch(vote -> vote.voter.equals(server)
+                                    && vote.candidate.equals(state.id())
+                                    && vote.terms.contains(state.term()));
+            if (state.leads()
+                    && leaders.get(state.term()).electedAt == now
+                    && certainlyLeads(state.id(), state.term())
+                    && !isMajority(step, hasVoted)) {
+                broken.add("elected without a quorum of voters");
+            }
+            if (step.event().equals("ChangeVoters")
+                    && haveDisjointMajorities(run.votersOf(step.before()), run.votersOf(state))) {
+                broken.add("change to disjoint quorums");
+            }
+        }
+    }
+
+    /** Whether most voters agree, in the configuration that a server has before or after its step. */
+    private boolean isMajority(Step step, Predicate<String> agrees) {
+        return Stream.of(step.before(), step.after()).map(run::votersOf).anyMatch(voters -> isMajority(voters, agrees));
+    }
+
+    private static boolean isMajority(List<String> voters, Predicate<String> agrees) {
+        return voters.stream().filter(agrees).count() > voters.size() / 2;
+    }
+
+    private static boolean haveDisjointMajorities(List<String> one, List<String> other) {
+        long shared = one.stream().filter(other::contains).count();
+        return Math.max(0, shared - (one.size() - 1) / 2) + Math.max(0, shared - (other.size() - 1) / 2) <= shared;
     }
 
     boolean isBad() {

@@ -12,6 +12,7 @@ import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.truth.ErringRun.Plot;
 import dev.checkedraft.truth.LabServer.Description;
 import dev.checkedraft.truth.Sample.Damage;
 import dev.checkedraft.truth.Sample.Input;
@@ -103,6 +104,25 @@ class TruthTest {
             outcomes.check(GradeCheck.BREAKS_A_RULE).percentage(share -> share > 6);
             // A checker that confirms nothing would satisfy every other assertion.
             outcomes.check(GradeCheck.DEVIATES).percentage(share -> share > 25);
+        });
+    }
+
+    @Property(tries = 6, shrinking = ShrinkingMode.OFF)
+    void gradesOfEveryPlotAgreeWithTheTruth(@ForAll("seeds") long seed, @ForAll Plot plot) throws IOException {
+        new GradeCheck(ErringRun.from(seed, plot), new Random(seed)).checkPlot();
+    }
+
+    /** Membership changes, restarted clusters, skewed clocks and {@code --known}. */
+    @Property(tries = 1200, shrinking = ShrinkingMode.OFF)
+    @Tag("long") // thousands of traces
+    void gradesOfManyRunsOfEveryPlotAgreeWithTheTruth(@ForAll("seeds") long seed) throws IOException {
+        Random random = new Random(seed);
+        ErringRun run = ErringRun.from(random.nextLong(), any(List.of(Plot.values()), random));
+        Statistics.collect(new GradeCheck(run, random).checkPlot());
+        Statistics.coverage(outcomes -> {
+            Stream.of(Plot.values())
+                    .forEach(plot -> outcomes.check(plot + " is bad").percentage(share -> share > 1));
+            outcomes.check(Plot.CHANGES_VOTERS + " passes").percentage(share -> share > 5);
         });
     }
 
