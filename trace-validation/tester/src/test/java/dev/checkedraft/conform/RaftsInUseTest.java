@@ -259,17 +259,9 @@ class RaftsInUseTest {
         Path port = folder.resolve("port");
         Map<String, String> environment = Map.of(
                 "GO111MODULE", "off", "GOPATH", folder + ":/usr/share/gocode", "GOCACHE", GO_CACHE, "CGO_ENABLED", "0");
+        build(RAFTS.resolve("hashicorp"), environment, GO.toString(), "vet", "-tags", "noprevote", ".", "../conform");
         build(
-                sources.resolve("go/hashicorp"),
-                environment,
-                GO.toString(),
-                "vet",
-                "-tags",
-                "noprevote",
-                ".",
-                "../conform");
-        build(
-                sources.resolve("go/hashicorp"),
+                RAFTS.resolve("hashicorp"),
                 environment,
                 GO.toString(),
                 "build",
