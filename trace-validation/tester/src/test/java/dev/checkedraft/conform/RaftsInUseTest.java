@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests conform with unmodified Raft implementations from packages: Debian's etcd, libraft and hashicorp/raft, and conda-forge's Ra. */
 @Tag("rafts") // compiles Go and C, and drives processes
 class RaftsInUseTest {
+    private static final String GO_PORTS = "github.com/checkedraft/checked-raft/trace-validation/ports";
     private static final Path RAFTS = PortingKit.MODULE.resolve("rafts");
     private static final Path HASHICORP = Path.of("/usr/share/gocode/src/github.com/hashicorp/raft");
 
@@ -248,7 +249,7 @@ class RaftsInUseTest {
     private Path hashicorp() throws IOException, InterruptedException {
         needs(HASHICORP, "golang-github-hashicorp-raft-dev");
         needs(GO, "golang-1.25-go; or set RAFT_GO");
-        Path sources = folder.resolve("src/github.com/checkedraft/checked-raft/trace-validation/ports");
+        Path sources = folder.resolve("src").resolve(GO_PORTS);
         build(
                 Files.createDirectories(sources),
                 Map.of(),
@@ -259,7 +260,15 @@ class RaftsInUseTest {
         Path port = folder.resolve("port");
         Map<String, String> environment = Map.of(
                 "GO111MODULE", "off", "GOPATH", folder + ":/usr/share/gocode", "GOCACHE", GO_CACHE, "CGO_ENABLED", "0");
-        build(RAFTS.resolve("hashicorp"), environment, GO.toString(), "vet", "-tags", "noprevote", ".", "../conform");
+        build(
+                RAFTS.resolve("hashicorp"),
+                environment,
+                GO.toString(),
+                "vet",
+                "-tags",
+                "noprevote",
+                ".",
+                GO_PORTS + "/go/conform");
         build(
                 RAFTS.resolve("hashicorp"),
                 environment,
