@@ -58,7 +58,7 @@ final class MissedFiles implements Closeable {
         rotatedName = Pattern.compile(Pattern.quote(name) + SUFFIX + "|" + Pattern.quote(name.substring(0, extension))
                 + SUFFIX + Pattern.quote(name.substring(extension)));
         siblingName = Pattern.compile("(" + rotatedName + ")(\\.\\w+)?");
-        known = siblings();
+        known = siblings(path, siblingName);
     }
 
     /**
@@ -70,7 +70,7 @@ final class MissedFiles implements Closeable {
         Map<Version, Path> before = known;
         Map<Path, Object> identities = new HashMap<>();
         before.forEach((version, file) -> identities.put(file, version.identity));
-        known = siblings();
+        known = siblings(path, siblingName);
         for (Map.Entry<Version, Path> sibling : known.entrySet()) {
             Object identity = sibling.getKey().identity;
             boolean isKnown =
@@ -132,7 +132,7 @@ final class MissedFiles implements Closeable {
         return pattern.matcher(String.valueOf(file.getFileName())).matches();
     }
 
-    private Map<Version, Path> siblings() {
+    private static Map<Version, Path> siblings(Path path, Pattern siblingName) {
         Map<Version, Path> found = new HashMap<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(path.resolveSibling("."))) {
             for (Path file : all) {
