@@ -67,7 +67,8 @@ final class GradeCheck {
             }
             case RESTARTS_ALL -> {
                 check(ErringRecording.trace(run, Set.of(Omission.BEGINNING), false), !oracle.harm.isEmpty(), false);
-                check(ErringRecording.trace(run, Set.of(Omission.BEGINNING, Omission.ENTRIES), false), false, false);
+                Set<Omission> shortForm = Set.of(Omission.BEGINNING, Omission.ENTRIES);
+                check(ErringRecording.trace(run, shortForm, false), !oracle.harm.isEmpty(), false);
             }
             case PLAIN -> {
                 Input complete = ErringRecording.trace(run, Set.of(), false);
