@@ -261,6 +261,10 @@ final class ErringRun {
         }
     }
 
+    boolean errsOnlyIn(String handler) {
+        return effects.keySet().stream().allMatch(mistake -> mistake.handler().equals(handler));
+    }
+
     private boolean isDue(Mistake mistake, String server, String event) {
         return mistake.handler().equals(event)
                 && mistake.servers().contains(server)

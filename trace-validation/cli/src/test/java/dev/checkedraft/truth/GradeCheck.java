@@ -67,8 +67,10 @@ final class GradeCheck {
             }
             case RESTARTS_ALL -> {
                 check(ErringRecording.trace(run, Set.of(Omission.BEGINNING), false), !oracle.harm.isEmpty(), false);
+                // The short form hides a wrong value or term inside a log, but no wrong vote.
                 Set<Omission> shortForm = Set.of(Omission.BEGINNING, Omission.ENTRIES);
-                check(ErringRecording.trace(run, shortForm, false), !oracle.harm.isEmpty(), false);
+                boolean showsHarm = !oracle.harm.isEmpty() && run.errsOnlyIn("HandleRequestVote");
+                check(ErringRecording.trace(run, shortForm, false), showsHarm, false);
             }
             case PLAIN -> {
                 Input complete = ErringRecording.trace(run, Set.of(), false);
