@@ -36,6 +36,7 @@ class DoubtfulTracesTest {
         propose-overwrites-log-unchanged          | its log does not grow
         short-initial-logs-differ                 | list the entries of each log
         starts-during-a-rejoin                    | no server is rejoining
+        candidate-has-vote-of-rejoining-server    | no server is rejoining
         sorted-by-skewed-clocks                   | only a later line shows b sending
         sorted-by-skewed-clocks                   | use --merge
         sorted-by-skewed-clocks-without-responses | the responses of b
@@ -45,6 +46,12 @@ class DoubtfulTracesTest {
         assertEquals(3, result.exit(), result::toString);
         assertEquals("incomplete", result.json().path("grade").asText(), result::toString);
         assertTrue(result.json().path("unchecked").toString().contains(reason), result::toString);
+    }
+
+    @Test
+    void initialLeaderThatHasCommittedInItsTermShowsAllCommits() throws IOException {
+        Result result = WaysIn.validate(file("read-while-an-initial-entry-is-in-flight"), FAIL_ON_UNSAFE);
+        assertEquals(0, result.exit(), result::toString);
     }
 
     @Test
@@ -58,9 +65,10 @@ class DoubtfulTracesTest {
         assertEquals(1, result.exit(), result::toString);
     }
 
-    @Test
-    void responseFromADroppedStateIsUndecided() throws IOException {
-        Result result = WaysIn.validate(file("response-after-70-terms"), List.of());
+    @ParameterizedTest
+    @ValueSource(strings = {"response-after-70-terms", "rejection-after-70-terms"})
+    void responseFromADroppedStateIsUndecided(String name) throws IOException {
+        Result result = WaysIn.validate(file(name), List.of());
         assertEquals(3, result.exit(), result::toString);
     }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -74,12 +75,17 @@ class GradedTracesTest {
         assertTrue(run.out().contains("a acts as both follower and leader in term 2"), run.out());
     }
 
-    @Test
-    void conformIsUndecidedIfALearnerCountsForACommit() {
-        Path transcript = FOLDER.resolve("bad-learner-counts-for-commit.transcript");
+    @ParameterizedTest
+    @CsvSource({
+        "bad-learner-counts-for-commit, CommitRule",
+        "bad-members-own-last-index-counts, UpToDateRule",
+        "bad-members-vote-of-earlier-term-counts, LeaderRule"
+    })
+    void conformIsUndecidedIfMembershipHidesAWrongCount(String name, String rule) {
+        Path transcript = FOLDER.resolve(name + ".transcript");
         CommandRun run = raft("conform", "--fail-on=unsafe", "--replay", transcript.toString());
         assertEquals(3, run.exit(), run::toString);
-        assertTrue(run.out().contains("CommitRule cannot be confirmed"), run.out());
+        assertTrue(run.out().contains(rule + " cannot be confirmed"), run.out());
     }
 
     @ParameterizedTest

@@ -71,6 +71,11 @@ record Mistake(String handler, Kind kind, String target, int variant, double cha
     static Mistake of(ErringRun.Plot plot, Random random, List<String> servers) {
         if (plot == ErringRun.Plot.RESTARTS_ALL) {
             return new Mistake("HandleRequestVote", Kind.NEGATES_CONDITION, "3", 0, 1.0, 1000, servers);
+        } else if (random.nextInt(3) == 0) {
+            // The leader or candidate counts the false response in a step that the spec allows.
+            String responder = any(List.of("HandleRequestVote", "HandleAppendEntries"), random);
+            String field = responder.equals("HandleRequestVote") ? "term" : any(List.of("term", "matchIndex"), random);
+            return new Mistake(responder, Kind.CHANGES_SENT_FIELD, field, random.nextInt(1000), 1.0, 1000, servers);
         }
         String handler =
                 any(List.of("HandleRequestVoteResponse", "HandleAppendEntriesResponse", "ChangeVoters"), random);

@@ -119,6 +119,7 @@ public final class InitialStateCheck {
                 || (term(voter) == term(candidate)
                         && candidate.equals(state(voter).votedFor()));
         return !mayHaveVoted
+                && !(allowsRejoin && mayBeRejoining(voter))
                 && header.initial().getOrDefault(candidate, Map.of()).get("votesGranted") instanceof List<?> votes
                 && votes.contains(voter);
     }

@@ -1,5 +1,6 @@
 package dev.checkedraft.safety.recorded;
 
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.safety.ReportedCommits;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Checked;
@@ -57,7 +58,28 @@ final class AnsweredReads {
                         .index())
                 .sorted()
                 .toArray();
-        possiblyCommitted = lengths[Math.max(0, lengths.length - quorums.commit())];
+        possiblyCommitted = showsAllCommits(header) ? 0 : lengths[Math.max(0, lengths.length - quorums.commit())];
+    }
+
+    /** Whether the header has a leader of its highest term that has committed an entry of that term. */
+    private static boolean showsAllCommits(TraceHeader header) {
+        List<ReportedState> states = header.servers().stream()
+                .map(server -> ReportedState.initial(header, server))
+                .toList();
+        long term = states.stream().mapToLong(ReportedState::currentTerm).max().orElse(0);
+        return states.stream()
+                .anyMatch(state -> state.leads() && lastCommitted(state).term() == term);
+    }
+
+    /** The last entry that an initial state has committed. Its term is unknown if the short form hides it. */
+    private static Position lastCommitted(ReportedState state) {
+        Position end = Position.endOfInitial(state);
+        LogChange log = state.log();
+        long index = Math.max(0, state.commitIndex());
+        if (index >= end.index()) {
+            return end;
+        }
+        return log == null ? Position.unknownAt(index) : Position.in(log.entries(), (int) index);
     }
 
     /**
