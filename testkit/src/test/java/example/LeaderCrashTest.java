@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
-import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.statistics.Statistics;
 
 /** A property with a fault and an assertion of its own. */
 class LeaderCrashTest {
@@ -31,7 +31,11 @@ class LeaderCrashTest {
         List<String> leaders = before.keySet().stream()
                 .filter(node -> before.get(node).isLeader() && before.get(node).commitIndex() > 0)
                 .toList();
-        Assume.that(!leaders.isEmpty());
+        Statistics.collect(!leaders.isEmpty());
+        Statistics.coverage(hasLeader -> hasLeader.check(true).count(count -> count > 0));
+        if (leaders.isEmpty()) {
+            return;
+        }
         RaftState leader = before.get(leaders.get(0));
         List<Entry> committed = leader.log().subList(0, (int) leader.commitIndex());
 

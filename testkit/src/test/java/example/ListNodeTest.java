@@ -10,6 +10,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 
@@ -27,7 +28,7 @@ class ListNodeTest {
         return Schedules.forExisting(ListNodeAdapter::new, OPTIONS);
     }
 
-    @Property(tries = 1000)
+    @Property(tries = 1000, shrinking = ShrinkingMode.FULL)
     @Tag("long") // a late fsync loses data in only a few of 1,000 runs
     void keepsEveryAppliedValue(@ForAll("schedules") Schedule schedule) {
         ConformReport report = Conformance.redrive(ListNodeAdapter::new, OPTIONS, schedule);

@@ -1,5 +1,7 @@
 package example;
 
+import static java.util.stream.Collectors.toMap;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
@@ -250,8 +252,15 @@ public class TinyRaft implements Port {
     }
 
     private Answer answer(Action action) {
-        StateFields state =
-                new StateFields().currentTerm(term).votedFor(vote).role(role).commitIndex(commit);
+        // Report every field, so that a wrong value fails in the step that sets it.
+        StateFields state = new StateFields()
+                .currentTerm(term)
+                .votedFor(vote)
+                .role(role)
+                .commitIndex(commit)
+                .votesGranted(granted)
+                .votesRefused(refused)
+                .matchIndex(config.peers().stream().collect(toMap(peer -> peer, peer -> match.getOrDefault(peer, 0L))));
         Answer answer = Answer.did(action)
                 .persisting(new HardState(term, vote))
                 .sending(List.copyOf(out))

@@ -14,6 +14,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 
@@ -31,7 +32,7 @@ class TinyRaftTest {
         return Schedules.forPort(TinyRaft::new, OPTIONS);
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, shrinking = ShrinkingMode.FULL)
     @Tag("long") // checks each step of 300 runs
     void conformsUnderAnySchedule(@ForAll("schedules") Schedule schedule) {
         ConformReport report = Conformance.replay(TinyRaft::new, OPTIONS, schedule);

@@ -58,6 +58,7 @@ final class RunTotals {
                 counts.crashes,
                 counts.kills,
                 counts.applied,
+                counts.comparedRestores,
                 events,
                 evidence.checked(),
                 seconds());

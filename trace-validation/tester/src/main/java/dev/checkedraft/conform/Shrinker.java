@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.drive.StepRecord;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule;
@@ -11,6 +12,7 @@ import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Shrinks the schedule of a failed run with the {@link Minimizer}, while preserving its failure. */
@@ -28,6 +30,7 @@ final class Shrinker {
     private final RunResult original;
     private final Failure failure;
     private final long budget;
+    private final Consumer<String> listener;
 
     /** The shortest failing run of the current minimization. */
     private RunResult best;
@@ -35,8 +38,16 @@ final class Shrinker {
     /** The {@link TestCluster#cost} at which the current minimization stops. */
     private long costLimit = 0;
 
-    /** @param budget the {@linkplain TestCluster#cost cost} after which minimization returns its best result */
-    Shrinker(TestCluster cluster, FailureLog.FailedRun failed, long budget) {
+    /** The {@link TestCluster#cost} at which the next progress line is due. */
+    private long nextProgress;
+
+    /**
+     * @param budget the {@linkplain TestCluster#cost cost} after which minimization returns its best result
+     * @param listener receives a line about the progress of a long minimization
+     */
+    Shrinker(TestCluster cluster, FailureLog.FailedRun failed, long budget, Consumer<String> listener) {
+        this.listener = listener;
+        this.nextProgress = cluster.cost() + ViolationSearch.PROGRESS_INTERVAL;
         this.cluster = cluster;
         this.original = failed.result();
         this.failure = failed.failure();
@@ -53,7 +64,7 @@ final class Shrinker {
                 return first.failure() == null ? cluster.repeat(first, /* fresh= */ false) : first;
             });
         } else if (failure.step() > 0) {
-            shortest = withSeedThatReproduces(minimizeAndConfirm());
+            shortest = withSeedThatReproduces(withoutChecks(minimizeAndConfirm(original)));
         }
         int before = original.steps().size();
         int after = shortest.steps().size();
@@ -65,16 +76,34 @@ final class Shrinker {
     }
 
     /**
+     * Replaces the progress checks that a failure needs by their inputs, and shrinks those. A check counts as one step, so
+     * it would hide the bug. A stall keeps the check that reports it.
+     */
+    private RunResult withoutChecks(RunResult shrunk) throws InterruptedException {
+        int last = Math.max(0, shrunk.steps().size() - (failure.kind() == Failure.Kind.STUCK ? 1 : 0));
+        if (budget == 0 || shrunk.records().stream().limit(last).noneMatch(StepRecord::isCheck)) {
+            return shrunk;
+        }
+        RunResult expanded =
+                replayUntilFailure(shrunk.withChecksExpanded(last), /* fresh= */ false, cluster.maxAttempts());
+        if (!reproduces(expanded)) {
+            return shrunk;
+        }
+        notes.clear();
+        return minimizeAndConfirm(expanded);
+    }
+
+    /**
      * Minimizes in reused processes for speed, and confirms the result in fresh ones, which a user's replay will use.
      * If the implementation makes random choices, each schedule is tried several times.
      */
-    private RunResult minimizeAndConfirm() throws InterruptedException {
+    private RunResult minimizeAndConfirm(RunResult failing) throws InterruptedException {
         boolean isFlaky = false;
         for (int k = 1; k < cluster.maxAttempts() && !isFlaky; k++) {
-            isFlaky = !reproduces(replay(original.schedule(), /* fresh= */ false));
+            isFlaky = !reproduces(replay(failing.schedule(), /* fresh= */ false));
         }
         int attempts = isFlaky ? cluster.maxAttempts() : 1;
-        RunResult shortest = minimize(original, schedule -> replayUntilFailure(schedule, /* fresh= */ false, attempts));
+        RunResult shortest = minimize(failing, schedule -> replayUntilFailure(schedule, /* fresh= */ false, attempts));
         RunResult confirmed = replayUntilFailure(shortest.schedule(), /* fresh= */ true, cluster.maxAttempts());
         if (reproduces(confirmed)) {
             if (isFlaky) {
@@ -83,7 +112,7 @@ final class Shrinker {
             return confirmed;
         }
         Failure freshFailure = confirmed.findings().worst();
-        confirmed = replayUntilFailure(original.schedule(), /* fresh= */ true, cluster.maxAttempts());
+        confirmed = replayUntilFailure(failing.schedule(), /* fresh= */ true, cluster.maxAttempts());
         if (reproduces(confirmed)) {
             notes.clear();
             return minimize(confirmed, schedule -> replayUntilFailure(schedule, /* fresh= */ true, attempts));
@@ -136,7 +165,7 @@ final class Shrinker {
             return "In fresh processes, as with --replay, this schedule fails differently, at step " + other.step()
                     + ": " + other.text();
         }
-        return "This schedule does not fail in fresh processes: the port carries over state that start must reset"
+        return "This schedule does not fail in fresh processes: the process carries over state that start must reset"
                 + (cluster.maxAttempts() == 1 ? "." : ", or the implementation is nondeterministic.");
     }
 
@@ -220,6 +249,12 @@ final class Shrinker {
     private @Nullable LinkedSchedule attempt(Runner runner, LinkedSchedule candidate) {
         if (!cluster.allows(candidate.setup())) {
             return null;
+        }
+        if (cluster.cost() >= nextProgress) {
+            nextProgress = cluster.cost() + ViolationSearch.PROGRESS_INTERVAL;
+            long spent = budget - (costLimit - cluster.cost());
+            listener.accept("shrunk to " + Plurals.of(best.steps().size(), "steps") + ", "
+                    + Math.min(100, 100 * spent / Math.max(1, budget)) + "% of the budget that --shorten sets");
         }
         try {
             RunResult result = runner.run(candidate);

@@ -37,8 +37,8 @@ final class ViolationSearch {
     /** In {@link #search}, one run in this many is a {@link DirectedScenario}. */
     private static final int DIRECTED_INTERVAL = 8;
 
-    /** The search reports its progress each time it has cost this many inputs, which is several seconds. */
-    private static final int PROGRESS_INTERVAL = 50_000;
+    /** Searching and shrinking report their progress each time they have cost this many inputs, which is several seconds. */
+    static final int PROGRESS_INTERVAL = 50_000;
 
     private final TestCluster cluster;
     private final Consumer<String> listener;

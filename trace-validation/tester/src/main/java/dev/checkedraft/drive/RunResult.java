@@ -2,9 +2,11 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Setup;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,26 @@ public record RunResult(
         return IntStream.range(0, records.size())
                 .mapToObj(k -> records.get(k).line(firstDeliverySteps.getOrDefault(k + 1, 0)))
                 .toList();
+    }
+
+    /** The schedule with each progress check up to step {@code last} replaced by the decisions that it made. */
+    public LinkedSchedule withChecksExpanded(int last) {
+        List<Item> items = new ArrayList<>();
+        boolean followsCheck = false;
+        for (int k = 0; k < records.size(); k++) {
+            boolean expands = k < last && records.get(k).isCheck();
+            followsCheck |= expands;
+            if (!followsCheck) {
+                items.add(steps().get(k));
+                continue;
+            }
+            // A check has sent some of the messages, so refer to them by number instead of by their sending step.
+            for (Decision decision :
+                    expands ? records.get(k).substeps : List.of(steps().get(k).decision())) {
+                items.add(new Item(StepRecord.FIRST_FAULTLESS_ID + items.size(), decision));
+            }
+        }
+        return schedule.with(items);
     }
 
     public RunHistory history() {

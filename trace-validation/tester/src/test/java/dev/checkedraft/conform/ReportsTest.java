@@ -293,7 +293,8 @@ class ReportsTest {
         try (TestCluster cluster = TestCluster.ofPort(port, PortingKit.options(2, 1, Level.ALL))) {
             cluster.replay(election.with(List.of()), /* fresh= */ false);
             RunResult result = cluster.replay(election, /* fresh= */ false);
-            Shrinker shrinker = new Shrinker(cluster, new FailureLog.FailedRun(1, result.failure(), result), 0);
+            Shrinker shrinker =
+                    new Shrinker(cluster, new FailureLog.FailedRun(1, result.failure(), result), 0, line -> {});
             shrinker.shrink();
             return shrinker.notes;
         }

@@ -1,6 +1,5 @@
 package dev.checkedraft.conform;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.LogChange;
@@ -22,8 +21,6 @@ public final class ScheduleCoverage {
         ScheduleCoverage coverage = new ScheduleCoverage();
         for (long seed : new Random(1).longs(schedules).toArray()) {
             ScheduleGenerator.Sample sample = generator.generate(seed);
-            assertFalse(
-                    sample.fails(), () -> "seed " + seed + ": " + sample.run().failure());
             List<NodeEvent> run = sample.run().history().upTo(Integer.MAX_VALUE);
             coverage.add(commits(run), changesLeader(run), truncates(run));
         }

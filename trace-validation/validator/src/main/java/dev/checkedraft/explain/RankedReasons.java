@@ -96,6 +96,9 @@ record RankedReasons(List<Reason> all, TriedStep likeliest, boolean isNeverSent,
         if (action == TraceAction.IGNORE) {
             return reason.differsIn("currentTerm"); // The comment is about newer terms.
         }
+        if (action == TraceAction.PROPOSE && reason.differences().size() == 1 && reason.differsIn("commitIndex")) {
+            return false; // The comment is about appending.
+        }
         boolean isAboutVotes = switch (action) {
             case START_ELECTION, HANDLE_REQUEST_VOTE, HANDLE_REQUEST_VOTE_RESPONSE, RESTART -> true;
             default -> false;

@@ -1,6 +1,7 @@
 package dev.checkedraft.drive.port;
 
 import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.drive.StepRecord;
 import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.schedule.Network;
 import dev.checkedraft.schedule.NodeIds;
@@ -45,7 +46,7 @@ final class OptionMessageDelivery {
     void send(PortMessage message, int step, int stepId) {
         long hash =
                 SplitMix64.mix(seed ^ SplitMix64.mix(message.fields().toString().hashCode() * 31L + stepId));
-        int outcome = isReliable ? DELIVER : (int) (hash & 15);
+        int outcome = isReliable || stepId >= StepRecord.FIRST_FAULTLESS_ID ? DELIVER : (int) (hash & 15);
         if (outcome != DROP) {
             int delay = outcome == DELAY ? (int) Long.remainderUnsigned(hash >>> 4, MAX_DELAY_STEPS) : 0;
             boolean waits = hash < 0;
