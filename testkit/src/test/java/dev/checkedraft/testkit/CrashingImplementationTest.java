@@ -62,10 +62,13 @@ class CrashingImplementationTest {
         assertSame(thrown, failure(report).getCause());
         assertTrue(report.schedule().size() <= 2, report.schedule()::toString);
 
-        Schedule sample = Schedules.forPort(port, OPTIONS)
-                .generator(1)
-                .next(new Random(1))
-                .value();
+        AssertionError error = assertThrows(
+                AssertionError.class,
+                () -> Schedules.forPort(port, OPTIONS).generator(1).next(new Random(1)));
+        assertSame(thrown, error.getCause());
+        assertTrue(error.getMessage().contains("outside @BeforeTry"), error::getMessage);
+        Schedule sample =
+                Schedule.parse(error.getMessage().substring(error.getMessage().lastIndexOf("\nnodes ")));
         assertEquals(2, sample.size(), sample::text);
         assertSame(thrown, failure(Conformance.replay(port, OPTIONS, sample)).getCause());
     }

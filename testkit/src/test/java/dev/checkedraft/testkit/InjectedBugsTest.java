@@ -144,9 +144,9 @@ class InjectedBugsTest {
     @Test
     @Tag("planted") // compiles and loads the core
     void failureDoesNotShrinkToAnEmptyTrace() throws IOException, ClassNotFoundException {
-        List<Edit> noAssumption = List.of(new Edit("MessageOrderingsTest", "Assume.that(!run.trace().isEmpty());", ""));
+        List<Edit> noReturn = List.of(new Edit("MessageOrderingsTest", "run.trace().isEmpty()", "false"));
         ExampleRun run =
-                ExampleRun.of("MessageOrderingsTest#followsTheSpec", noAssumption, 1, scratch, coreWith("figure-8"));
+                ExampleRun.of("MessageOrderingsTest#followsTheSpec", noReturn, 1, scratch, coreWith("figure-8"));
         assertTrue(run.hasFailed() && run.message().contains("commitIndex: spec"), run::message);
     }
 
@@ -257,6 +257,14 @@ class InjectedBugsTest {
                 new Conformance(PortLines.pipes(nodes), ConformOptions.DEFAULT)
                         .replay(saved)
                         .verdict());
+    }
+
+    @Test
+    @Tag("planted") // a search for each bug
+    void findsBugsInAStateMachine() throws IOException, ClassNotFoundException {
+        for (ExampleRun run : detections("EmbeddedRaftTest", 1, 0)) {
+            assertTrue(run.message().matches("(?s)does not conform: loses data.*?\n  cause, .*"), run::message);
+        }
     }
 
     @Test

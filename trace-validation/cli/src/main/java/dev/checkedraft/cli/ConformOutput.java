@@ -275,7 +275,7 @@ record ConformOutput(
         json.put("runs", report.totals().runs());
         json.put("steps", report.totals().steps());
         json.put("events", report.totals().allEvents());
-        json.put("restores", report.totals().restores());
+        json.put("restores", report.totals().checked().getOrDefault("contents", 0L));
         return PortJson.write(json);
     }
 

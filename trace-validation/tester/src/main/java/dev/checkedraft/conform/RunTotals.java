@@ -7,6 +7,7 @@ import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.trace.TraceAction;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -51,17 +52,12 @@ final class RunTotals {
                 events.put(action, count);
             }
         }
+        Map<String, Long> checked = new LinkedHashMap<>(evidence.checked());
+        if (counts.hasContents) {
+            checked.put("contents", counts.comparedRestores);
+        }
         return new ConformReport.Totals(
-                runs,
-                steps,
-                repeatedRuns,
-                counts.crashes,
-                counts.kills,
-                counts.applied,
-                counts.comparedRestores,
-                events,
-                evidence.checked(),
-                seconds());
+                runs, steps, repeatedRuns, counts.crashes, counts.kills, counts.applied, events, checked, seconds());
     }
 
     double seconds() {

@@ -21,7 +21,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * few steps. A hint is given only if the trace fits that mistake, so that it does not distract from a real bug.
  */
 record AdapterHints(SpecChecker checker, TraceEvent event, Explanation explanation) {
-    private static final String PREFIX = "check the adapter: ";
+    private static final String PREFIX = "check your adapter: ";
 
     private static final String QUEUED_MESSAGES_HINT = PREFIX
             + "if the server queues messages before handling them, report {\"handles\":X} before the effects of each";

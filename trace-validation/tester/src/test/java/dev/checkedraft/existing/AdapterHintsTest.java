@@ -57,10 +57,11 @@ class AdapterHintsTest {
                         trace,
                         first.text()
                                 + first.details().stream()
-                                        .filter(line -> line.startsWith("likely") || line.contains("check your port"))
+                                        .filter(line ->
+                                                line.startsWith("likely") || line.contains("check your adapter"))
                                         .map(line -> "\n" + line)
                                         .collect(Collectors.joining()));
-        assertEquals(blamesPort, report.contains("check your port"), report);
+        assertEquals(blamesPort, report.contains("check your adapter"), report);
     }
 
     @Test

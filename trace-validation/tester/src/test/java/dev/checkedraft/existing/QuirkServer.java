@@ -36,6 +36,8 @@ final class QuirkServer implements RaftServer {
         COUNTS_OLD_VOTES(false),
         FORGETS_VOTE(false),
         KEEPS_MATCH_INDEX(false),
+        /** A leader that has heard nothing for twenty election timeouts commits alone. */
+        DROPS_SILENT_PEERS(false),
         NEVER_SYNCS(false),
         READS_WITHOUT_QUORUM(false);
 
@@ -79,6 +81,7 @@ final class QuirkServer implements RaftServer {
     private int commit = 0;
     private int applied = 0;
     private int ticksLeft = 0;
+    private int silentTicks = 0;
 
     QuirkServer(Quirk... quirks) {
         this.quirks = Set.of(quirks);
@@ -125,6 +128,7 @@ final class QuirkServer implements RaftServer {
 
     @Override
     public void tick() {
+        silentTicks++;
         if (--ticksLeft > 0) {
             return;
         } else if (!leads()) {
@@ -198,7 +202,7 @@ final class QuirkServer implements RaftServer {
                         LongStream.of(log.size()), matchIndex.values().stream().mapToLong(index -> index))
                 .sorted()
                 .toArray();
-        int index = (int) held[peers.size() / 2];
+        int index = has(Quirk.DROPS_SILENT_PEERS) && silentTicks > 400 ? log.size() : (int) held[peers.size() / 2];
         if (commit < index && index <= log.size() && termAt(index) == term) {
             commit = index;
         }
@@ -215,6 +219,7 @@ final class QuirkServer implements RaftServer {
     @Override
     public void receive(Object message) {
         Wire m = (Wire) message;
+        silentTicks = 0;
         if (m.term > term) {
             if (leads()) {
                 resetTimer();

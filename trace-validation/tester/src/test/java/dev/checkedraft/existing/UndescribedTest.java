@@ -19,8 +19,6 @@ import dev.checkedraft.trace.StateFields;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,6 +150,21 @@ class UndescribedTest {
                         .grade());
     }
 
+    @Test
+    void leaderThatGivesUpOnItsPeersLosesData() {
+        ConformReport report =
+                Conformance.drive(with(Described.NOTHING, Quirk.DROPS_SILENT_PEERS), WITHOUT_SEARCH.withNodes(3));
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+    }
+
+    @Test
+    void passWithoutContentsSaysThatRestoresWereNotChecked() {
+        ConformReport report = Conformance.drive(with(Described.NOTHING), FEW).mustConform();
+        assertTrue(
+                report.details().toString().contains("not checked: what snapshots and restarts restore"),
+                report.details()::toString);
+    }
+
     private static Schedule savedFailure(Described described) {
         ConformReport report = Conformance.drive(with(described, Quirk.NEVER_SYNCS), FEW);
         Schedule saved = Schedule.parse(String.valueOf(report.replayable()));
@@ -168,30 +181,15 @@ class UndescribedTest {
         return Schedule.parse(saved.text().replaceAll("(deliver n\\d n\\d \\w+) \\d+", "$1 99"));
     }
 
-    @Test
-    void savedFailureRequiresTheDecisionsUpToItsCause() {
-        Described described = Described.MESSAGES;
+    @ParameterizedTest
+    @EnumSource(names = {"NOTHING", "MESSAGES"})
+    void savedFailurePassesOnceFixedAndCountsSkippedDecisions(Described described) {
         Schedule saved = savedFailure(described);
-        assertTrue(0 < saved.required() && saved.required() < saved.size(), saved::text);
+        assertEquals(Verdict.DOES_NOT_CONFORM, replay(saved, described, Quirk.NEVER_SYNCS));
         assertEquals(Verdict.CONFORMS, replay(saved, described));
-        assertEquals(Verdict.UNDECIDED, replay(stale(saved), described, Quirk.NEVER_SYNCS));
-    }
 
-    @Test
-    void savedFailureWithoutCauseRequiresEveryDecisionUntilItsLineIsLowered() {
-        Described described = Described.NOTHING;
-        Schedule saved = savedFailure(described);
-        assertEquals(saved.size(), saved.required());
-        assertEquals(Verdict.UNDECIDED, replay(stale(saved), described, Quirk.NEVER_SYNCS));
-
-        ConformReport fixed = Conformance.redrive(with(described), FEW, saved);
-        assertEquals(Verdict.UNDECIDED, fixed.verdict(), saved::text);
-        Matcher advice = Pattern.compile("require \\d+").matcher(fixed.details().toString());
-        assertTrue(advice.find(), fixed.details()::toString);
-        Schedule lowered = Schedule.parse(saved.text().replace("require " + saved.size(), advice.group()));
-        assertEquals(Verdict.CONFORMS, replay(lowered, described));
-        assertEquals(Verdict.DOES_NOT_CONFORM, replay(lowered, described, Quirk.NEVER_SYNCS));
-        assertEquals(Verdict.UNDECIDED, replay(stale(lowered), described, Quirk.NEVER_SYNCS));
+        ConformReport stale = Conformance.redrive(with(described, Quirk.NEVER_SYNCS), FEW, stale(saved));
+        assertTrue(stale.details().stream().anyMatch(line -> line.startsWith("skipped: ")), stale.details()::toString);
     }
 
     @Test
