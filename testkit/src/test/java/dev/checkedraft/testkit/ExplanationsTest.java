@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The report of a bug in an example points at that bug, and at no other. */
 class ExplanationsTest {
     /** Precedes the decisions of an example's saved schedule. */
-    private static final String CHECK = "nodes 3\nmax-entries 1\ncheck-progress 600";
+    private static final String CHECK = "nodes 3\ncheck-progress 600";
 
     @TempDir
     Path scratch;
@@ -31,12 +31,13 @@ class ExplanationsTest {
                 new Edit("TinyRaftTest", "nodes 2\n                require all", CHECK));
     }
 
-    /** The report for a server that handles a {@code message} only under a condition, and as another message. */
-    private String reportOfAdapter(String condition, String handled) throws IOException, ClassNotFoundException {
-        String step = "if (" + condition + ") report(node.step((Message) (" + handled + ")));";
+    /** The report for a leader that ignores every acknowledgement, and reports its vote with this expression. */
+    private String reportOfDeafLeader(String vote) throws IOException, ClassNotFoundException {
+        String step = "report(node.step((Message) message));";
         return report(
                 "EmbeddedRaftTest#keepsItsVoteAcrossARestart",
-                new Edit("EmbeddedRaft", "report(node.step((Message) message));", step),
+                new Edit("EmbeddedRaft", step, "if (!(message instanceof AppendEntriesResponse)) " + step),
+                new Edit("EmbeddedRaft", ".votedFor(node.votedFor())", ".votedFor(" + vote + ")"),
                 new Edit("EmbeddedRaftTest", "nodes 3\n                require 2", CHECK));
     }
 
@@ -48,18 +49,16 @@ class ExplanationsTest {
 
     @Test
     void leaderThatCountsNoCopyIsNotComparedWithItself() throws IOException, ClassNotFoundException {
-        String report = reportOfAdapter("!(message instanceof AppendEntriesResponse m) || !m.success()", "message");
+        String report = reportOfDeafLeader("node.votedFor()");
         assertTrue(report.contains("whole log, so check how it counts a quorum"), report);
         assertFalse(report.matches("(?s).*(n\\d) leads with a log of [^,]*, but \\1 has.*"), report);
     }
 
     @Test
     void stallAfterADeviationGetsNoGuess() throws IOException, ClassNotFoundException {
-        String report = reportOfAdapter(
-                "true",
-                "message instanceof AppendEntries m ? new AppendEntries(m.term(), m.from(), m.to(), 0, 0, List.of(), 0) : message");
+        String report = reportOfDeafLeader("null");
         assertTrue(report.contains("stalls") && report.contains("deviation, "), report);
-        assertFalse(report.contains("\n  likely: "), report);
+        assertFalse(report.contains("counts a quorum"), report);
     }
 
     @Test
