@@ -118,6 +118,24 @@ class InjectedBugsTest {
     }
 
     @Test
+    void failureDuringGenerationFailsEvenASingleTry() throws IOException, ClassNotFoundException {
+        String opensPerTry = """
+            @net.jqwik.api.lifecycle.BeforeTry void open() { TinyRaft.resource = ""; }
+            @net.jqwik.api.lifecycle.AfterTry void close() { TinyRaft.resource = null; }
+            @Provide
+            """;
+        List<Edit> edits = List.of(
+                new Edit("TinyRaft", "// Durable.", "static String resource;"),
+                new Edit("TinyRaft", "granted.add(config.id());", "granted.add(resource.concat(config.id()));"),
+                new Edit("TinyRaftTest", "@Provide", opensPerTry),
+                new Edit("TinyRaftTest", "tries = 100", "tries = 1"),
+                new Edit("TinyRaftTest", "count > 0", "true"));
+        ExampleRun run = ExampleRun.of("TinyRaftTest#conformsUnderAnySchedule", edits, 1, scratch);
+        assertTrue(run.hasFailed());
+        assertTrue(run.message().contains("outside @BeforeTry"), run::message);
+    }
+
+    @Test
     @Tag("planted") // a search for each bug
     void findsBugsInTheCoreWithSchedulesThatFailWhenPasted() throws IOException, ClassNotFoundException {
         String example =

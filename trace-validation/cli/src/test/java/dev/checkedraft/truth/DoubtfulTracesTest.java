@@ -29,6 +29,7 @@ class DoubtfulTracesTest {
         restarted-cluster-elects-outdated-log     | and votes in term 2 for c
         restarted-cluster-in-a-later-term         | and votes in term 3 for c
         restarted-cluster-short-logs              | and may lack a committed entry
+        restarted-cluster-short-logs-partly-stored | and may lack a committed entry
         restarted-cluster-read                    | initial entries that a quorum holds
         no-log-acknowledges-missing-entry         | b acknowledges index 2
         vote-never-cast                           | with the votes of a, but needs 2

@@ -64,7 +64,7 @@ final class Shrinker {
                 return first.failure() == null ? cluster.repeat(first, /* fresh= */ false) : first;
             });
         } else if (failure.step() > 0) {
-            shortest = withSeedThatReproduces(withoutChecks(minimizeAndConfirm(original)));
+            shortest = forSaving(minimizeAndConfirm(original));
         }
         int before = original.steps().size();
         int after = shortest.steps().size();
@@ -73,6 +73,19 @@ final class Shrinker {
                     + Plurals.things(after, "steps") + ".");
         }
         return shortest;
+    }
+
+    /** The form of a shrunk run that fails once it is saved, without progress checks if possible. */
+    private RunResult forSaving(RunResult shrunk) throws InterruptedException {
+        RunResult expanded = withoutChecks(shrunk);
+        RunResult saved = withSeedThatReproduces(expanded);
+        if (saved == null && !expanded.equals(shrunk)) {
+            saved = withSeedThatReproduces(shrunk);
+        }
+        if (saved == null) {
+            notes.add("This schedule may pass in a replay, where other optional-feature messages are lost or late.");
+        }
+        return saved == null ? expanded : saved;
     }
 
     /**
@@ -124,8 +137,9 @@ final class Shrinker {
     /**
      * Makes sure that a port's schedule also fails once it is saved. Saving renumbers the steps, whose IDs decide with
      * the seed which optional-feature messages are lost or late. So the saved schedule may need another seed.
+     * Returns null if none is found.
      */
-    private RunResult withSeedThatReproduces(RunResult shortest) throws InterruptedException {
+    private @Nullable RunResult withSeedThatReproduces(RunResult shortest) throws InterruptedException {
         if (!cluster.isPort() || cluster.features(shortest.setup()).isEmpty()) {
             return shortest;
         }
@@ -140,8 +154,7 @@ final class Shrinker {
                 return reproduces(confirmed) ? confirmed : shortest;
             }
         } while (!isOverBudget());
-        notes.add("This schedule may pass in a replay, where other optional-feature messages are lost or late.");
-        return shortest;
+        return null;
     }
 
     private static Setup withSeed(Setup setup, long seed) {

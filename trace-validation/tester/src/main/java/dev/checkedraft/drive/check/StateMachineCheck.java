@@ -229,6 +229,9 @@ public final class StateMachineCheck {
                     // restart.
                     if (!isCovered || (replicaProblem == null && previous > 0)) {
                         String why = "but skipped " + text(missed.value) + " at index " + skipped;
+                        if (!snapshots.areEnabled() && skipped <= bounds.undescribed) {
+                            why += "; if it received a snapshot, list the feature \"snapshots\"";
+                        }
                         replicaProblem = problem(index, value, why, isCovered ? null : SKIPPED_VALUE);
                     }
                 } else if (!isCovered) {
