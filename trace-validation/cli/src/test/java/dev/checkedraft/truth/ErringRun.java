@@ -95,6 +95,11 @@ final class ErringRun {
                 .orElseThrow();
     }
 
+    /** The run with mistakes whose {@link #toString} shows this seed. */
+    static ErringRun withSeed(long seed, Plot plot) {
+        return new ErringRun(seed, true, plot);
+    }
+
     private ErringRun(long seed, boolean errs, Plot plot) {
         this.plot = plot;
         this.seed = seed;

@@ -133,6 +133,21 @@ class TruthTest {
         assertEquals(GradeCheck.LOSES_DATA, new GradeCheck(ErringRun.from(seed), new Random(seed)).checkAllForms());
     }
 
+    /** A server loses an entry, and then sends the acknowledgement that it had held back. */
+    @Example
+    void lateAcknowledgementOfALostEntryDoesNotPass() throws IOException {
+        for (long seed : List.of(-4739398250811682218L, 1485588896563828633L)) {
+            GradeCheck check = new GradeCheck(ErringRun.withSeed(seed, Plot.PLAIN), new Random(seed));
+            assertEquals(GradeCheck.BREAKS_A_RULE, check.checkAllForms());
+        }
+    }
+
+    @Example
+    void announcedCommitWithoutAQuorumOfVotersDoesNotPass() throws IOException {
+        ErringRun run = ErringRun.withSeed(-554460831584375508L, Plot.CHANGES_VOTERS);
+        assertEquals(Plot.CHANGES_VOTERS + " is bad", new GradeCheck(run, new Random(1)).checkPlot());
+    }
+
     /** Runs that once got a wrong verdict. */
     @Example
     @Tag("saved") // dozens of runs
