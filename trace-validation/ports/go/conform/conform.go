@@ -348,6 +348,13 @@ func (n *Node) Did(action Fields) {
 	n.did = append(n.did, action)
 }
 
+// AppliedWithContents reports that the state machine applied a value, and then had these contents, as text or a digest. All servers
+// must have the same contents after this index, even after a restart or a snapshot. If the contents are not known, as within a batch,
+// report the value with Did.
+func (n *Node) AppliedWithContents(index uint64, value, contents string) {
+	n.Did(Fields{"apply": Fields{"index": index, "value": value, "contents": contents}})
+}
+
 // EndStep reports the state between two steps that have the same input. It does nothing if there was no action since the last state.
 func (n *Node) EndStep(state Fields) {
 	n.mu.Lock()

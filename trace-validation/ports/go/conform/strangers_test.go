@@ -84,6 +84,16 @@ func TestCallDuringStart(t *testing.T) {
 	expect(t, answers[0].Did[0]["is"], "map[term:7]")
 }
 
+func TestAppliedValueMayHaveContents(t *testing.T) {
+	answers := drive(t, func(node *Node, _ *pinger) {
+		node.AppliedWithContents(1, "x", "a=x")
+		node.Did(Fields{"apply": Fields{"index": 2, "value": "y"}})
+		node.AppliedWithContents(3, "z", "") // an empty state machine is compared, too
+	}, startOf("n1", 1))
+	expect(t, answers[0].Did,
+		"[map[apply:map[contents:a=x index:1 value:x]] map[apply:map[index:2 value:y]] map[apply:map[contents: index:3 value:z]]]")
+}
+
 func TestFirstLogIsInTheAnswerToTheStart(t *testing.T) {
 	answers := drive(t, func(_ *Node, raft *pinger) { raft.log = "entries" }, startOf("n1", 1), tick)
 	expect(t, []Fields{answers[0].State, answers[1].State}, "[map[currentTerm:0 log:entries] map[currentTerm:0]]")
