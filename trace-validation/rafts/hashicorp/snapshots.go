@@ -1,9 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/checkedraft/checked-raft/trace-validation/ports/go/conform"
 	"github.com/hashicorp/raft"
@@ -19,14 +19,26 @@ func (s *server) Compact() {
 	s.compacts = false
 }
 
-// The state machine has no state, so a snapshot is only its metadata.
+func (s *server) Snapshot() (raft.FSMSnapshot, error) { return s.digest, nil }
 
-type emptyState struct{}
+func (s *server) Restore(from io.ReadCloser) error {
+	data, err := io.ReadAll(from)
+	s.digest = digest(data)
+	return err
+}
 
-func (s *server) Snapshot() (raft.FSMSnapshot, error) { return emptyState{}, nil }
-func (s *server) Restore(io.ReadCloser) error         { return nil }
-func (emptyState) Persist(raft.SnapshotSink) error    { return nil }
-func (emptyState) Release()                           {}
+func (d digest) Persist(to raft.SnapshotSink) error {
+	_, err := to.Write([]byte(d))
+	return err
+}
+
+func (digest) Release() {}
+
+// snapshot is a stored snapshot.
+type snapshot struct {
+	raft.SnapshotMeta
+	Data []byte
+}
 
 // The store lists only the snapshot with the highest index. The library may also install an older one.
 
@@ -34,31 +46,33 @@ func (s *server) List() ([]*raft.SnapshotMeta, error) {
 	if s.snapshot.Index == 0 {
 		return nil, nil
 	}
-	meta := s.snapshot
+	meta := s.snapshot.SnapshotMeta
 	return []*raft.SnapshotMeta{&meta}, nil
 }
 
 func (s *server) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	meta := s.snapshots[id]
-	return &meta, io.NopCloser(strings.NewReader("")), nil
+	stored := s.snapshots[id]
+	return &stored.SnapshotMeta, io.NopCloser(bytes.NewReader(stored.Data)), nil
 }
 
 func (s *server) Create(version raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, _ raft.Transport) (raft.SnapshotSink, error) {
 	id := fmt.Sprint(term, "-", index)
-	return &sink{s, raft.SnapshotMeta{Version: version, ID: id, Index: index, Term: term, Configuration: c, ConfigurationIndex: at}}, nil
+	return &sink{server: s, meta: raft.SnapshotMeta{Version: version, ID: id, Index: index, Term: term, Configuration: c, ConfigurationIndex: at}}, nil
 }
 
 // sink is a snapshot that is being written.
 type sink struct {
 	server *server
 	meta   raft.SnapshotMeta
+	data   bytes.Buffer
 }
 
 func (k *sink) ID() string                  { return k.meta.ID }
-func (k *sink) Write(b []byte) (int, error) { return len(b), nil }
+func (k *sink) Write(b []byte) (int, error) { return k.data.Write(b) }
 func (k *sink) Cancel() error               { return nil }
 func (k *sink) Close() error {
-	r := record{Snapshot: &k.meta}
+	k.meta.Size = int64(k.data.Len())
+	r := record{Snapshot: &snapshot{k.meta, k.data.Bytes()}}
 	var is conform.Fields
 	if !k.server.compacts {
 		is = conform.Fields{"snapshot": conform.Fields{"index": k.meta.Index, "term": k.meta.Term}}
@@ -68,6 +82,14 @@ func (k *sink) Close() error {
 	return nil
 }
 
-func (s *server) InstallSnapshot(id raft.ServerID, _ raft.ServerAddress, a *raft.InstallSnapshotRequest, r *raft.InstallSnapshotResponse, _ io.Reader) error {
-	return call(s, id, a, r)
+// snapshotRequest is a request with the data that the library's own transport streams after it.
+type snapshotRequest struct {
+	*raft.InstallSnapshotRequest
+	Data []byte
+}
+
+func (s *server) InstallSnapshot(id raft.ServerID, _ raft.ServerAddress, a *raft.InstallSnapshotRequest, r *raft.InstallSnapshotResponse, from io.Reader) error {
+	data, err := io.ReadAll(from)
+	check(err)
+	return call(s, id, &snapshotRequest{a, data}, r)
 }

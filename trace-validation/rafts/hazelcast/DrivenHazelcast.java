@@ -82,12 +82,17 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
     /** A leader's message, with the last read that the leader had received. */
     private record MessageWithRead(Object message, String read) {}
 
+    private record Snapshot(long digest, Set<RaftEndpoint> removed) {}
+
     private final BiPredicate<Object, RaftState> isLost;
     private final PriorityQueue<Due> later =
             new PriorityQueue<>(Comparator.comparingLong(Due::at).thenComparingLong(Due::order));
     private final Deque<Runnable> now = new ArrayDeque<>();
     private long millis = 1_000_000;
     private long order = 0;
+
+    /** The state machine: a hash of the applied operations. */
+    private long digest = 1;
 
     private RaftNodeImpl raft;
     private HazelcastDisk disk;
@@ -347,7 +352,8 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
         if (operation instanceof Query query) {
             did.read(TraceAction.ANSWER_READ, query.read);
         } else {
-            did.applied(index, String.valueOf(operation));
+            digest = 31 * digest + operation.hashCode();
+            did.applied(index, String.valueOf(operation), Long.toHexString(digest));
         }
         return operation;
     }
@@ -356,12 +362,14 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
     public Object takeSnapshot(long index) {
         boolean isRequested = isSnapshotRequested;
         isSnapshotRequested = false;
-        return isRequested ? Set.copyOf(disk.removed) : new IllegalStateException("no snapshot was requested");
+        return isRequested ? new Snapshot(digest, Set.copyOf(disk.removed)) : new IllegalStateException("no snapshot was requested");
     }
 
     @Override
-    public void restoreSnapshot(Object snapshot, long index) {
-        ((Set<?>) snapshot).forEach(one -> disk.removed.add((RaftEndpoint) one));
+    public void restoreSnapshot(Object operation, long index) {
+        Snapshot snapshot = (Snapshot) operation;
+        digest = snapshot.digest;
+        disk.removed.addAll(snapshot.removed);
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.port.Extra;
 import hazelcast.DrivenHazelcast.Query;
+import dev.checkedraft.examples.RestoreSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Hazelcast 5.4.0's Raft under the schedules of {@code raft conform}. README.md explains its bugs. */
@@ -29,6 +31,13 @@ class HazelcastTest {
     @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, () -> new DrivenHazelcast((input, state) -> false));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("saved")
+    void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
+        schedule.check(() -> new DrivenHazelcast((input, state) -> false));
     }
 
     @Test

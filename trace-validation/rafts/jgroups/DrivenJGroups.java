@@ -96,8 +96,11 @@ final class DrivenJGroups implements RaftServer, StateMachine {
 
     private long sent;
 
-    /** The number of entries that the state machine has got, including changes of members. It is all of its state. */
+    /** The number of entries that the state machine has got, including changes of members. */
     private long applied = 0;
+
+    /** The state machine's contents: a hash of the applied values. */
+    private long digest = 1;
 
     private @Nullable String lastRead = null;
 
@@ -334,7 +337,8 @@ final class DrivenJGroups implements RaftServer, StateMachine {
         if (text.startsWith("\0")) {
             did.read(TraceAction.ANSWER_READ, text.substring(1));
         } else {
-            did.applied(++applied, text);
+            digest = 31 * digest + text.hashCode();
+            did.applied(++applied, text, Long.toHexString(digest));
         }
         return data;
     }
@@ -342,11 +346,13 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     @Override
     public void readContentFrom(DataInput in) throws IOException {
         applied = in.readLong();
+        digest = in.readLong();
     }
 
     @Override
     public void writeContentTo(DataOutput out) throws IOException {
         out.writeLong(applied);
+        out.writeLong(digest);
     }
 
     // Protocols -------------------------------------------------------------------------------------------------------

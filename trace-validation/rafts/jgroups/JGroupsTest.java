@@ -1,11 +1,13 @@
 package jgroups;
 
 import dev.checkedraft.examples.ExampleSchedules;
+import dev.checkedraft.examples.RestoreSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** jgroups-raft 1.1.4 under schedules of {@code raft conform}. README.md explains its bugs. */
@@ -19,5 +21,12 @@ class JGroupsTest {
     @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, DrivenJGroups::new);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("saved")
+    void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
+        schedule.check(DrivenJGroups::new);
     }
 }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import jraft.JRaftSnapshots.Snapshot;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A server's persistent state, for all of sofa-jraft's stores. Each record is a change, to repeat after a restart. */
@@ -40,7 +41,7 @@ final class JRaftDisk {
     private final NavigableMap<Long, Voters> voters = new TreeMap<>();
 
     private long firstIndex = 1;
-    private @Nullable SnapshotMeta snapshot = null;
+    private @Nullable Snapshot snapshot = null;
     private long term = 0;
     private PeerId votedFor = PeerId.emptyPeer();
     private int writes = 0;
@@ -66,7 +67,7 @@ final class JRaftDisk {
     }
 
     @Nullable
-    SnapshotMeta snapshot() {
+    Snapshot snapshot() {
         synchronized (lock) {
             return snapshot;
         }
@@ -150,9 +151,9 @@ final class JRaftDisk {
     }
 
     /** Stores a snapshot that the server has taken itself. */
-    void save(SnapshotMeta meta) {
+    void save(Snapshot own) {
         synchronized (lock) {
-            wrote(disk -> disk.snapshot = meta);
+            wrote(disk -> disk.snapshot = own);
             did.synced();
         }
     }
@@ -161,14 +162,15 @@ final class JRaftDisk {
      * Stores a leader's snapshot. If the log lacks its last entry, all entries are void from now on: the node drops
      * them next, or after a restart.
      */
-    void install(SnapshotMeta meta) {
+    void install(Snapshot received) {
+        SnapshotMeta meta = received.meta();
         long index = meta.getLastIncludedIndex();
         Voters itsVoters = JRaftMembers.voters(
                 JRaftMembers.peers(meta.getPeersList()), JRaftMembers.peers(meta.getOldPeersList()));
         synchronized (lock) {
             boolean keepsLog = termAt(index) == meta.getLastIncludedTerm();
             Deeds.Written written = wrote(disk -> {
-                disk.snapshot = meta;
+                disk.snapshot = received;
                 if (!keepsLog) {
                     disk.voters.tailMap(index).clear();
                     disk.voters.put(index, itsVoters);

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
@@ -12,17 +13,23 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The state machine. It keeps what it applies until the end of the step, since its thread races with the others. */
+/**
+ * The state machine: a hash of the applied values. It keeps what it applies until the end of the step, since its thread
+ * races with the others.
+ */
 final class JRaftMachine extends StateMachineAdapter {
-    private record Applied(long index, String value) {}
+    private record Applied(long index, String value, String contents) {}
 
     private final Queue<Applied> unreported = new ConcurrentLinkedQueue<>();
     private volatile @Nullable RaftException error = null;
 
+    /** Used only by the state machine's own thread. */
+    private long digest = 1;
+
     /** Reports the values that were applied since the last call. */
     void report(Deeds did) {
         for (Applied next = unreported.poll(); next != null; next = unreported.poll()) {
-            did.applied(next.index, next.value);
+            did.applied(next.index, next.value, next.contents);
         }
     }
 
@@ -35,17 +42,21 @@ final class JRaftMachine extends StateMachineAdapter {
     @Override
     public void onApply(Iterator entries) {
         for (; entries.hasNext(); entries.next()) {
-            unreported.add(new Applied(entries.getIndex(), JRaftTraceMessages.text(entries.getData())));
+            String value = JRaftTraceMessages.text(entries.getData());
+            digest = 31 * digest + value.hashCode();
+            unreported.add(new Applied(entries.getIndex(), value, Long.toHexString(digest)));
         }
     }
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+        writer.addFile(JRaftSnapshots.FILE, LocalFileMeta.newBuilder().setChecksum(Long.toHexString(digest)).build());
         done.run(Status.OK());
     }
 
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
+        digest = Long.parseUnsignedLong(((LocalFileMeta) reader.getFileMeta(JRaftSnapshots.FILE)).getChecksum(), 16);
         return true;
     }
 

@@ -1,5 +1,6 @@
 package jraft;
 
+import com.alipay.sofa.jraft.entity.LocalFileMetaOutter.LocalFileMeta;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.option.SnapshotCopierOptions;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
@@ -14,10 +15,14 @@ import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The store of snapshots. A snapshot has no files, only its index, term and members. These are encoded in its URI, so
- * a follower copies it without further messages.
+ * The store of snapshots. A snapshot has its index, term and members, and the checksum of one file, which is the state
+ * machine's hash. All of these are encoded in its URI, so a follower copies it without further messages.
  */
 final class JRaftSnapshots implements SnapshotStorage {
+    static final String FILE = "digest";
+
+    record Snapshot(SnapshotMeta meta, String checksum) {}
+
     private final JRaftDisk disk;
 
     JRaftSnapshots(JRaftDisk disk) {
@@ -47,16 +52,17 @@ final class JRaftSnapshots implements SnapshotStorage {
 
     @Override
     public @Nullable SnapshotReader open() {
-        SnapshotMeta meta = disk.snapshot();
-        return meta == null ? null : new Reader(meta);
+        Snapshot snapshot = disk.snapshot();
+        return snapshot == null ? null : new Reader(snapshot);
     }
 
     @Override
     public SnapshotReader copyFrom(String uri, SnapshotCopierOptions options) {
         try {
-            SnapshotMeta meta = SnapshotMeta.parseFrom(Base64.getDecoder().decode(uri));
-            disk.install(meta);
-            return new Reader(meta);
+            String[] parts = uri.split("#", 2);
+            Snapshot snapshot = new Snapshot(SnapshotMeta.parseFrom(Base64.getDecoder().decode(parts[0])), parts[1]);
+            disk.install(snapshot);
+            return new Reader(snapshot);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
@@ -68,20 +74,23 @@ final class JRaftSnapshots implements SnapshotStorage {
     }
 
     private final class Writer extends SnapshotWriter {
+        private String checksum = "";
+
         @Override
         public boolean saveMeta(SnapshotMeta meta) {
-            disk.save(meta);
+            disk.save(new Snapshot(meta, checksum));
             return true;
         }
 
         @Override
         public boolean addFile(String name, Message meta) {
-            throw new UnsupportedOperationException("a snapshot has no files");
+            checksum = ((LocalFileMeta) meta).getChecksum();
+            return true;
         }
 
         @Override
         public boolean removeFile(String name) {
-            throw new UnsupportedOperationException("a snapshot has no files");
+            throw new UnsupportedOperationException("a snapshot keeps its only file");
         }
 
         @Override
@@ -115,20 +124,20 @@ final class JRaftSnapshots implements SnapshotStorage {
     }
 
     private static final class Reader extends SnapshotReader {
-        private final SnapshotMeta meta;
+        private final Snapshot snapshot;
 
-        Reader(SnapshotMeta meta) {
-            this.meta = meta;
+        Reader(Snapshot snapshot) {
+            this.snapshot = snapshot;
         }
 
         @Override
         public SnapshotMeta load() {
-            return meta;
+            return snapshot.meta;
         }
 
         @Override
         public String generateURIForCopy() {
-            return Base64.getEncoder().encodeToString(meta.toByteArray());
+            return Base64.getEncoder().encodeToString(snapshot.meta.toByteArray()) + "#" + snapshot.checksum;
         }
 
         @Override
@@ -138,12 +147,12 @@ final class JRaftSnapshots implements SnapshotStorage {
 
         @Override
         public Set<String> listFiles() {
-            return Set.of();
+            return Set.of(FILE);
         }
 
         @Override
-        public @Nullable Message getFileMeta(String name) {
-            return null;
+        public Message getFileMeta(String name) {
+            return LocalFileMeta.newBuilder().setChecksum(snapshot.checksum).build();
         }
 
         @Override

@@ -5,6 +5,7 @@ import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.examples.RestoreSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** sofa-jraft 1.4.1 under the schedules of {@code raft conform}. README.md explains each bug. */
@@ -43,6 +45,13 @@ class SofaJRaftTest {
     @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, JRaftServer::new);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("saved")
+    void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
+        schedule.check(JRaftServer::new);
     }
 
     @Test

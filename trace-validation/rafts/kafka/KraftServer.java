@@ -109,6 +109,7 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
     private Random lags;
     private KafkaRaftClient<String> client;
     private KraftDisk disk;
+    private KraftStateMachine machine;
     private Deeds did;
 
     @Override
@@ -166,7 +167,8 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
         if (!isDynamic) {
             servers.forEach(server -> fixedVoters.put(KraftVoters.id(server), KraftVoters.address(server)));
         }
-        client.register(new KraftStateMachine(did));
+        machine = new KraftStateMachine(did);
+        client.register(machine);
         client.initialize(fixedVoters, disk, new Metrics(this), metrics -> {});
         did.stepped(state());
         work();
@@ -295,6 +297,7 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
             OffsetAndEpoch snapshot = new OffsetAndEpoch(last.lastOffset() + 1, last.epoch());
             try (SnapshotWriter<String> writer =
                     client.createSnapshot(snapshot, now).orElseThrow()) {
+                machine.writeTo(writer);
                 writer.freeze();
             }
             disk.deleteBeforeSnapshot(snapshot);

@@ -9,6 +9,7 @@ import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.examples.RestoreSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -98,6 +100,13 @@ class KraftTest {
     @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, KraftServer::new);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("saved")
+    void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
+        schedule.check(KraftServer::new);
     }
 
     @Test

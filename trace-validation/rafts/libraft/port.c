@@ -15,6 +15,7 @@ static raft_io_tick_cb on_tick;
 static raft_io_recv_cb on_message;
 static raft_time now;
 static unsigned long long seed;
+static unsigned long long digest; /* the state machine: a hash of the applied values */
 static bool members, learners;
 static raft_id to_promote; /* a server that has just been added, without a vote */
 
@@ -83,9 +84,19 @@ static void say_voters(const struct raft_configuration *c)
     SAY("]]");
 }
 
-static void encode_snapshot(const struct raft_snapshot *s)
+/* A snapshot's data is one buffer, which holds a digest. */
+static struct raft_buffer *buffer_of(unsigned long long number)
 {
-    SAY(" %llu %llu %llu %u", s->index, s->term, s->configuration_index, s->configuration.n);
+    struct raft_buffer *b = raft_malloc(sizeof *b);
+    *b = (struct raft_buffer){memcpy(raft_malloc(sizeof number), &number, sizeof number), sizeof number};
+    return b;
+}
+
+static unsigned long long digest_in(const struct raft_buffer *b) { return *(unsigned long long *)b->base; }
+
+static void encode_snapshot(const struct raft_snapshot *s, const struct raft_buffer *data)
+{
+    SAY(" %llu %llu %llu %llu %u", s->index, s->term, digest_in(data), s->configuration_index, s->configuration.n);
     for (unsigned k = 0; k < s->configuration.n; k++)
         SAY(" %llu %d", s->configuration.servers[k].id, s->configuration.servers[k].role);
 }
@@ -94,6 +105,7 @@ static struct raft_snapshot decode_snapshot(char **words)
 {
     struct raft_snapshot s = {.index = strtoull(*words, words, 10)};
     s.term = strtoull(*words, words, 10);
+    s.bufs = buffer_of(strtoull(*words, words, 10)), s.n_bufs = 1;
     s.configuration_index = strtoull(*words, words, 10);
     for (unsigned long n = strtoul(*words, words, 10); n > 0; n--) {
         raft_id id = strtoull(*words, words, 10);
@@ -102,11 +114,10 @@ static struct raft_snapshot decode_snapshot(char **words)
     return s;
 }
 
-/* The state machine has no state, so each snapshot has one empty buffer. */
 static struct raft_snapshot *copy_snapshot(const struct raft_snapshot *s)
 {
     struct raft_snapshot *copy = raft_malloc(sizeof *copy);
-    *copy = (struct raft_snapshot){s->index, s->term, {0}, s->configuration_index, raft_calloc(1, sizeof *s->bufs), 1};
+    *copy = (struct raft_snapshot){s->index, s->term, {0}, s->configuration_index, buffer_of(digest_in(s->bufs)), 1};
     for (const struct raft_server *v = s->configuration.servers; v < s->configuration.servers + s->configuration.n; v++)
         raft_configuration_add(&copy->configuration, v->id, v->address, v->role);
     return copy;
@@ -246,7 +257,7 @@ static int put_snapshot(struct raft_io *i, unsigned trailing, struct raft_io_sna
 {
     (void)i;
     SAY(",{\"write\":\"snapshot %u", trailing);
-    encode_snapshot(s);
+    encode_snapshot(s, s->bufs);
     SAY("\"");
     if (trailing == 0)
         SAY(",\"is\":{\"snapshot\":{\"index\":%llu,\"term\":%llu},\"log\":{\"from\":%llu,\"entries\":[]}}", s->index, s->term, s->index + 1);
@@ -295,7 +306,7 @@ static int transmit(struct raft_io *i, struct raft_io_send *request, const struc
     } else if (m->type == RAFT_IO_INSTALL_SNAPSHOT) {
         const struct raft_install_snapshot *s = &m->install_snapshot;
         SAY("%llu", s->term);
-        encode_snapshot(&(struct raft_snapshot){.index = s->last_index, s->last_term, s->conf, s->conf_index});
+        encode_snapshot(&(struct raft_snapshot){.index = s->last_index, s->last_term, s->conf, s->conf_index}, &s->data);
         SAY("\",\"is\":{\"type\":\"AppendEntries\",\"term\":%llu,\"prevLogIndex\":0,\"prevLogTerm\":0,\"leaderCommit\":%llu,", s->term, s->last_index);
         SAY("\"entries\":{\"length\":%llu,\"lastTerm\":%llu}}", s->last_index, s->last_term);
     } else {
@@ -314,7 +325,9 @@ static int apply(struct raft_fsm *f, const struct raft_buffer *value, void **res
 {
     (void)f;
     *result = NULL;
-    SAY(",{\"apply\":{\"index\":%llu,\"value\":\"%s\"}}", raft.last_applied + 1, (char *)value->base);
+    for (size_t b = 0; b < value->len; b++)
+        digest = 31 * digest + ((unsigned char *)value->base)[b];
+    SAY(",{\"apply\":{\"index\":%llu,\"value\":\"%s\",\"contents\":\"%llx\"}}", raft.last_applied + 1, (char *)value->base, digest);
     return 0;
 }
 
@@ -322,12 +335,18 @@ static int apply(struct raft_fsm *f, const struct raft_buffer *value, void **res
 static int take_snapshot(struct raft_fsm *f, struct raft_buffer *buffers[], unsigned *n)
 {
     (void)f;
-    *buffers = raft_calloc(1, sizeof **buffers), *n = 1;
+    *buffers = buffer_of(digest), *n = 1;
     raft_set_snapshot_threshold(&raft, NEVER);
     return 0;
 }
 
-static int restore(struct raft_fsm *f, struct raft_buffer *state) { (void)f, (void)state; return 0; }
+static int restore(struct raft_fsm *f, struct raft_buffer *state)
+{
+    (void)f;
+    digest = digest_in(state);
+    raft_free(state->base);
+    return 0;
+}
 
 /* ---- inputs */
 
@@ -349,7 +368,7 @@ static void receive(char *words)
         m.append_entries_result = (struct raft_append_entries_result){v[0], v[1], v[2]};
     } else if (m.type == RAFT_IO_INSTALL_SNAPSHOT) {
         struct raft_snapshot s = decode_snapshot(&words);
-        m.install_snapshot = (struct raft_install_snapshot){v[0], s.index, s.term, s.configuration, s.configuration_index, {0}};
+        m.install_snapshot = (struct raft_install_snapshot){v[0], s.index, s.term, s.configuration, s.configuration_index, *s.bufs};
     } else if (m.type == RAFT_IO_TIMEOUT_NOW) {
         m.timeout_now = (struct raft_timeout_now){v[0], v[1], v[2]};
     } else {
@@ -432,7 +451,7 @@ static void start(char *line)
     raft_id id = (raft_id)number(line, "\"id\":\"n");
     memset(&disk, 0, sizeof disk);
     memset(&raft, 0, sizeof raft);
-    now = 0, pending = 0;
+    now = 0, pending = 0, digest = 0;
     members = strstr(line, "\"members\"") != NULL, learners = strstr(line, "\"learners\"") != NULL;
     seed = (unsigned long long)number(line, "\"seed\":") * 31 + id;
     io = (struct raft_io){.version = 1, .init = begin, .close = end, .load = load, .start = run, .set_term = store_term, .set_vote = store_vote,

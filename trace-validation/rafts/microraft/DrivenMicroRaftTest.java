@@ -14,6 +14,7 @@ import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.examples.RestoreSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** MicroRaft 0.9 under the schedules of {@code raft conform}. README.md explains each bug. */
@@ -41,6 +43,13 @@ class DrivenMicroRaftTest {
     @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, DrivenMicroRaft::new);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("saved")
+    void snapshotsRestoreStateMachine(RestoreSchedule schedule) {
+        schedule.check(DrivenMicroRaft::new);
     }
 
     @Test

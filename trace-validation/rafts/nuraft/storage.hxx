@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <iostream>
+#include <map>
 
 #include "entries.hxx"
 
@@ -22,10 +23,14 @@ struct Log : log_store {
     ulong start = 1;
     ptr<snapshot> last_snapshot;
     ptr<snapshot> received;  // complete, but not installed yet
+    std::map<ulong, std::string> digests;  // each snapshot's data, by its index. A leader may still be sending an older snapshot
 
     void recover(const json& record) {
         if (record.contains("entry")) put(record["index"], decode(record["entry"]));
-        if (record.contains("snapshot")) last_snapshot = snapshot::deserialize(*from_hex(record["snapshot"]));
+        if (record.contains("snapshot")) {
+            last_snapshot = snapshot::deserialize(*from_hex(record["snapshot"]));
+            digests[last_snapshot->get_last_log_idx()] = record["digest"];
+        }
         if (record.contains("compact")) remove_up_to(record["compact"]);
     }
 
@@ -86,6 +91,7 @@ struct Log : log_store {
         if (received) {
             last_snapshot = std::move(received);
             record["snapshot"] = to_hex(last_snapshot->serialize());
+            record["digest"] = digests.at(last_snapshot->get_last_log_idx());
             is["snapshot"] = {{"index", index}, {"term", last_snapshot->get_last_log_term()}};
         }
         remove_up_to(index);
@@ -152,15 +158,19 @@ struct StateManager : state_mgr {
     }
 };
 
-// Reports what is applied. It has no data, so a snapshot is a single object without a meaning.
+// Keeps a hash of the applied values, which is also the only object in a snapshot.
 struct StateMachine : state_machine {
     ptr<Log> log;
-    ulong applied;
+    ulong applied = 0;
+    std::string digest = "0";
 
-    explicit StateMachine(ptr<Log> log) : log(log), applied(log->last_snapshot ? log->last_snapshot->get_last_log_idx() : 0) {}
+    explicit StateMachine(ptr<Log> log) : log(log) {
+        if (log->last_snapshot) apply_snapshot(*log->last_snapshot);
+    }
 
     ptr<buffer> commit(ulong index, buffer& value) override {
-        did.push_back({{"apply", {{"index", index}, {"value", text_of(value)}}}});
+        digest = std::to_string(std::hash<std::string>()(digest + text_of(value)));
+        did.push_back({{"apply", {{"index", index}, {"value", text_of(value)}, {"contents", digest}}}});
         applied = index;
         return nullptr;
     }
@@ -171,25 +181,28 @@ struct StateMachine : state_machine {
 
     void create_snapshot(snapshot& taken, async_result<bool>::handler_type& done) override {
         log->last_snapshot = snapshot::deserialize(*taken.serialize());
-        write_record("log", {{"snapshot", to_hex(taken.serialize())}});
+        log->digests[taken.get_last_log_idx()] = digest;
+        write_record("log", {{"snapshot", to_hex(taken.serialize())}, {"digest", digest}});
         bool stored = log->flush();
         ptr<std::exception> no_error;
         done(stored, no_error);
     }
 
-    int read_logical_snp_obj(snapshot&, void*&, ulong, ptr<buffer>& data, bool& is_last) override {
-        data = buffer_of("data");
+    int read_logical_snp_obj(snapshot& sent, void*&, ulong, ptr<buffer>& data, bool& is_last) override {
+        data = buffer_of(log->digests.at(sent.get_last_log_idx()));
         is_last = true;
         return 0;
     }
 
-    void save_logical_snp_obj(snapshot& sent, ulong& object, buffer&, bool, bool) override {
+    void save_logical_snp_obj(snapshot& sent, ulong& object, buffer& data, bool, bool) override {
         log->received = snapshot::deserialize(*sent.serialize());
+        log->digests[sent.get_last_log_idx()] = text_of(data);
         object++;
     }
 
     bool apply_snapshot(snapshot& installed) override {
         applied = installed.get_last_log_idx();
+        digest = log->digests.at(applied);
         return true;
     }
 };

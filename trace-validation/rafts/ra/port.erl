@@ -56,10 +56,13 @@ voters(Cluster) -> lists:sort([name(Id) || Id := Peer <- Cluster, votes(Peer)]).
 votes(#{voter_status := #{membership := Membership}}) -> Membership =:= voter;
 votes(_) -> true.
 
-%% The state machine, and Ra's log messages
+%% The state machine, which is a hash of the applied values, and Ra's log messages
 
-init(_) -> none.
-apply(#{index := I}, Value, none) -> did(#{apply => #{index => I, value => Value}}), {none, ok}.
+init(_) -> 0.
+apply(#{index := I}, Value, Before) ->
+    Digest = erlang:crc32(Before, Value),
+    did(#{apply => #{index => I, value => Value, contents => integer_to_binary(Digest, 16)}}),
+    {Digest, ok}.
 log(_, _, _, _) -> ok.
 
 %% Inputs

@@ -12,7 +12,8 @@
 static raft_server_t *raft;
 static json_t *servers;         /* the names; a node's id is its position */
 static json_t *did;             /* the answer to the current input */
-static json_t *snapshot;        /* [index, term, [[id, votes], ...]] */
+static json_t *snapshot;        /* [index, term, [[id, votes], ...], digest] */
+static uint32_t digest;         /* the state machine: a hash of the applied values */
 static bool restoring;          /* the disk is read: nothing is written */
 static uint64_t seed;
 
@@ -254,7 +255,9 @@ static int apply(raft_server_t *r, void *u, raft_entry_t *e, raft_index_t index)
     }
     if (raft_entry_is_cfg_change(e))   /* a server that is removed would shut down; this one goes on without a vote */
         return e->type == RAFT_LOGTYPE_REMOVE_NODE && node_of(r, u, e, index) == raft_get_nodeid(r) ? RAFT_ERR_SHUTDOWN : 0;
-    add(json_pack("{s:{s:I,s:O}}", "apply", "index", (json_int_t)index, "value", (json_t *)e->data.buf));
+    for (const char *c = json_string_value(e->data.buf); *c != 0; c++)
+        digest = 31 * digest + (unsigned char)*c;
+    add(json_pack("{s:{s:I,s:O,s:o}}", "apply", "index", (json_int_t)index, "value", (json_t *)e->data.buf, "contents", json_sprintf("%x", digest)));
     return 0;
 }
 
@@ -272,13 +275,14 @@ static int send_snapshot(raft_server_t *r, void *u, raft_node_t *to)
 
 static int load_snapshot(json_t *given)
 {
-    json_int_t index, term;
+    json_int_t index, term, contents;
     json_t *members, *member;
     size_t k;
-    json_unpack(given, "[I,I,o]", &index, &term, &members);
+    json_unpack(given, "[I,I,o,I]", &index, &term, &members, &contents);
     int e = raft_begin_load_snapshot(raft, term, index);
     if (e != 0)
         return e;
+    digest = (uint32_t)contents;
     json_array_foreach(members, k, member) {
         int id, votes;
         json_unpack(member, "[i,b]", &id, &votes);
@@ -324,7 +328,8 @@ static void compact(void)
             json_array_append_new(members, json_pack("[i,b]", raft_node_get_id(node), raft_node_is_voting_committed(node)));
     }
     json_decref(snapshot);
-    snapshot = json_pack("[I,I,o]", (json_int_t)raft_get_snapshot_last_idx(raft), (json_int_t)raft_get_snapshot_last_term(raft), members);
+    snapshot = json_pack("[I,I,o,I]", (json_int_t)raft_get_snapshot_last_idx(raft), (json_int_t)raft_get_snapshot_last_term(raft), members,
+                         (json_int_t)digest);
     add(json_pack("{s:{s:O}}", "write", "snapshot", snapshot));
     add(json_pack("{s:b}", "sync", 1));
     raft_end_snapshot(raft);
@@ -409,6 +414,7 @@ static void start(json_t *with)
         raft_add_non_voting_node(raft, NULL, id_of(id), 1);
     json_decref(snapshot);
     snapshot = NULL;
+    digest = 0;
 
     /* The disk's records, in their order, give the last term and vote, and the log. */
     raft_term_t term = 0;

@@ -37,7 +37,7 @@ func (d disk) InitialState() (pb.HardState, pb.ConfState, error) {
 func (d disk) write(r record) {
 	if r.Compacts {
 		at := r.Snapshot.Metadata
-		d.CreateSnapshot(at.Index, &at.ConfState, nil)
+		d.CreateSnapshot(at.Index, &at.ConfState, r.Snapshot.Data)
 		d.Compact(at.Index)
 	} else if !raft.IsEmptySnap(r.Snapshot) {
 		d.ApplySnapshot(r.Snapshot)

@@ -10,6 +10,7 @@ import dev.checkedraft.conform.generate.OverlappingChangeSteps;
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.examples.ExampleSchedules;
+import dev.checkedraft.examples.RestoreSchedule;
 import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
@@ -150,10 +151,21 @@ class RaftsInUseTest {
     @Test
     @Tag("saved")
     void libraftSchedulesHaveExpectedVerdicts() throws IOException, InterruptedException {
-        needs(Path.of("/usr/include/raft.h"), "libraft-dev");
-        Path port = folder.resolve("port");
-        build(RAFTS.resolve("libraft"), Map.of(), "gcc", "-o", port.toString(), "port.c", "-lraft");
-        assertVerdicts("libraft", port);
+        assertVerdicts("libraft", libraft());
+    }
+
+    @Test
+    void snapshotsRestoreStateMachines() throws IOException, InterruptedException {
+        assertRestores(etcd("full"));
+        assertRestores(libraft());
+        assertRestores(hashicorp());
+    }
+
+    private static void assertRestores(Path port) throws InterruptedException {
+        for (RestoreSchedule restore : RestoreSchedule.values()) {
+            Conformance test = new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS);
+            RestoreSchedule.assertRestores(test.replay(restore.schedule()));
+        }
     }
 
     /**
@@ -243,6 +255,13 @@ class RaftsInUseTest {
                         OPTIONS.withExtras(Set.of(Extra.TRANSFER)).withKnown(known))
                 .check(totals -> {})
                 .mustConform();
+    }
+
+    private Path libraft() throws IOException, InterruptedException {
+        needs(Path.of("/usr/include/raft.h"), "libraft-dev");
+        Path port = folder.resolve("libraft");
+        build(RAFTS.resolve("libraft"), Map.of(), "gcc", "-o", port.toString(), "port.c", "-lraft");
+        return port;
     }
 
     /** Debian's version is older than 1.7, and lacks PreVote. */
