@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"log"
 	"math/rand"
 	"reflect"
 	"slices"
-	"strconv"
 	"time"
 
 	"6.5840/checked/conform"
@@ -24,7 +24,7 @@ const mostSkipped = 1000
 // snapshotInterval is half the lab's, since runs are short.
 const snapshotInterval = 5
 
-// server is the service around one Raft. Its snapshot is the last applied index, as text.
+// server is the service around one Raft. Its snapshot is the last applied index and a hash of the applied commands, as text.
 type server struct {
 	node     *conform.Node // nil in probe
 	ids      []string
@@ -34,8 +34,9 @@ type server struct {
 	disk     persister
 	saved    record // what was last reported of the disk
 	applied  int
-	calls    int  // those that wait for a reply
-	periodic bool // whether it takes snapshots by itself, as the lab's service does
+	digest   uint32 // the hash of the commands up to applied
+	calls    int    // those that wait for a reply
+	periodic bool   // whether it takes snapshots by itself, as the lab's service does
 	stopped  bool
 	compacts chan struct{} // asks the goroutine that reads applyCh for a snapshot
 	ready    chan struct{} // closed once the first state is reported. Calls wait for that
@@ -61,7 +62,8 @@ func start(node *conform.Node, in *conform.Start) conform.Raft {
 
 // create calls Make. A parameter that a solution has added gets its zero value.
 func (s *server) create(last record, carry func(to int, request *envelope) *envelope) {
-	s.saved, s.applied, s.offered = last, indexOf(last.Snapshot), map[int]int{}
+	s.saved, s.offered = last, map[int]int{}
+	s.applied, s.digest = parseSnapshot(last.Snapshot)
 	s.compacts, s.ready, s.gone = make(chan struct{}, 1), make(chan struct{}), make(chan struct{})
 	var peers []*labrpc.ClientEnd
 	for to := range s.ids {
@@ -126,6 +128,9 @@ func commandIndex(m reflect.Value) int {
 
 func (s *server) apply(index int, value string) {
 	before := s.applied
+	if index > before { // like the lab's key/value service, this ignores a command that it already has
+		s.digest = crc32.Update(s.digest, crc32.IEEETable, []byte(value))
+	}
 	if s.applied = max(before, index); s.node == nil {
 		return
 	}
@@ -134,7 +139,11 @@ func (s *server) apply(index int, value string) {
 	for skipped := max(before+1, index-mostSkipped); known.Snapshots && skipped < index; skipped++ {
 		s.node.Did(fields{"skip": skipped})
 	}
-	s.node.Did(fields{"apply": fields{"index": index, "value": value}})
+	if index > before && known.Snapshots {
+		s.node.AppliedWithContents(uint64(index), value, fmt.Sprintf("%08x", s.digest))
+	} else {
+		s.node.Did(fields{"apply": fields{"index": index, "value": value}})
+	}
 	s.placed = append(s.placed, command{value: value, index: index})
 	if s.periodic && (index+1)%snapshotInterval == 0 && s.rf.IsValid() {
 		s.takeSnapshot()
@@ -152,7 +161,7 @@ func (s *server) install(m reflect.Value) {
 			return
 		}
 	}
-	s.applied = indexOf(data)
+	s.applied, s.digest = parseSnapshot(data)
 }
 
 func (s *server) Propose(value string) {
@@ -201,7 +210,7 @@ func (s *server) takeSnapshot() {
 		}
 	})
 	defer watch.Stop()
-	invoke(s.rf.MethodByName("Snapshot"), s.applied, fmt.Appendf(nil, "<applied %d>", s.applied))
+	invoke(s.rf.MethodByName("Snapshot"), s.applied, fmt.Appendf(nil, "<applied %d %x>", s.applied, s.digest))
 }
 
 // Stop goes on reading applyCh as long as the clock runs, since the Raft may hold its lock while it sends there.
@@ -213,11 +222,17 @@ func (s *server) Stop() {
 	}
 }
 
-// indexOf returns the last index that a snapshot covers; 0 if there is no snapshot. Some Rafts save it within data of their own.
+// parseSnapshot returns the service's state in a snapshot; zeros if there is no snapshot. Some Rafts save it within data of their own.
+func parseSnapshot(snapshot []byte) (applied int, digest uint32) {
+	if _, rest, found := bytes.Cut(snapshot, []byte("<applied ")); found {
+		fmt.Sscanf(string(rest), "%d %x>", &applied, &digest)
+	}
+	return applied, digest
+}
+
+// indexOf returns the last index that a snapshot covers; 0 if there is no snapshot.
 func indexOf(snapshot []byte) int {
-	_, rest, _ := bytes.Cut(snapshot, []byte("<applied "))
-	digits, _, _ := bytes.Cut(rest, []byte(">"))
-	index, _ := strconv.Atoi(string(digits))
+	index, _ := parseSnapshot(snapshot)
 	return index
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 
 	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
@@ -16,14 +17,23 @@ type record struct {
 	Entries  []pb.Entry    `json:",omitempty"`
 	Snapshot *pb.Snapshot  `json:",omitempty"`
 	Applied  uint64        `json:",omitempty"`
+	Machine  *machine      `json:",omitempty"`
 	Compact  uint64        `json:",omitempty"`
 }
 
-// disk is the course's MemoryStorage, with what PeerStorage adds: the voters, the applied index, and copies of entries.
+// machine is the state machine, and a snapshot's data: a hash of the values up to an index. The index is ahead of the applied
+// index while a restarted Raft delivers entries again.
+type machine struct {
+	Index  uint64
+	Digest uint32
+}
+
+// disk is the course's MemoryStorage, with what PeerStorage adds: the voters, the applied index, the state machine, and copies of entries.
 type disk struct {
 	*raft.MemoryStorage
 	voters    []uint64
 	applied   uint64
+	machine   machine
 	generated *pb.Snapshot // the snapshot that was requested last; nil if it was taken
 }
 
@@ -73,7 +83,7 @@ func (d *disk) Snapshot() (pb.Snapshot, error) {
 	if err != nil {
 		return pb.Snapshot{}, err
 	}
-	d.generated = &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: d.applied, Term: term, ConfState: d.confState()}}
+	d.generated = &pb.Snapshot{Data: encode(d.machine), Metadata: &pb.SnapshotMetadata{Index: d.applied, Term: term, ConfState: d.confState()}}
 	return pb.Snapshot{}, raft.ErrSnapshotTemporarilyUnavailable
 }
 
@@ -99,6 +109,9 @@ func (d *disk) write(r record) {
 		at := *r.Snapshot.Metadata
 		at.ConfState = d.confState()
 		d.MemoryStorage, d.applied = raft.NewMemoryStorage(), at.Index
+		if d.machine = (machine{}); len(r.Snapshot.Data) > 0 {
+			check(json.Unmarshal(r.Snapshot.Data, &d.machine))
+		}
 		check(d.ApplySnapshot(pb.Snapshot{Metadata: &at}))
 		check(d.SetHardState(hard))
 	}
@@ -109,7 +122,7 @@ func (d *disk) write(r record) {
 		check(d.SetHardState(*r.Hard))
 	}
 	if r.Applied > 0 {
-		d.applied = r.Applied
+		d.applied, d.machine = r.Applied, *r.Machine
 	}
 	if r.Compact > 0 {
 		check(d.Compact(r.Compact))

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"log"
 	"math/rand"
 	"reflect"
@@ -229,10 +230,16 @@ func (p *peer) apply(committed []pb.Entry) {
 	if len(committed) == 0 {
 		return
 	}
+	state := p.disk.machine
 	for _, e := range committed {
-		p.did = append(p.did, object{"apply": object{"index": e.Index, "value": string(e.Data)}})
+		applied := object{"index": e.Index, "value": string(e.Data)}
+		if e.Index > state.Index {
+			state = machine{e.Index, crc32.Update(state.Digest, crc32.IEEETable, e.Data)}
+			applied["contents"] = fmt.Sprintf("%08x", state.Digest)
+		}
+		p.did = append(p.did, object{"apply": applied})
 	}
-	p.save(record{Applied: committed[len(committed)-1].Index}, nil)
+	p.save(record{Applied: committed[len(committed)-1].Index, Machine: &state}, nil)
 }
 
 // compact keeps the last applied entry, as the raftstore does.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.examples.RestoreSchedule;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.safety.rules.Grade;
@@ -162,10 +163,18 @@ class CoursesTest {
     }
 
     @Test
+    void tinyKvRaftThatKeepsOnlyTheMetadataOfASnapshotLosesData() throws IOException, InterruptedException {
+        tinyKv();
+        edit("at.Index, *m.Snapshot}", "at.Index, pb.Snapshot{Metadata: at}}");
+        ConformReport report = check(OPTIONS.withExtras(Set.of(Extra.SNAPSHOTS)), "-project", "2C");
+        assertEquals("DifferentContents", report.findings().get(0).name(), report::text);
+    }
+
+    @Test
     void correctMitRaftConforms() throws IOException, InterruptedException {
         mit();
         assertEquals(EVERYTHING, explain("-snapshots"));
-        check(OPTIONS, "-snapshots").mustConform();
+        RestoreSchedule.assertRestores(check(OPTIONS, "-snapshots"));
         check(OPTIONS.withRuns(2, 150), "-separate").mustConform();
     }
 

@@ -18,7 +18,10 @@ const (
 type (
 	HardState struct{ Term, Vote, Commit uint64 }
 	ConfState struct{ Nodes []uint64 }
-	Snapshot  struct{ Metadata *SnapshotMetadata }
+	Snapshot  struct {
+		Data     []byte
+		Metadata *SnapshotMetadata
+	}
 )
 
 type SnapshotMetadata struct {
