@@ -249,6 +249,7 @@ class RaftsInUseTest {
                     .takeWhile(Matcher::matches)
                     .forEach(line -> known.add(line.group(1)));
         }
+        known.remove("died"); // the only known crash needs snapshots
         Path port = hashicorp();
         new Conformance(
                         () -> PortProcess.start(List.of(port.toString())),
