@@ -17,8 +17,8 @@ public enum RestoreSchedule {
     /** n3 misses entries that the others compact, and so installs a snapshot. It never restarts. */
     INSTALL("partition n3\n" + rounds(60) + commitAndCompact().repeat(2) + "drop n1 n3\ndrop n2 n3\n".repeat(200)),
 
-    /** n1 restarts from a snapshot of its own. Each recovery commits a value everywhere, so no server lags. */
-    RESTART("recover 900\ncompact n1\nrecover 900\ncrash n1\n");
+    /** n1 restarts from a snapshot of its own. Each recovery commits a value everywhere, and so fsyncs. */
+    RESTART("recover 900\ncompact n1\nrecover 900\nrecover 900\ncrash n1\n");
 
     private final String faults;
 
