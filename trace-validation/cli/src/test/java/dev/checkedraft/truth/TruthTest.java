@@ -142,6 +142,13 @@ class TruthTest {
         }
     }
 
+    /** A candidate understates its log, and a voter ignores that. */
+    @Example
+    void voteForAnUnderstatedLogDoesNotPass() throws IOException {
+        GradeCheck check = new GradeCheck(ErringRun.withSeed(4197854413954896716L, Plot.PLAIN), new Random(1));
+        assertEquals(GradeCheck.BREAKS_A_RULE, check.checkAllForms());
+    }
+
     @Example
     void announcedCommitWithoutAQuorumOfVotersDoesNotPass() throws IOException {
         ErringRun run = ErringRun.withSeed(-554460831584375508L, Plot.CHANGES_VOTERS);
