@@ -362,7 +362,9 @@ final class DrivenHazelcast implements RaftServer, RaftIntegration {
     public Object takeSnapshot(long index) {
         boolean isRequested = isSnapshotRequested;
         isSnapshotRequested = false;
-        return isRequested ? new Snapshot(digest, Set.copyOf(disk.removed)) : new IllegalStateException("no snapshot was requested");
+        return isRequested
+                ? new Snapshot(digest, Set.copyOf(disk.removed))
+                : new IllegalStateException("no snapshot was requested");
     }
 
     @Override

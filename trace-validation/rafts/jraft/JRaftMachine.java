@@ -50,7 +50,9 @@ final class JRaftMachine extends StateMachineAdapter {
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-        writer.addFile(JRaftSnapshots.FILE, LocalFileMeta.newBuilder().setChecksum(Long.toHexString(digest)).build());
+        writer.addFile(
+                JRaftSnapshots.FILE,
+                LocalFileMeta.newBuilder().setChecksum(Long.toHexString(digest)).build());
         done.run(Status.OK());
     }
 

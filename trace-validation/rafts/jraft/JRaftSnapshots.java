@@ -60,7 +60,8 @@ final class JRaftSnapshots implements SnapshotStorage {
     public SnapshotReader copyFrom(String uri, SnapshotCopierOptions options) {
         try {
             String[] parts = uri.split("#", 2);
-            Snapshot snapshot = new Snapshot(SnapshotMeta.parseFrom(Base64.getDecoder().decode(parts[0])), parts[1]);
+            Snapshot snapshot =
+                    new Snapshot(SnapshotMeta.parseFrom(Base64.getDecoder().decode(parts[0])), parts[1]);
             disk.install(snapshot);
             return new Reader(snapshot);
         } catch (InvalidProtocolBufferException e) {
