@@ -77,10 +77,15 @@ final class Shrinker {
 
     /** The form of a shrunk run that fails once it is saved, without progress checks if possible. */
     private RunResult forSaving(RunResult shrunk) throws InterruptedException {
+        List<String> notesOfShrunk = List.copyOf(notes);
         RunResult expanded = withoutChecks(shrunk);
         RunResult saved = withSeedThatReproduces(expanded);
         if (saved == null && !expanded.equals(shrunk)) {
             saved = withSeedThatReproduces(shrunk);
+            if (saved != null) {
+                notes.clear();
+                notes.addAll(notesOfShrunk);
+            }
         }
         if (saved == null) {
             notes.add("This schedule may pass in a replay, where other optional-feature messages are lost or late.");
