@@ -96,7 +96,7 @@ final class DrivenJGroups implements RaftServer, StateMachine {
 
     private long sent;
 
-    /** The number of entries that the state machine has got, including changes of members. */
+    /** The number of entries that the state machine has applied, including membership changes. */
     private long applied = 0;
 
     /** The state machine's contents: a hash of the applied values. */
