@@ -62,9 +62,8 @@ class ExplanationsTest {
     }
 
     @Test
-    void commitWithoutAQuorumDoesNotQuoteTheRuleForAppending() throws IOException, ClassNotFoundException {
-        String report =
-                reportOfPort("append(new Entry(term, value));", "append(new Entry(term, value)); commit = log.size();");
+    void wrongCommitIndexDoesNotQuoteTheRuleForAppending() throws IOException, ClassNotFoundException {
+        String report = reportOfPort("append(new Entry(term, value));", "append(new Entry(term, value)); commit = 0;");
         assertTrue(report.contains("Propose: commitIndex"), report);
         assertFalse(report.contains("appends a client's value"), report);
     }
