@@ -151,7 +151,7 @@ final class RunOracle {
         int earlier = own.isEmpty() ? 0 : own.get(own.size() - 1).highestTerm;
         int heard = received == null ? 0 : received.term();
         own.add(new Moment(now, state.log(), Math.max(earlier, Math.max(state.term(), heard))));
-        if (state.leads()) {
+        if (state.leads() && !hasLaggingRole(state)) {
             readLeader(state, now);
         }
         if (sent == null) {
@@ -206,6 +206,12 @@ final class RunOracle {
                 .filter(state -> state.id().equals(server) && state.term() == term && state.leads())
                 .count();
         return term > 0 && reports > 1;
+    }
+
+    /** Whether a deposed leader has kept its role for one step, in a term that another server certainly leads. */
+    private boolean hasLaggingRole(State state) {
+        return !certainlyLeads(state.id(), state.term())
+                && run.servers.stream().anyMatch(server -> certainlyLeads(server, state.term()));
     }
 
     private void checkVotes() {

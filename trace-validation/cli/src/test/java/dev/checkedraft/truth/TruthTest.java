@@ -149,6 +149,14 @@ class TruthTest {
         assertEquals(GradeCheck.BREAKS_A_RULE, check.checkAllForms());
     }
 
+    /** A deposed leader keeps its role for one step of the next term, whose real leader commits with a quorum. */
+    @Example
+    void laggingRoleDoesNotMakeACommitBad() throws IOException {
+        ErringRun run = ErringRun.withSeed(-5451351218728333140L, Plot.PLAIN);
+        assertFalse(new RunOracle(run).isBad());
+        new GradeCheck(run, new Random(1)).checkAllForms();
+    }
+
     @Example
     void announcedCommitWithoutAQuorumOfVotersDoesNotPass() throws IOException {
         ErringRun run = ErringRun.withSeed(-554460831584375508L, Plot.CHANGES_VOTERS);
