@@ -1,25 +1,22 @@
 package dev.checkedraft.replay.messages;
 
-import dev.checkedraft.core.Action;
+import static dev.checkedraft.replay.tlc.PackedMessage.UNKNOWN;
+
 import dev.checkedraft.replay.tlc.PackedMessage;
-import dev.checkedraft.replay.tlc.ServerState;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.Variables;
-import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.checkerframework.checker.nullness.qual.Nullable;
+import java.util.stream.IntStream;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
-import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -41,29 +38,29 @@ public final class UnloggedSends {
     /** The maximum total number of entries in the messages enumerated for one state of a leader. */
     private static final long MAX_ENTRIES = 2_000_000;
 
-    /** The memory limit for the messages enumerated in one query, and separately for the cache of such lists. */
+    /** The memory limit for the messages enumerated in one query. */
     private static final long MAX_BYTES = 16L << 20;
-
-    /** The overhead of a cached list, in bytes. */
-    private static final int LISTING_OVERHEAD = 1000;
 
     private final SpecEvaluator spec;
     private final TlcValues cluster;
     private final boolean omitsAllSends;
     private final boolean omitsHeartbeats;
     private final boolean onlyHighestCommit;
-    private final Value nothingObserved;
-
-    /** A cache of enumerated messages. It pays off because the replay's candidate states mostly share their leaders. */
-    private final Map<Listing, List<PackedMessage>> listed = new HashMap<>();
-
-    private long listedBytes;
-
-    /** A cache key: a leader's state, and the known fields of the message. */
-    private record Listing(ServerState leader, PackedMessage pattern) {}
 
     /** A leader, and the last state in which it led its term. */
-    private record Sender(Value leader, TLCState state) {}
+    public record Sender(Value leader, TLCState state) {
+        public int term() {
+            return Variables.term(state, leader);
+        }
+
+        public int commitIndex() {
+            return Variables.commitIndex(state, leader);
+        }
+
+        public int logLength() {
+            return LogValue.length(Variables.log(state, leader));
+        }
+    }
 
     /**
      * Creates the search for one trace.
@@ -78,7 +75,6 @@ public final class UnloggedSends {
         this.cluster = spec.cluster();
         this.omitsAllSends = omits.contains("SendAppendEntries");
         this.omitsHeartbeats = !Collections.disjoint(omits, EVENTS);
-        this.nothingObserved = cluster.observes(Set.of());
     }
 
     /**
@@ -119,18 +115,14 @@ public final class UnloggedSends {
      * @param leaderships the leaderships that have ended by then, each with its last state
      */
     public Matches matching(TLCState vars, Map<Leadership, TLCState> leaderships, PackedMessage pattern) {
-        if (!omitsHeartbeats || pattern.kind != PackedMessage.Kind.APPEND_ENTRIES) {
+        if (!mayBeUnlogged(pattern)) {
             return Matches.NONE;
         }
-        if (!omitsAllSends && pattern.entries != null && pattern.entries.size() > 0) {
-            return Matches.NONE;
-        }
-        spec.modules().require("send-action");
         Set<PackedMessage> found = new LinkedHashSet<>();
         boolean isComplete = leaderships.size() < MAX_LEADERSHIPS;
         long bytes = 0;
         for (Sender sender : senders(vars, leaderships, pattern)) {
-            Matches its = bytes > MAX_BYTES ? Matches.TOO_MANY : sentBy(sender.leader, sender.state, pattern);
+            Matches its = bytes > MAX_BYTES ? Matches.TOO_MANY : sentBy(sender, pattern);
             found.addAll(its.messages);
             isComplete &= its.isComplete;
             bytes += bytes(its.messages);
@@ -138,8 +130,18 @@ public final class UnloggedSends {
         return new Matches(List.copyOf(found), isComplete);
     }
 
+    private boolean mayBeUnlogged(PackedMessage pattern) {
+        return omitsHeartbeats
+                && pattern.kind == PackedMessage.Kind.APPEND_ENTRIES
+                && (omitsAllSends || pattern.entries == null || pattern.entries.size() == 0);
+    }
+
     /** The current and then the past leaders that fit the pattern's sender, receiver and term. */
-    private List<Sender> senders(TLCState vars, Map<Leadership, TLCState> ended, PackedMessage pattern) {
+    public List<Sender> senders(TLCState vars, Map<Leadership, TLCState> ended, PackedMessage pattern) {
+        if (!mayBeUnlogged(pattern)) {
+            return List.of();
+        }
+        spec.modules().require("send-action");
         List<Sender> senders = new ArrayList<>();
         for (Value server : cluster.names()) {
             if (Variables.leads(vars, server) && fits(cluster.indexOf(server), Variables.term(vars, server), pattern)) {
@@ -161,59 +163,64 @@ public final class UnloggedSends {
     }
 
     /** The matching messages that a leader could have sent in a state. */
-    private Matches sentBy(Value leader, TLCState state, PackedMessage pattern) {
-        PackedMessage only = onlyHighestCommit ? sendWithHighestCommit(state, leader, pattern) : null;
-        if (only != null) {
-            return new Matches(List.of(only), true);
-        }
-        Map<String, Object> known = cluster.known(pattern);
-        if (!omitsAllSends) {
-            known.put("entries", List.of());
-        }
-        if (!canList(state, leader, known)) {
+    private Matches sentBy(Sender sender, PackedMessage pattern) {
+        if (!canList(sender, pattern, entryCount(pattern), leaderCommit(sender, pattern))) {
             return Matches.TOO_MANY;
         }
-        Listing listing = new Listing(ServerState.of(state, leader), pattern);
-        List<PackedMessage> sendable = listed.get(listing);
-        if (sendable == null) {
-            sendable = sendable(state, leader, known, pattern);
-            cache(listing, sendable);
+        int length = sender.logLength();
+        List<PackedMessage> sendable = new ArrayList<>();
+        for (int previous : valuesOf(pattern.get(PackedMessage.PREV_LOG_INDEX), length)) {
+            for (int count : valuesOf(entryCount(pattern), length - previous)) {
+                for (int leaderCommit : valuesOf(leaderCommit(sender, pattern), sender.commitIndex())) {
+                    add(sendable, sender, pattern, previous, count, leaderCommit);
+                }
+            }
         }
         return new Matches(sendable, true);
     }
 
-    /**
-     * The one matching message that the leader could have sent, with the highest commit index if the pattern has none.
-     * Null if there is no such message, or the pattern does not determine its entries.
-     */
-    private @Nullable PackedMessage sendWithHighestCommit(TLCState state, Value leader, PackedMessage pattern) {
-        int previous = pattern.get(PackedMessage.PREV_LOG_INDEX);
-        int commit = pattern.get(PackedMessage.LEADER_COMMIT);
-        if (previous == PackedMessage.UNKNOWN || pattern.entryCount() == PackedMessage.UNKNOWN) {
-            return null;
-        }
-        Value[] arguments = {
-            leader,
-            cluster.name(pattern.get(PackedMessage.TO)),
-            IntValue.gen(previous),
-            IntValue.gen(pattern.entryCount()),
-            IntValue.gen(commit == PackedMessage.UNKNOWN ? Variables.commitIndex(state, leader) : commit)
-        };
-        TLCState after = spec.anyRaftStep(Action.SEND_APPEND_ENTRIES.label(), state, null, arguments);
-        if (after == null) {
-            return null;
-        }
-        PackedMessage sent = cluster.packets(after).get(0);
-        return sent.agreesWith(pattern) ? sent : null;
+    private static int[] valuesOf(int known, int most) {
+        return known == UNKNOWN ? IntStream.rangeClosed(0, most).toArray() : new int[] {known};
     }
 
-    private void cache(Listing listing, List<PackedMessage> sendable) {
-        if (listedBytes > MAX_BYTES) {
-            listed.clear();
-            listedBytes = 0;
+    private int entryCount(PackedMessage pattern) {
+        return omitsAllSends || pattern.entryCount() != UNKNOWN ? pattern.entryCount() : 0;
+    }
+
+    /** The pattern's commit index, or else the highest if that suffices and the pattern determines its entries. */
+    private int leaderCommit(Sender sender, PackedMessage pattern) {
+        int known = pattern.get(PackedMessage.LEADER_COMMIT);
+        boolean isSlice = pattern.get(PackedMessage.PREV_LOG_INDEX) != UNKNOWN && pattern.entryCount() != UNKNOWN;
+        return known == UNKNOWN && onlyHighestCommit && isSlice ? sender.commitIndex() : known;
+    }
+
+    /** Adds the message with the entries after {@code previous} up to {@code last}, except where the pattern differs. */
+    public void addNearest(
+            List<PackedMessage> found, Sender sender, PackedMessage pattern, int previous, int last, int commit) {
+        int count = entryCount(pattern);
+        PackedMessage known = pattern.orElse(PackedMessage.LEADER_COMMIT, commit)
+                .orElse(PackedMessage.PREV_LOG_INDEX, count == UNKNOWN ? previous : Math.max(0, last - count));
+        int start = known.get(PackedMessage.PREV_LOG_INDEX);
+        int length = count == UNKNOWN ? Math.max(0, last - start) : count;
+        add(found, sender, pattern, start, length, known.get(PackedMessage.LEADER_COMMIT));
+    }
+
+    /** Adds the message with these arguments, if the spec lets the leader send it and it matches the pattern. */
+    private void add(
+            List<PackedMessage> found, Sender sender, PackedMessage pattern, int previous, int count, int commit) {
+        Value[] arguments = {
+            sender.leader,
+            cluster.name(pattern.get(PackedMessage.TO)),
+            IntValue.gen(previous),
+            IntValue.gen(count),
+            IntValue.gen(commit)
+        };
+        for (TLCState after : spec.sendSteps(sender.state, arguments)) {
+            PackedMessage sent = cluster.packets(after).get(0);
+            if (sent.agreesWith(pattern)) {
+                found.add(sent);
+            }
         }
-        listed.put(listing, sendable);
-        listedBytes += LISTING_OVERHEAD + bytes(sendable);
     }
 
     private static long bytes(List<PackedMessage> messages) {
@@ -224,46 +231,23 @@ public final class UnloggedSends {
         return bytes;
     }
 
-    private List<PackedMessage> sendable(
-            TLCState state, Value leader, Map<String, Object> known, PackedMessage pattern) {
-        List<PackedMessage> sendable = new ArrayList<>();
-        TraceEvent send =
-                new TraceEvent(Action.SEND_APPEND_ENTRIES, Variables.text(leader), known, null, null, Map.of());
-        TLCState before = Variables.bind(state, cluster.event(send, nothingObserved, true), SetEnumValue.EmptySet);
-        for (TLCState after : spec.enumeratedSteps(Action.SEND_APPEND_ENTRIES.label(), before)) {
-            for (PackedMessage packet : cluster.packets(after)) {
-                if (packet.agreesWith(pattern)) {
-                    sendable.add(packet);
-                }
-            }
-        }
-        return sendable;
-    }
-
     private static boolean isUnknownOr(int known, int actual) {
         return known == PackedMessage.UNKNOWN || known == actual;
     }
 
     /** Whether a partly known AppendEntries has few enough possibilities to list them all. */
-    public boolean canList(TLCState state, TraceEvent send) {
-        Map<String, Object> known = send.msg();
-        return canList(state, cluster.name(send.node()), known == null ? Map.of() : known);
+    public boolean canList(TLCState state, Value leader, PackedMessage send) {
+        return canList(new Sender(leader, state), send, send.entryCount(), send.get(PackedMessage.LEADER_COMMIT));
     }
 
-    /** Whether the number of messages that TLC would list is within the limits. */
-    private boolean canList(TLCState state, Value leader, Map<String, Object> known) {
-        long length = 1L + LogValue.length(Variables.log(state, leader));
-        long choices = known.containsKey("to") ? 1 : cluster.servers().size();
-        if (!known.containsKey("prevLogIndex")) {
-            choices *= length;
-        }
-        if (!known.containsKey("entries")) {
-            choices *= length;
-        }
-        if (!known.containsKey("leaderCommit")) {
-            choices *= 1L + Variables.commitIndex(state, leader);
-        }
-        long entries = known.get("entries") instanceof List<?> list ? list.size() : length / 2;
-        return choices <= MAX_MESSAGES && choices * entries <= MAX_ENTRIES;
+    private boolean canList(Sender sender, PackedMessage pattern, int count, int commit) {
+        double indexes = 1.0 + sender.logLength();
+        double most =
+                (pattern.get(PackedMessage.TO) == UNKNOWN ? cluster.servers().size() : 1)
+                        * (pattern.get(PackedMessage.PREV_LOG_INDEX) == UNKNOWN ? indexes : 1)
+                        * (count == UNKNOWN ? indexes : 1)
+                        * (commit == UNKNOWN ? 1 + sender.commitIndex() : 1);
+        double entries = count == UNKNOWN ? Math.floor(indexes / 2) : count;
+        return most == 1 || (most <= MAX_MESSAGES && most * entries <= MAX_ENTRIES);
     }
 }

@@ -433,7 +433,7 @@ public final class TlcValues {
     }
 
     /** The known fields of a message, except its type. */
-    public Map<String, Object> known(PackedMessage packet) {
+    private Map<String, Object> known(PackedMessage packet) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (int k = 0; k < packet.kind.slots.length; k++) {
             int slot = packet.kind.slots[k];
