@@ -100,7 +100,9 @@ final class EventSteps {
     }
 
     Found byAnyRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
-        AnySteps any = new AnySteps(new StepQuery(spec, agreement, values, from, message, this::sent), all);
+        // A heartbeat has one step for each possible receiver, and none of them is likelier than another.
+        boolean findsAll = all || values.event.action() == TraceAction.SEND_HEARTBEAT;
+        AnySteps any = new AnySteps(new StepQuery(spec, agreement, values, from, message, this::sent), findsAll);
         List<AnyStep> steps = any.find();
         PackedMessage sentByEvent = values.event.action().isSend() ? values.sent : null;
         if (sentByEvent != null && sentByEvent.get(PackedMessage.LEADER_COMMIT) == PackedMessage.UNKNOWN) {

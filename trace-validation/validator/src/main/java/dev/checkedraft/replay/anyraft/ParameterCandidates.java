@@ -180,12 +180,12 @@ final class ParameterCandidates {
     }
 
     private List<Value[]> heartbeatArguments() {
-        if (sent(PackedMessage.TO, UNKNOWN) == UNKNOWN) {
-            return List.of();
+        List<Value[]> all = new ArrayList<>();
+        for (Value to : receivers()) {
+            int highest = Math.min(Variables.matchIndex(before, node, to), query.commitIndex());
+            all.add(new Value[] {node, to, number(sent(PackedMessage.LEADER_COMMIT, highest))});
         }
-        Value to = receivers().get(0);
-        int highest = Math.min(Variables.matchIndex(before, node, to), query.commitIndex());
-        return List.<Value[]>of(new Value[] {node, to, number(sent(PackedMessage.LEADER_COMMIT, highest))});
+        return all;
     }
 
     private List<Integer> entryCounts(int most) {
