@@ -149,7 +149,7 @@ public record TraceReport(
                 .collect(Collectors.joining(", "));
         List<String> lines = new ArrayList<>(List.of("events: " + actions));
         evidence.choices()
-                .forEach((what, choice) -> lines.add("choice: " + what + ": "
+                .forEach((what, choice) -> lines.add((what.startsWith(Evidence.ASSUMED) ? "" : "choice: ") + what + ": "
                         + Plurals.occurrences(choice.count(), choice.first().toString())));
         int branches = evidence.branches().size();
         List<Branch> never = evidence.neverTaken();

@@ -11,8 +11,11 @@ import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.MergedRun;
 import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -28,6 +31,10 @@ public final class WholeTrace {
     private Evidence evidence = Evidence.NONE;
     private @Nullable Divergence first;
     private @Nullable IOException unreadable;
+    private LongConsumer progress = events -> {};
+
+    /** The last events, whose fields {@link #log} has not been told yet because they may come after a divergence. */
+    private final Deque<TraceEvent> unmarked = new ArrayDeque<>();
 
     /**
      * The result of validating a whole trace.
@@ -64,18 +71,20 @@ public final class WholeTrace {
         log = new DivergenceLog(known);
     }
 
-    /** Validates a trace. Divergences whose names are in {@code known} do not count as failures. */
-    public static Result validate(TraceReader reader, ValidatorOptions options, Set<String> known) throws IOException {
-        return new WholeTrace(known).run(reader, TraceValidator.open(reader, options));
-    }
-
     /**
-     * Validates one run from the traces of its servers, merged in an order that the spec can explain as far as
-     * possible.
+     * Validates a run from one trace, or from the traces of its servers, merged in an order that the spec can explain as far
+     * as possible.
+     *
+     * @param known the names of divergences that do not count as failures
+     * @param progress receives the number of events read, after each one
      */
-    public static Result merge(List<TraceReader> readers, ValidatorOptions options, Set<String> known)
+    static Result ofRun(List<TraceReader> readers, ValidatorOptions options, Set<String> known, LongConsumer progress)
             throws IOException {
-        return new WholeTrace(known).run(new MergedRun(readers, options));
+        WholeTrace trace = new WholeTrace(known);
+        trace.progress = progress;
+        return readers.size() > 1
+                ? trace.run(new MergedRun(readers, options).reportingTo(progress))
+                : trace.run(readers.get(0), TraceValidator.open(readers.get(0), options));
     }
 
     private Result run(MergedRun run) throws IOException {
@@ -101,17 +110,27 @@ public final class WholeTrace {
 
     private Result run(TraceReader reader, TraceValidator validator) throws IOException {
         try {
+            long events = 0;
             TraceEvent event = reader.next();
             while (event != null && feed(validator, event, new TraceLocation(reader.name(), reader.line()))) {
+                progress.accept(++events);
                 event = reader.next();
             }
         } catch (IOException e) {
+            if (!goOn(validator, validator.catchUp())) {
+                return finish(validator);
+            }
             if (first == null) {
                 throw e;
             }
             evidence = evidence.plus(validator.verdict().evidence());
             return result(cutShort(e, new TraceLocation(reader.name(), reader.line())));
         }
+        return finish(validator);
+    }
+
+    private Result finish(TraceValidator validator) {
+        goOn(validator, validator.catchUp());
         return result(withAllEvidence(validator.verdict()));
     }
 
@@ -132,20 +151,33 @@ public final class WholeTrace {
         while (next < events.size() && trace.feed(validator, events.get(next), new TraceLocation(name, next + 2L))) {
             next++;
         }
-        return trace.result(trace.withAllEvidence(validator.verdict()));
+        return trace.finish(validator);
     }
 
     /** Replays one event, recording and resuming after any divergence. Returns whether the validation can continue. */
     private boolean feed(TraceValidator validator, TraceEvent event, TraceLocation where) {
-        boolean isExplained = validator.feed(event, where);
+        unmarked.addLast(event);
+        return goOn(validator, validator.add(event, where));
+    }
+
+    private boolean goOn(TraceValidator validator, boolean wasExplained) {
+        boolean isExplained = wasExplained;
         while (!isExplained
                 && validator.verdict() instanceof Verdict.Diverged diverged
                 && log.findings().size() < MergedRun.MAX_DIVERGENCES) {
+            markAllBut(validator.waiting() + 1);
             add(diverged);
             isExplained = validator.goOn();
         }
-        log.markReported(event.node(), List.copyOf(event.state().keySet()));
+        markAllBut(validator.waiting());
         return isExplained;
+    }
+
+    private void markAllBut(int last) {
+        while (unmarked.size() > last) {
+            TraceEvent event = unmarked.removeFirst();
+            log.markReported(event.node(), List.copyOf(event.state().keySet()));
+        }
     }
 
     private void add(Verdict.Diverged diverged) {

@@ -116,6 +116,12 @@ final class EvidenceCount {
         choices.merge(what, new Choice(1, where), Choice::plus);
     }
 
+    /** Replaces the choices by those of the witness. */
+    void setChoices(Map<String, Choice> ofWitness) {
+        choices.clear();
+        choices.putAll(ofWitness);
+    }
+
     /** Counts an event that belongs to a read, and whether it was checked for safety. */
     void safeRead(TraceAction action, boolean isChecked) {
         safe += isChecked ? 1 : 0;

@@ -69,13 +69,21 @@ record MessageSources(
         return sent != null ? sent : sentOnlyIn(state, complete).findFirst().orElse(null);
     }
 
-    private static Stream<PackedMessage> sentOnlyIn(SpecState state, PackedMessage wanted) {
+    /** Whether exactly this message was sent on the way to a state. */
+    boolean isSent(SpecState state, PackedMessage message) {
+        return state.onlyHere().contains(message) || store.find(message) != null;
+    }
+
+    static Stream<PackedMessage> sentOnlyIn(SpecState state, PackedMessage wanted) {
         return state.onlyHere().stream().flatMap(packet -> Stream.ofNullable(packet.as(wanted)));
     }
 
     private List<PackedMessage> withoutEvent(PackedMessage wanted, TraceLocation where, SpecState state) {
         UnloggedSends.Matches matches = unlogged.matching(state.vars(), state.leaderships(), wanted);
         matches.messages().forEach(packet -> packet.sentAt = where);
+        if (!matches.isComplete() || matches.messages().size() > Replay.LIKELY) {
+            untried.noteManyUnlogged();
+        }
         if (!matches.isComplete()) {
             untried.skipBecause("the trace omits send events, and too many messages could match a received one:"
                     + " report its prevLogIndex, entries and leaderCommit");

@@ -104,7 +104,7 @@ final class ReplayChecks {
         rejoins.record(values, from, to);
         boolean isOnlyStep =
                 before.size() == 1 && after.size() == 1 && inputs.untried().hasTriedEveryMessage();
-        boolean isChecked = safety.checkStep(values, from, to, trial, isOnlyStep);
+        boolean isChecked = safety.checkStep(trial, from, to, isOnlyStep, evidence.events());
         evidence.safeStep(values, from, to, inputs.spec().cluster(), isChecked);
 
         // The logs and the frontier may take three quarters of the budget. The stored messages get the rest.

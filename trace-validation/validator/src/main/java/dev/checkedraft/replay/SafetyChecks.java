@@ -50,6 +50,9 @@ final class SafetyChecks {
     private @Nullable Violation violation;
     private boolean hasLostDisk;
 
+    /** The number of events that {@link #reads} has seen. It must not see those again that the witness search repeats. */
+    private long eventsOfReads;
+
     /** The read that makes the verdict undecided: the first with a sign of staleness, or else the first that may be stale. */
     private @Nullable Doubt doubtfulRead;
 
@@ -131,11 +134,14 @@ final class SafetyChecks {
      * Checks a step. Returns whether the properties were checked and hold.
      *
      * @param isOnlyStep whether no other step may explain the event
+     * @param number the event's number in the replay, from 1
      */
-    boolean checkStep(EventValues values, TLCState before, TLCState after, EventTrial trial, boolean isOnlyStep) {
+    boolean checkStep(EventTrial trial, TLCState before, TLCState after, boolean isOnlyStep, long number) {
+        EventValues values = trial.values;
         hasLostDisk |= values.event.action() == TraceAction.LOSE_DISK;
-        if (reads != null) {
-            reads.record(values, after);
+        ReadSafety ofReads = readsFor(number);
+        if (ofReads != null) {
+            ofReads.record(values, after);
         }
         if (!isOnlyStep) {
             endSteps();
@@ -157,6 +163,13 @@ final class SafetyChecks {
             checkStepsFrom(after);
         }
         return true;
+    }
+
+    /** The check of reads, unless it has ended or has already seen the event with this number. */
+    private @Nullable ReadSafety readsFor(long number) {
+        boolean isNew = number > eventsOfReads;
+        eventsOfReads = Math.max(eventsOfReads, number);
+        return isNew ? reads : null;
     }
 
     private boolean onlySends(EventValues values, TLCState before, TLCState after) {
@@ -183,7 +196,7 @@ final class SafetyChecks {
     ReadSafety.@Nullable Wrong checkRead(
             EventValues values, List<SpecState> states, TraceLocation where, EvidenceCount evidence) {
         spec.modules().require("read-rules");
-        ReadSafety checks = reads;
+        ReadSafety checks = readsFor(evidence.events() + 1);
         ReadSafety.Result result = checks == null ? ReadSafety.Result.UNKNOWN : checks.check(values, vars(states));
         ReadSafety.Wrong wrong = result.wrong();
         ReadSafety.Doubt doubt = result.doubt();

@@ -17,13 +17,22 @@ import tlc2.tool.TLCState;
  * @param vars the servers' variables; {@code messages} and {@code event} are empty
  * @param onlyHere the messages that have been sent in this state, but not in every state of the frontier
  * @param leaderships past leaders' states, from which {@link UnloggedSends} infers what they may have sent
+ * @param guesses what the witness search has left open or assumed; not compared
  */
 public record SpecState(
-        TLCState vars, Set<PackedMessage> onlyHere, Map<UnloggedSends.Leadership, TLCState> leaderships) {
+        TLCState vars,
+        Set<PackedMessage> onlyHere,
+        Map<UnloggedSends.Leadership, TLCState> leaderships,
+        Guesses guesses) {
+    /** A state of a replay that keeps all states. */
+    public SpecState(TLCState vars, Set<PackedMessage> onlyHere, Map<UnloggedSends.Leadership, TLCState> leaderships) {
+        this(vars, onlyHere, leaderships, Guesses.NONE);
+    }
+
     /** Applies a change to the variables of each state. */
     static List<SpecState> map(List<SpecState> states, UnaryOperator<TLCState> change) {
         return states.stream()
-                .map(state -> new SpecState(change.apply(state.vars), state.onlyHere, state.leaderships))
+                .map(state -> new SpecState(change.apply(state.vars), state.onlyHere, state.leaderships, state.guesses))
                 .toList();
     }
 

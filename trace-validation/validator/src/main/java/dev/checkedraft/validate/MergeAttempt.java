@@ -6,6 +6,7 @@ import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.messages.MemoryEstimates;
+import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,7 +55,9 @@ final class MergeAttempt {
         /** The replay has a final verdict. */
         ENDED,
         /** No order is left to try. */
-        FAILED
+        FAILED,
+        /** The next event says so little about its message that the witness search should take over. */
+        VAGUE
     }
 
     /** The divergence in some order, and the number of events replayed before it. */
@@ -145,10 +148,16 @@ final class MergeAttempt {
      * Replays an event, or backtracks.
      *
      * @param mayContinue whether a trace without waiting events may still have more
+     * @param yieldsToWitness whether to stop at an event whose message is vague
      */
-    Progress step(boolean mayContinue) {
+    Progress step(boolean mayContinue, boolean yieldsToWitness) {
         Choice choice = choose(mayContinue);
         if (choice != null) {
+            PackedMessage handled = choice.event.values().handled;
+            boolean isVague = choice.hasRivals && handled != null && handled.isVague();
+            if (yieldsToWitness && (isVague || replay().untried().callsForWitness())) {
+                return Progress.VAGUE;
+            }
             storeAlternative(choice);
             return replayNext(choice.trace, choice.event);
         }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -38,6 +39,7 @@ final class MergeQueues {
     private final Map<String, Set<String>> reported = new HashMap<>();
 
     private IntConsumer onSettled = trace -> {};
+    private Consumer<LocatedEvent> onAdded = event -> {};
     private int lastTrace;
 
     MergeQueues(int traces) {
@@ -52,6 +54,13 @@ final class MergeQueues {
 
     void add(int trace, LocatedEvent event) {
         waiting.get(trace).addLast(event);
+        onAdded.accept(event);
+    }
+
+    /** Gives each waiting event to a listener, and then each event that is added. */
+    void watchWaiting(Consumer<LocatedEvent> listener) {
+        waiting.forEach(trace -> trace.forEach(listener));
+        onAdded = listener;
     }
 
     /** The first waiting event of a trace; null if it has none. */
@@ -74,6 +83,11 @@ final class MergeQueues {
             }
         }
         return -1;
+    }
+
+    /** Removes and returns the waiting events of a trace. */
+    ArrayDeque<LocatedEvent> drain(int trace) {
+        return waiting.set(trace, new ArrayDeque<>());
     }
 
     int waiting(int trace) {

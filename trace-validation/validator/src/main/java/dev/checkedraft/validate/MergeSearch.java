@@ -7,6 +7,7 @@ import dev.checkedraft.replay.Resumption;
 import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.Verdict.Undecided.Cause;
+import dev.checkedraft.replay.WitnessReplay;
 import dev.checkedraft.trace.TraceLocation;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -37,6 +38,12 @@ final class MergeSearch {
 
     private @Nullable Verdict finalVerdict;
 
+    /** Takes the events in place of {@link #attempt} if they do not identify their messages; otherwise null. */
+    private @Nullable WitnessSearch search;
+
+    /** The verdict of a witness search that has failed, which stands unless an exhaustive search gets further. */
+    private @Nullable Verdict unwitnessed;
+
     MergeSearch(TraceValidator validator, int traces) {
         this.validator = validator;
         queues = new MergeQueues(traces);
@@ -50,14 +57,45 @@ final class MergeSearch {
      * @return false if the verdict is final, or a trace must continue first
      */
     boolean step(boolean mayContinue) {
-        MergeAttempt.Progress progress = finalVerdict == null ? attempt.step(mayContinue) : MergeAttempt.Progress.WAITS;
+        if (search != null) {
+            return !mayContinue && seekWitness(search);
+        }
+        boolean mayYield = unwitnessed == null && queues.settled() == 0 && validator.maySeekWitness;
+        MergeAttempt.Progress progress =
+                finalVerdict == null ? attempt.step(mayContinue, mayYield) : MergeAttempt.Progress.WAITS;
         Verdict ended = attempt.replay().finalVerdict();
         if (progress == MergeAttempt.Progress.ENDED && ended != null) {
             afterEnd(ended);
         } else if (progress == MergeAttempt.Progress.FAILED) {
             afterFailure(attempt.furthest().verdict());
+        } else if (progress == MergeAttempt.Progress.VAGUE) {
+            queues.undo(0);
+            MergingReplay merging = restart(false);
+            merging.mark(); // The witness is only one of several orders.
+            search = new WitnessSearch(queues, new WitnessReplay(merging.replay()), validator.options());
         }
         return progress != MergeAttempt.Progress.WAITS && finalVerdict == null;
+    }
+
+    private boolean seekWitness(WitnessSearch running) {
+        boolean hasMoved = running.step();
+        unwitnessed = running.failure();
+        if (unwitnessed == null) {
+            return hasMoved;
+        }
+        search = null;
+        if (running.callsForExhaustiveReplay()) {
+            queues.undo(0);
+            restart(false);
+        } else {
+            finalVerdict = unwitnessed;
+        }
+        return finalVerdict == null;
+    }
+
+    /** The number of waiting events that each trace must have before the next can be replayed, unless the trace has ended. */
+    int lookahead() {
+        return search == null ? 1 : WitnessSearch.LOOKAHEAD;
     }
 
     private void afterEnd(Verdict ended) {
@@ -111,12 +149,14 @@ final class MergeSearch {
     }
 
     /** Starts from the last divergence, or else from the start. {@code all} is whether to try every message and step. */
-    private void restart(boolean all) {
+    private MergingReplay restart(boolean all) {
         Resumption after = resumption;
         MergingReplay merging = after == null
                 ? MergingReplay.fromStart(validator.replay(all))
                 : MergingReplay.resumed(after, validator.options(), all ? Replay.ALL : validator.likely());
+        WitnessSearch.limit(merging.replay(), unwitnessed);
         attempt = new MergeAttempt(queues, merging, validator, after != null);
+        return merging;
     }
 
     /** The divergence that has ended the search, if it was found in the last order tried; otherwise null. */
@@ -141,6 +181,7 @@ final class MergeSearch {
         queues.resumeAfter(divergence.where());
         resumption = new Resumption(attempt.replay(), divergence);
         readAtRestart = 0;
+        unwitnessed = null;
         restart(false);
         finalVerdict = null;
         return true;
@@ -163,7 +204,8 @@ final class MergeSearch {
     }
 
     Verdict verdict() {
-        Verdict verdict = finalVerdict == null ? attempt.replay().verdict() : finalVerdict;
+        Verdict verdict = WitnessSearch.moreTelling(
+                unwitnessed, finalVerdict == null ? attempt.replay().verdict() : finalVerdict);
         TraceLocation accused = retriedViolation;
         if (accused == null || !(verdict instanceof Verdict.Accepted)) {
             return verdict;

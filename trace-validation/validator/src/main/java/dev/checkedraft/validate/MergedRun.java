@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /** Validates one run from several traces. It reads each trace only as far as the {@link Merger} needs it. */
@@ -21,6 +22,8 @@ public final class MergedRun {
 
     private final List<MergedTrace> traces;
     private final Merger merger;
+    private LongConsumer progress = events -> {};
+    private long read;
 
     /**
      * Creates a run from the readers of its traces.
@@ -67,6 +70,19 @@ public final class MergedRun {
         return order.build();
     }
 
+    /** Sets who receives the number of events read, after each one. */
+    public MergedRun reportingTo(LongConsumer listener) {
+        progress = listener;
+        return this;
+    }
+
+    /** Validates the whole run, up to the first event that decides the verdict. */
+    public Verdict validate() throws IOException {
+        goOn();
+        end();
+        return verdict();
+    }
+
     /** Validates the events that have arrived, up to the first that decides the verdict. */
     public void goOn() throws IOException {
         boolean hasProgress = true;
@@ -79,6 +95,7 @@ public final class MergedRun {
                         merger.end(k);
                     } else {
                         merger.add(k, line.event(), line.where());
+                        progress.accept(++read);
                     }
                     hasProgress = true;
                 }

@@ -75,7 +75,7 @@ public final class Merger {
 
     /** Whether {@link #drain} could make progress if trace {@code source} had another event. */
     public boolean wants(int source) {
-        return !ended[source] && search.queues.waiting(source) == 0;
+        return !ended[source] && search.queues.waiting(source) < search.lookahead();
     }
 
     /**
@@ -114,10 +114,7 @@ public final class Merger {
      *     same server
      */
     public static Verdict validate(List<TraceReader> traces, ValidatorOptions options) throws IOException {
-        MergedRun run = new MergedRun(traces, options);
-        run.goOn();
-        run.end();
-        return SingleRun.ofWholeTrace(traces.get(0).name(), run.verdict());
+        return SingleRun.ofWholeTrace(traces.get(0).name(), new MergedRun(traces, options).validate());
     }
 
     MergeSearch search() {

@@ -24,9 +24,6 @@ public final class SingleRun {
     /** The maximum number of events read after an undecided verdict, to list all fields that the trace should report. */
     private static final int MAX_READ_AFTER_VERDICT = 20_000;
 
-    /** The number of events between two progress reports. */
-    private static final int PROGRESS = 1000;
-
     private interface Events {
         @Nullable
         EventValues next() throws IOException;
@@ -59,7 +56,7 @@ public final class SingleRun {
             // A conflict with the header's initial states does not end the replay, and a followed trace never ends by
             // itself. So stop the source once the reader has caught up and the verdict is unsafe.
             source.onPause(() -> {
-                if (validator.verdict() instanceof Verdict.Unsafe) {
+                if (validator.verdictSoFar() instanceof Verdict.Unsafe) {
                     source.stop();
                 }
             });
@@ -68,10 +65,13 @@ public final class SingleRun {
             for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
                 TraceLocation where = new TraceLocation(reader.name(), reader.line());
                 listener.accept(event, where);
-                if (!validator.feed(event, where)) {
+                if (!validator.add(event, where)) {
                     break;
                 }
             }
+            validator.catchUp();
+        } catch (IOException e) {
+            return verdictBefore(e, validator);
         } finally {
             if (source != null) {
                 source.onPause(null);
@@ -89,7 +89,7 @@ public final class SingleRun {
     /**
      * Validates a complete trace while another thread parses it, which is faster if a processor is idle.
      *
-     * @param progress receives the number of events validated, every {@value #PROGRESS} events
+     * @param progress receives the number of events read, after each one
      */
     public static Verdict validateReadingAhead(TraceReader reader, ValidatorOptions options, LongConsumer progress)
             throws IOException {
@@ -99,16 +99,27 @@ public final class SingleRun {
                 ReadAhead.of(reader, event -> new EventValues(unknownValues.removeFrom(event), cluster))) {
             // The trace is read while the evaluator is being created.
             TraceValidator validator = TraceValidator.open(reader, options);
-            long events = 0;
-            EventValues values = ahead.next();
-            while (values != null && validator.feed(values, ahead.where())) {
-                if (++events % PROGRESS == 0) {
-                    progress.accept(events);
+            try {
+                long events = 0;
+                EventValues values = ahead.next();
+                while (values != null && validator.add(values, ahead.where())) {
+                    progress.accept(++events);
+                    values = ahead.next();
                 }
-                values = ahead.next();
+                validator.catchUp();
+            } catch (IOException e) {
+                return verdictBefore(e, validator);
             }
             return verdictWithAdvice(validator, ahead::next);
         }
+    }
+
+    /** The verdict if one of the events that still wait decides it. Otherwise throws the error that has ended the reading. */
+    private static Verdict verdictBefore(IOException unreadable, TraceValidator validator) throws IOException {
+        if (validator.catchUp()) {
+            throw unreadable;
+        }
+        return validator.verdict();
     }
 
     /** The verdict. If it is undecided for lack of fields, first reads more events, to name all missing fields at once. */

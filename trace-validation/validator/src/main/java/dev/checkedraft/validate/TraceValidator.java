@@ -5,6 +5,7 @@ import dev.checkedraft.replay.Resumption;
 import dev.checkedraft.replay.Untried;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.WitnessReplay;
 import dev.checkedraft.replay.anyraft.UnknownValues;
 import dev.checkedraft.replay.safety.EditedProperties;
 import dev.checkedraft.replay.tlc.EventValues;
@@ -21,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 
@@ -53,6 +55,10 @@ public final class TraceValidator {
     private final RepeatedVoters repeatedVoters = new RepeatedVoters();
     private final int likely;
     final VerdictChecks checks;
+
+    /** Whether a witness search is possible. It needs room for its states, and cannot tell an edited action from a choice. */
+    final boolean maySeekWitness;
+
     private Replay replay;
 
     private ReplayRetry retry;
@@ -60,7 +66,13 @@ public final class TraceValidator {
     /** Creates the replays that resume after the last divergence (see {@link #goOn}); null if there was none. */
     private @Nullable Resumption resumption;
 
-    /** Events after the last divergence that are still to be replayed. */
+    /** Takes the events in place of {@link #retry} once they are too ambiguous to keep all states; null until then. */
+    private @Nullable WitnessSearch search;
+
+    /** The verdict of a witness search that has failed, which stands unless an exhaustive replay gets further. */
+    private @Nullable Verdict unwitnessed;
+
+    /** Events that are still to be replayed, after a divergence or a failed witness search. */
     private final Deque<LocatedEvent> remaining = new ArrayDeque<>();
 
     /** The number of events up to and including the last divergence, after which the current replay starts. */
@@ -92,7 +104,8 @@ public final class TraceValidator {
         edited = reportsTheorems ? EditedProperties.ofTheorems(spec, options.strict()) : EditedProperties.of(spec);
         checks = new VerdictChecks(trace, spec, edited, reportsTheorems);
         replay = new Replay(header, options, spec, edited, likely);
-        retry = new ReplayRetry(header, options, spec);
+        maySeekWitness = options.frontier() >= Replay.LIKELY && !spec.hasEditedActions();
+        retry = new ReplayRetry(header, options, spec, maySeekWitness);
     }
 
     /** Opens a validator for the trace with this header, with default options. */
@@ -156,9 +169,11 @@ public final class TraceValidator {
     /** Like {@link #replay(boolean)}, with other options. */
     Replay replay(ValidatorOptions newOptions, boolean all) {
         int tried = all ? Replay.ALL : likely;
-        return resumption == null
+        Replay fresh = resumption == null
                 ? new Replay(header, newOptions, spec, edited, tried)
                 : resumption.start(newOptions, tried);
+        WitnessSearch.limit(fresh, unwitnessed);
+        return fresh;
     }
 
     /**
@@ -180,13 +195,18 @@ public final class TraceValidator {
         eventsBefore += ended;
         resumption = new Resumption(replay, diverged.divergence());
         checks.forgetRules();
-        retry = new ReplayRetry(header, options, spec);
+        unwitnessed = null;
+        restart(maySeekWitness);
+        return catchUp();
+    }
+
+    /** Replays the remaining events from the start of the trace, or from the last divergence. */
+    private void restart(boolean yieldsToWitness) {
+        retry = new ReplayRetry(header, options, spec, yieldsToWitness);
         replay = replay(false);
         while (!isDecided() && !remaining.isEmpty()) {
-            LocatedEvent next = remaining.removeFirst();
-            feed(next.values(), next.where());
+            replayNext(remaining.removeFirst());
         }
-        return !isDecided();
     }
 
     private boolean isDecided() {
@@ -226,7 +246,7 @@ public final class TraceValidator {
      * Like {@link #validate}, while a separate thread reads ahead. This is faster for long, complete traces if a processor is
      * idle.
      *
-     * @param progress receives the number of events validated, every 1,000 events
+     * @param progress receives the number of events read, after each one
      */
     public static Verdict validateReadingAhead(TraceReader reader, ValidatorOptions options, LongConsumer progress)
             throws IOException {
@@ -238,6 +258,7 @@ public final class TraceValidator {
      * after the header.
      */
     public boolean feed(TraceEvent event) {
+        catchUp();
         return feed(event, new TraceLocation(name, eventsBefore + replay.events() + 2));
     }
 
@@ -250,10 +271,20 @@ public final class TraceValidator {
      *     header
      */
     public boolean feed(TraceEvent event, TraceLocation where) {
-        return feed(values(event), where);
+        return add(values(event), where) && catchUp();
     }
 
-    boolean feed(EventValues given, TraceLocation where) {
+    /**
+     * Like {@link #feed(TraceEvent, TraceLocation)}, but an ambiguous event may wait until later events show how to explain
+     * it, which is faster. It waits at most until {@link #catchUp} or {@link #verdict} is called.
+     *
+     * @return false if this or an earlier event has made the verdict final
+     */
+    public boolean add(TraceEvent event, TraceLocation where) {
+        return add(values(event), where);
+    }
+
+    boolean add(EventValues given, TraceLocation where) {
         if (isDecided()) {
             return false;
         }
@@ -261,22 +292,82 @@ public final class TraceValidator {
         boolean isRepeat = membership != null
                 && given.event.action() == TraceAction.CHANGE_VOTERS
                 && !options.strict()
+                && catchUp()
                 && repeatedVoters.note(given.event, membership, server(given.event.node()));
         checks.add(given.event, where);
         EventValues values = repeatedVoters.exist()
                 ? new EventValues(repeatedVoters.asNoOps(given.event, isRepeat), spec.cluster())
                 : given;
-        if (!retry.add(values, where) && resumption != null) {
+        replayNext(new LocatedEvent(values, where));
+        return !isDecided();
+    }
+
+    private void replayNext(LocatedEvent next) {
+        if (isDecided()) {
+            remaining.addLast(next);
+        } else if (search != null) {
+            search.queues.add(0, next);
+            searchUntil(WitnessSearch.LOOKAHEAD);
+        } else {
+            replayWithRetry(next);
+        }
+    }
+
+    private void replayWithRetry(LocatedEvent next) {
+        if (!retry.add(next.values(), next.where()) && resumption != null) {
             resumption.release();
         }
-        Replay.FeedResult outcome = replay.feed(values, where);
+        Replay.FeedResult outcome = replay.feed(next.values(), next.where());
         if (outcome == Replay.FeedResult.RETRY_ALL || retry.isNeeded(replay)) {
             if (replay.finalVerdict() instanceof Verdict.Unsafe) {
-                checks.requireConfirmation(retry.after(0));
+                checks.requireConfirmation(Stream.concat(retry.after(0).stream(), remaining.stream())
+                        .toList());
             }
-            replay = retry.replayAll(replay, new LocatedEvent(values, where), this::replay);
+            replay = retry.replayAll(replay, next, this::replay);
         }
+        if (retry.callsForWitness(replay)) {
+            MergeQueues queues = new MergeQueues(1);
+            retry.after(0).forEach(event -> queues.add(0, event));
+            replay = replay(false);
+            search = new WitnessSearch(queues, new WitnessReplay(replay), options);
+        }
+    }
+
+    /** Replays the events that wait after {@link #add}. Returns whether the trace so far is a behavior of the spec. */
+    public boolean catchUp() {
+        searchUntil(0);
         return !isDecided();
+    }
+
+    /** Lets the witness search run until this many events wait. If it fails, only an exhaustive replay can decide. */
+    private void searchUntil(int waiting) {
+        WitnessSearch running = search;
+        if (running == null) {
+            return;
+        }
+        boolean hasMoved = true;
+        while (hasMoved && running.queues.waiting(0) > waiting) {
+            hasMoved = running.step();
+        }
+        Verdict failure = running.failure();
+        if (failure == null) {
+            return;
+        }
+        search = null;
+        unwitnessed = failure;
+        if (running.callsForExhaustiveReplay()) {
+            running.queues.undo(0);
+            running.queues.drain(0).descendingIterator().forEachRemaining(remaining::addFirst);
+            restart(false);
+        } else {
+            replay.end(failure);
+        }
+    }
+
+    /** The number of events that were added, and come after the last one that was replayed or has diverged. */
+    public int waiting() {
+        WitnessSearch running = search;
+        return remaining.size() + (running == null ? 0 : running.queues.waiting(0));
     }
 
     /** The candidate messages and steps that the current replay has skipped as unlikely. */
@@ -286,7 +377,7 @@ public final class TraceValidator {
 
     /** A server's state in the spec after the events so far; null if several states explain them. */
     public @Nullable ServerView server(String server) {
-        TLCState only = replay.onlyState();
+        TLCState only = search == null ? replay.onlyState() : null;
         return only == null ? null : new ServerView(only, spec.cluster().name(server));
     }
 
@@ -295,6 +386,12 @@ public final class TraceValidator {
      * use {@code TraceAssertions}, which passes no empty trace.
      */
     public Verdict verdict() {
-        return checks.qualify(replay.verdict());
+        catchUp();
+        return verdictSoFar();
+    }
+
+    /** The verdict without the events that wait after {@link #add}. */
+    Verdict verdictSoFar() {
+        return checks.qualify(WitnessSearch.moreTelling(unwitnessed, replay.verdict()));
     }
 }

@@ -10,6 +10,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.Corruptions;
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.replay.TraceStyle;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
@@ -22,6 +23,7 @@ import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.trace.TraceWriter;
 import dev.checkedraft.validate.TraceValidator;
+import dev.checkedraft.validate.Witnesses;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -33,6 +35,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that {@code validate --by-the-book} has the same verdict as the validator, at the same line. */
 class TlcOnlyValidationTest {
@@ -67,6 +71,25 @@ class TlcOnlyValidationTest {
             }
         }
         assertTrue(diverged >= 2, diverged + " of the traces diverged");
+    }
+
+    @Test
+    void explainsWitnessOfDebugLog() throws Exception {
+        assertWitnessIsExplained(TraceStyle.ROLES, 3, 1, 80);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TYPE_AND_SENDER", "NO_MESSAGES", "ROLES"})
+    @Tag("long") // several runs of TLC
+    void explainsLongerWitnesses(TraceStyle style) throws Exception {
+        assertWitnessIsExplained(style, 3, 2, 400);
+        assertWitnessIsExplained(style, 5, 3, 400);
+    }
+
+    private void assertWitnessIsExplained(TraceStyle style, int servers, long seed, int count) throws Exception {
+        TraceHeader header = style.header(TestRuns.header(servers));
+        List<TraceEvent> witness = Witnesses.of(header, List.of(style.events(TestRuns.events(seed, servers, count))));
+        assertEquals(new Explained(witness.size()), validate(write(Witnesses.header(header), witness)));
     }
 
     @Test

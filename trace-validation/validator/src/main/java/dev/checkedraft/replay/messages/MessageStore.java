@@ -68,7 +68,7 @@ public final class MessageStore {
     /** The stored message that equals this one, apart from a guessed commit index; null if there is none. */
     public @Nullable PackedMessage find(PackedMessage packet) {
         PackedMessage stored = table[slot(packet)];
-        if (stored != null || !assumesCommits) {
+        if (stored != null || !assumesCommits || packet.isResponse()) {
             return stored;
         }
         List<PackedMessage> similar = matching(packet, 1);

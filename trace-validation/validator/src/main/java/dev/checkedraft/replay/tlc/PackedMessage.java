@@ -191,7 +191,12 @@ public final class PackedMessage {
      * The response to this AppendEntries that acknowledges only the entry before the new ones, {@code prevLogIndex}.
      */
     public PackedMessage acknowledgementBefore() {
-        int[] numbers = {term, to, from, a, 0, 0, 1};
+        return acknowledgement(term, to, from, a);
+    }
+
+    /** A successful AppendEntriesResponse. The servers are given by their indexes. */
+    public static PackedMessage acknowledgement(int term, int follower, int leader, int matchIndex) {
+        int[] numbers = {term, follower, leader, matchIndex, 0, 0, 1};
         return new PackedMessage(Kind.APPEND_ENTRIES_RESPONSE, numbers, null);
     }
 
@@ -217,6 +222,10 @@ public final class PackedMessage {
         return slot == ENTRIES ? entries != null : get(slot) != UNKNOWN;
     }
 
+    public boolean isResponse() {
+        return kind == Kind.REQUEST_VOTE_RESPONSE || kind == Kind.APPEND_ENTRIES_RESPONSE;
+    }
+
     public boolean isComplete() {
         for (int slot : kind.slots) {
             if (!knows(slot)) {
@@ -240,6 +249,11 @@ public final class PackedMessage {
      */
     public boolean isDetermined() {
         return kind == Kind.APPEND_ENTRIES ? term != UNKNOWN && from != UNKNOWN && isOneSlice() : isComplete();
+    }
+
+    /** Whether this pattern lacks the term, or which entries an AppendEntries has. Very many messages may then match. */
+    public boolean isVague() {
+        return term == UNKNOWN || (kind == Kind.APPEND_ENTRIES && (a == UNKNOWN || entryCount() == UNKNOWN));
     }
 
     /** The number of entries of an AppendEntries; {@link #UNKNOWN} if neither they nor their number are known. */

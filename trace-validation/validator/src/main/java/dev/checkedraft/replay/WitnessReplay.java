@@ -1,0 +1,172 @@
+package dev.checkedraft.replay;
+
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Makes a {@link Replay} look for a <i>witness</i>: one behavior of the spec that explains the trace. If events do not identify
+ * their messages, too many states explain them to keep all. The replay then keeps only the few that look best in view of the
+ * next events. Such a replay can accept a trace, but cannot show that it diverges.
+ */
+public final class WitnessReplay {
+    /**
+     * How much the search tries for each event.
+     *
+     * @param width the number of states to keep
+     * @param depth the number of a leader's next commits to prepare for
+     * @param triesAnyRaft whether a message may be handled by a step that only AnyRaft.tla allows
+     * @param allowsNewChoices whether such a step may be a design choice that no earlier event has needed
+     */
+    public record Effort(int width, int depth, boolean triesAnyRaft, boolean allowsNewChoices) {
+        /** The effort that suffices for most events. */
+        public static final Effort NARROW = new Effort(4, 2, false, false);
+
+        public Effort withAnyRaft() {
+            return new Effort(width, depth, true, allowsNewChoices);
+        }
+
+        /** Whether to try unlikely log lengths and rejections too. */
+        boolean isThorough() {
+            return depth > NARROW.depth;
+        }
+    }
+
+    final EventTrial.Inputs inputs;
+    final Outlook outlook;
+
+    /** Is told each move that the search keeps, and the state after it, so that a test can write the witness out. */
+    BiConsumer<WitnessTrial.Move, SpecState> listener = (move, state) -> {};
+
+    /** See {@link #tryEvent}. */
+    boolean needsBest;
+
+    private final Replay replay;
+    private final Set<String> chosen = new HashSet<>();
+    private Effort effort = Effort.NARROW;
+
+    /** @param replay a replay that has had no event */
+    public WitnessReplay(Replay replay) {
+        this.replay = replay;
+        inputs = replay.parts.inputs;
+        outlook = new Outlook(inputs.spec().cluster(), replay.frontier().get(0).vars());
+        replay.parts.steps.narrowTo(this);
+        replay.parts.history.rejoins().mayBacktrack();
+        replay.untried().skipMessages();
+    }
+
+    /** The underlying replay, for its verdict. Give events to {@link #tryEvent} instead of feeding them to it. */
+    public Replay replay() {
+        return replay;
+    }
+
+    private SpecState best() {
+        return replay.frontier().get(0);
+    }
+
+    Effort effort() {
+        return effort;
+    }
+
+    public void setEffort(Effort next) {
+        effort = next;
+    }
+
+    /** Counts the design choices of the best state as needed, so that later events may make them without a retry. */
+    public void keepChoices() {
+        chosen.addAll(best().guesses().choices().keySet());
+    }
+
+    boolean hasChosen(String choice) {
+        return chosen.contains(Evidence.ASSUMED + choice);
+    }
+
+    boolean mayChoose(String choice) {
+        return effort.allowsNewChoices || hasChosen(choice);
+    }
+
+    /** Reads ahead to the next event of its server. */
+    public void foresee(EventValues values) {
+        outlook.add(values);
+    }
+
+    /**
+     * Replays an event if a step that is tried matches it. A check may then have given the replay a final verdict.
+     *
+     * @param needsBest whether the event must match from the best state, and not only from one of the others
+     */
+    public boolean tryEvent(EventValues values, TraceLocation where, boolean needsBest) {
+        this.needsBest = needsBest;
+        return replay.tryEvent(values, where, 0);
+    }
+
+    /** Marks the current state, for one {@link #backtrackTo}. */
+    public MergingReplay.Mark mark() {
+        return new MergingReplay.Mark(
+                replay.frontier(), inputs.messages().store().added(), replay.parts.mark());
+    }
+
+    public void backtrackTo(MergingReplay.Mark mark) {
+        replay.continueFrom(mark.frontier());
+        mark.restore().run();
+    }
+
+    /** Frees the memory that is kept for the marks before this one. */
+    public void releaseMarksBefore(MergingReplay.Mark mark) {
+        inputs.messages().store().forgetUndo(mark.sent());
+    }
+
+    /** Whether the trace determines the log of an event's server after that event. */
+    public boolean knowsLog(EventValues values) {
+        return inputs.agreement().determines(values, StateField.LOG.label());
+    }
+
+    /** The order in which to try the next events of merged traces. */
+    public Comparator<EventValues> mergeOrder(List<EventValues> events) {
+        return new MergeOrder(this, best(), events);
+    }
+
+    /** The term of an event's server after the event. */
+    public int termAfter(EventValues values) {
+        return outlook.hint(values).term;
+    }
+
+    /** A field of an unexplained event without which some step would match; null if there is none. */
+    public @Nullable StateField unexplainedField(EventValues values, TraceLocation where) {
+        TraceEvent event = values.event;
+        for (StateField field : StateField.values()) {
+            Map<String, Object> state = new HashMap<>(event.state());
+            state.remove(field.label());
+            Set<String> unknown = new HashSet<>(event.unknown());
+            unknown.add(field.label());
+            TraceEvent without = new TraceEvent(
+                    event.action(),
+                    event.node(),
+                    event.msg(),
+                    event.sent(),
+                    event.value(),
+                    event.voters(),
+                    state,
+                    unknown);
+            EventValues relaxed = new EventValues(without, inputs.spec().cluster());
+            if (inputs.agreement().determines(values, field.label())
+                    && !replay.parts
+                            .steps
+                            .matching(relaxed, where, replay.frontier(), 0)
+                            .found()
+                            .isEmpty()) {
+                return field;
+            }
+        }
+        return null;
+    }
+}
