@@ -10,9 +10,11 @@ import dev.checkedraft.validate.VariantValidator;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Validates complete trace files or message logs, either together as one run or each as a separate run. */
@@ -46,8 +48,11 @@ public final class CompleteTraces {
     /** Validates one run, given as one trace or as one trace per server. Reads ahead in a second thread, and shows progress. */
     public TraceReport run(List<String> traces) {
         RunValidation validation = validation(traces, judge);
+        AtomicLong events = new AtomicLong();
+        // One event can take long, and so can grading. A timer shows that the validation is still running.
+        progress.repeat(() -> String.format(Locale.ROOT, "%,d events read, %,.0f s", events.get(), seconds()));
         try {
-            TraceReport report = validation.report(this::showProgress);
+            TraceReport report = validation.report(events::setOpaque);
             decided = validation.verdict();
             return report;
         } catch (OutOfMemoryError e) {
@@ -68,14 +73,15 @@ public final class CompleteTraces {
         int threads = (int) Math.min(threadsInHeap, Runtime.getRuntime().availableProcessors());
         Judge share = new Judge(judge.options().sharedBy(threads), judge.acceptance(), judge.goesOn());
         Map<Integer, TraceReport> done = new ConcurrentHashMap<>();
+        progress.repeat(
+                () -> String.format(Locale.ROOT, "traces: %,d of %,d, %,.0f s", done.size(), traces.size(), seconds()));
         try {
             Workers.forEach(threads, traces.size(), k -> {
                 try {
                     done.put(k, validation(List.of(traces.get(k)), share).report(null));
                 } catch (OutOfMemoryError e) {
-                    return; // tried again below: other traces may have used the memory
+                    // Tried again below: other traces may have used the memory.
                 }
-                progress.show("traces: %,d of %,d", done.size(), traces.size());
             });
         } finally {
             progress.clear();
@@ -111,7 +117,7 @@ public final class CompleteTraces {
         return new RunValidation(sources, share, ignored);
     }
 
-    private void showProgress(long events) {
-        progress.show("%,d events, %,.0f per second", events, events / ((System.nanoTime() - start) / 1e9));
+    private double seconds() {
+        return (System.nanoTime() - start) / 1e9;
     }
 }
