@@ -53,7 +53,7 @@ class DebugLogTest {
         CommandRun run = validateWith("{'event':'Restart','node':'n1','state':{'role':'Follower','commitIndex':1}}\n");
         assertEquals(ExitCode.OK, run.exit(), run.out());
         assertTrue(run.out().contains("\n  assumed: Restart"), run.out());
-        assertFalse(run.out().contains("choice:"), run.out());
+        assertFalse(run.out().contains("choice:") || run.out().contains("not of Raft.tla"), run.out());
     }
 
     @Test

@@ -52,6 +52,9 @@ public final class LiveMerge {
         TraceHeader header = firstHeader();
         Merger merger = new Merger(
                 TraceValidator.open(header, options, traces.get(0).source.name()), traces.size());
+        if (traces.stream().anyMatch(trace -> trace.source.isFollowed())) {
+            merger.search().neverReadAhead();
+        }
         MergedRun run = new MergedRun(
                 traces.stream().map(trace -> checked(trace, header)).toList(), merger);
         do {

@@ -63,6 +63,10 @@ final class MergeQueues {
         onAdded = listener;
     }
 
+    void stopWatching() {
+        onAdded = event -> {};
+    }
+
     /** The first waiting event of a trace; null if it has none. */
     @Nullable
     LocatedEvent next(int trace) {

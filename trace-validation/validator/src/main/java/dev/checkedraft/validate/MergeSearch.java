@@ -23,6 +23,7 @@ final class MergeSearch {
 
     private final TraceValidator validator;
     private MergeAttempt attempt;
+    private boolean maySeekWitness;
 
     /** The point after the last divergence from which the search restarts; null if there was no divergence. */
     private @Nullable Resumption resumption;
@@ -46,6 +47,7 @@ final class MergeSearch {
 
     MergeSearch(TraceValidator validator, int traces) {
         this.validator = validator;
+        maySeekWitness = validator.maySeekWitness;
         queues = new MergeQueues(traces);
         attempt = new MergeAttempt(queues, MergingReplay.fromStart(validator.replay(false)), validator, false);
     }
@@ -60,7 +62,7 @@ final class MergeSearch {
         if (search != null) {
             return !mayContinue && seekWitness(search);
         }
-        boolean mayYield = unwitnessed == null && queues.settled() == 0 && validator.maySeekWitness;
+        boolean mayYield = unwitnessed == null && queues.settled() == 0 && maySeekWitness;
         MergeAttempt.Progress progress =
                 finalVerdict == null ? attempt.step(mayContinue, mayYield) : MergeAttempt.Progress.WAITS;
         Verdict ended = attempt.replay().finalVerdict();
@@ -75,6 +77,11 @@ final class MergeSearch {
             search = new WitnessSearch(queues, new WitnessReplay(merging.replay()), validator.options());
         }
         return progress != MergeAttempt.Progress.WAITS && finalVerdict == null;
+    }
+
+    /** Rules out the witness search, which would wait for events that a quiet server may never write. */
+    void neverReadAhead() {
+        maySeekWitness = false;
     }
 
     private boolean seekWitness(WitnessSearch running) {
@@ -95,7 +102,7 @@ final class MergeSearch {
 
     /** The number of waiting events that each trace must have before the next can be replayed, unless the trace has ended. */
     int lookahead() {
-        return search == null ? 1 : WitnessSearch.LOOKAHEAD;
+        return search == null ? 1 : search.lookahead();
     }
 
     private void afterEnd(Verdict ended) {

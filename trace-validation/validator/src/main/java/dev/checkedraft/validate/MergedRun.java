@@ -6,6 +6,7 @@ import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,9 @@ public final class MergedRun {
     private final Merger merger;
     private LongConsumer progress = events -> {};
     private long read;
+
+    /** By trace, why its next line cannot be read. It is thrown only if the events before that line decide nothing. */
+    private final Map<Integer, IOException> unreadable = new HashMap<>();
 
     /**
      * Creates a run from the readers of its traces.
@@ -89,18 +93,32 @@ public final class MergedRun {
         while (hasProgress) {
             hasProgress = false;
             for (int k = 0; k < traces.size(); k++) {
-                if (merger.wants(k) && traces.get(k).hasArrived()) {
-                    MergedTrace.Line line = traces.get(k).next();
-                    if (line == null) {
-                        merger.end(k);
-                    } else {
-                        merger.add(k, line.event(), line.where());
-                        progress.accept(++read);
-                    }
+                if (merger.wants(k)
+                        && (unreadable.containsKey(k) || traces.get(k).hasArrived())) {
+                    readNext(k);
                     hasProgress = true;
                 }
             }
             hasProgress &= merger.drain();
+        }
+    }
+
+    private void readNext(int trace) throws IOException {
+        IOException earlier = unreadable.get(trace);
+        if (earlier != null) {
+            throw earlier;
+        }
+        try {
+            MergedTrace.Line line = traces.get(trace).next();
+            if (line == null) {
+                merger.end(trace);
+            } else {
+                merger.add(trace, line.event(), line.where());
+                progress.accept(++read);
+            }
+        } catch (IOException e) {
+            unreadable.put(trace, e);
+            merger.block(trace);
         }
     }
 

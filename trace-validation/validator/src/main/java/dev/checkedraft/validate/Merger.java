@@ -23,6 +23,7 @@ public final class Merger {
     private final TraceValidator validator;
     private final MergeSearch search;
     private final boolean[] ended;
+    private final boolean[] isBlocked;
 
     /** For each server, the trace that has its events, and the location of its first event. */
     private final Map<String, Owner> owners = new HashMap<>();
@@ -34,6 +35,7 @@ public final class Merger {
         this.validator = validator;
         search = new MergeSearch(validator, traces);
         ended = new boolean[traces];
+        isBlocked = new boolean[traces];
         if (traces > 1) {
             validator.checks.expectSeveralFiles();
         }
@@ -75,7 +77,12 @@ public final class Merger {
 
     /** Whether {@link #drain} could make progress if trace {@code source} had another event. */
     public boolean wants(int source) {
-        return !ended[source] && search.queues.waiting(source) < search.lookahead();
+        return !ended[source] && search.queues.waiting(source) < (isBlocked[source] ? 1 : search.lookahead());
+    }
+
+    /** Lets the search use up the waiting events of a trace whose next line cannot be read. */
+    void block(int source) {
+        isBlocked[source] = true;
     }
 
     /**
@@ -129,7 +136,7 @@ public final class Merger {
 
     /** Reads the rest of a trace, only to check that no server has events in two traces. */
     void claimRest(int source, MergedTrace trace) throws IOException {
-        if (ended[source]) {
+        if (ended[source] || isBlocked[source]) {
             return;
         }
         try {

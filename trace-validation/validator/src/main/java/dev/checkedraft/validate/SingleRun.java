@@ -53,10 +53,10 @@ public final class SingleRun {
             throws IOException {
         TraceValidator validator = TraceValidator.open(reader, options);
         if (source != null && source.isFollowed()) {
-            // A conflict with the header's initial states does not end the replay, and a followed trace never ends by
-            // itself. So stop the source once the reader has caught up and the verdict is unsafe.
+            // A followed trace never ends by itself. So once the reader has caught up, replay the events that wait, and
+            // stop if they decide. A conflict with the header's initial states is unsafe without ending the replay.
             source.onPause(() -> {
-                if (validator.verdictSoFar() instanceof Verdict.Unsafe) {
+                if (!validator.catchUp() || validator.verdict() instanceof Verdict.Unsafe) {
                     source.stop();
                 }
             });

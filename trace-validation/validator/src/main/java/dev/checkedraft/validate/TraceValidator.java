@@ -307,7 +307,7 @@ public final class TraceValidator {
             remaining.addLast(next);
         } else if (search != null) {
             search.queues.add(0, next);
-            searchUntil(WitnessSearch.LOOKAHEAD);
+            searchUntil(search.lookahead());
         } else {
             replayWithRetry(next);
         }
@@ -387,11 +387,6 @@ public final class TraceValidator {
      */
     public Verdict verdict() {
         catchUp();
-        return verdictSoFar();
-    }
-
-    /** The verdict without the events that wait after {@link #add}. */
-    Verdict verdictSoFar() {
         return checks.qualify(WitnessSearch.moreTelling(unwitnessed, replay.verdict()));
     }
 }

@@ -8,6 +8,7 @@ import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.replay.WitnessReplay;
 import dev.checkedraft.replay.WitnessReplay.Effort;
+import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -19,7 +20,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -34,8 +34,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * raises the receiver's term to at least that.
  */
 final class WitnessSearch {
-    /** The number of events of each trace to read ahead of the replay. */
-    static final int LOOKAHEAD = 2000;
+    /** The number of events of each trace to read ahead of the replay, memory permitting. */
+    private static final int LOOKAHEAD = 2000;
 
     /** The number of events between two points to which the search can go back. */
     private static final int CHECKPOINT_INTERVAL = 16;
@@ -82,13 +82,25 @@ final class WitnessSearch {
     /** Whether some event has needed a step of AnyRaft.tla, so that later events are likely to need one too. */
     private boolean needsAnyRaft;
 
+    /** The estimated memory of the largest event so far, in bytes. */
+    private long largestEvent = 1;
+
     /** @param witness a replay that has had none of the events in the queues */
     WitnessSearch(MergeQueues queues, WitnessReplay witness, ValidatorOptions options) {
         this.queues = queues;
         this.witness = witness;
         this.options = options;
         replay = witness.replay();
-        queues.watchWaiting(event -> witness.foresee(event.values()));
+        queues.watchWaiting(event -> {
+            witness.foresee(event.values());
+            largestEvent = Math.max(largestEvent, MemoryEstimates.of(event.values().event));
+        });
+    }
+
+    /** The number of events that should wait in each trace before the next {@link #step}. */
+    int lookahead() {
+        long fitting = options.bytes() / 8 / queues.traces() / largestEvent;
+        return (int) Math.max(1, Math.min(LOOKAHEAD, fitting));
     }
 
     /** Replays one waiting event, or goes back. Returns false if no event waits, or the search has failed. */
@@ -114,7 +126,7 @@ final class WitnessSearch {
         if (obstacle == null) {
             obstacle = unexplained(heads);
         }
-        retry();
+        retry(obstacle);
         return true;
     }
 
@@ -158,11 +170,8 @@ final class WitnessSearch {
     private void advance(LocatedEvent event) {
         Verdict ended = replay.finalVerdict();
         if (ended != null) {
-            // A state that the search has dropped may allow a read, but a stale read is stale in every state.
-            failure = ended instanceof Verdict.Diverged read
-                    ? undecided(
-                            event, Objects.requireNonNullElse(read.divergence().breach(), "no step was found"))
-                    : ended;
+            // A state that the search has dropped may allow this read or rejoin, so the search itself accuses nobody.
+            fail(ended instanceof Verdict.Undecided ? ended : undecided(event, objection(ended)));
             return;
         }
         queues.advance(queues.traceAt(event.where()), 0);
@@ -182,11 +191,24 @@ final class WitnessSearch {
         }
     }
 
-    private void retry() {
+    private static String objection(Verdict rejected) {
+        String what = rejected instanceof Verdict.Diverged diverged
+                ? diverged.divergence().breach()
+                : ((Verdict.Unsafe) rejected).what();
+        return what == null ? "no step was found" : "in the behavior that was tried, " + what;
+    }
+
+    private void fail(Verdict verdict) {
+        failure = verdict;
+        queues.stopWatching();
+    }
+
+    /** @param stuck the verdict if no retry is left */
+    private void retry(Verdict stuck) {
         if (retries == RETRIES.size()
                 || (options.strict() && RETRIES.get(retries).effort.triesAnyRaft())
                 || checkpoints.getLast().replayed < queues.settled()) {
-            failure = obstacle;
+            fail(stuck);
             return;
         }
         retryStart = Math.max(0, furthest - RETRIES.get(retries).rewind);

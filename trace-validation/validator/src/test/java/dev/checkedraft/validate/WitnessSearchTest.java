@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,22 +18,28 @@ import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.Verdict.Undecided.Cause;
 import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.ReportedEvent;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceSource;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,14 +55,18 @@ class WitnessSearchTest {
         return new ArrayList<>(TraceStyle.NO_MESSAGES.events(TestRuns.events(1, 3, 600)));
     }
 
-    private static TraceReader reader(TraceHeader header, List<TraceEvent> events, String name, String rest)
-            throws IOException {
+    private static byte[] text(TraceHeader header, List<TraceEvent> events, String rest) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (TraceWriter writer = new TraceWriter(bytes, header)) {
             events.forEach(writer::accept);
         }
         bytes.writeBytes(rest.getBytes(UTF_8));
-        return TraceReader.open(new ByteArrayInputStream(bytes.toByteArray()), name, TraceLimits.DEFAULT);
+        return bytes.toByteArray();
+    }
+
+    private static TraceReader reader(TraceHeader header, List<TraceEvent> events, String name, String rest)
+            throws IOException {
+        return TraceReader.open(new ByteArrayInputStream(text(header, events, rest)), name, TraceLimits.DEFAULT);
     }
 
     private static Verdict validate(TraceHeader header, List<TraceEvent> events) throws IOException {
@@ -63,9 +74,14 @@ class WitnessSearchTest {
     }
 
     private static Verdict merge(TraceHeader header, List<TraceEvent> events) throws IOException {
+        return merge(header, events, "");
+    }
+
+    /** @param rest the text after the events of the second server */
+    private static Verdict merge(TraceHeader header, List<TraceEvent> events, String rest) throws IOException {
         List<TraceReader> readers = new ArrayList<>();
         for (List<TraceEvent> trace : TraceStyle.byServer(header, events)) {
-            readers.add(reader(header, trace, header.servers().get(readers.size()), ""));
+            readers.add(reader(header, trace, header.servers().get(readers.size()), readers.size() == 1 ? rest : ""));
         }
         return Merger.validate(readers, OPTIONS);
     }
@@ -278,8 +294,99 @@ class WitnessSearchTest {
             {'event':'Restart','node':'n1','state':{'role':'Follower','commitIndex':1}}
             {'event':'AnswerRead','node':'n2','value':'r'}
             """));
-        Verdict.Unsafe stale = assertInstanceOf(Verdict.Unsafe.class, validate(HEADER, events));
-        assertEquals(events.size() + 1, stale.where().line());
+        Judgement judgement = judge(events, false);
+        assertEquals(Acceptance.Outcome.FAILED, judgement.outcome());
+        assertEquals(Rule.READ, judgement.violations().get(0).rule());
+    }
+
+    /** n2 may have won term 2, and may then return a read index that it has not committed. The search guesses that it lost. */
+    @Test
+    void doesNotCallReadStaleOnAGuess() {
+        TraceHeader header = new TraceHeader(
+                HEADER.servers(),
+                Set.of("currentTerm", "commitIndex"),
+                Map.of(),
+                Set.of("SendAppendEntries", "ConfirmRead"));
+        List<TraceEvent> events = AnyRaftTest.events("""
+            {'event':'StartElection','node':'n1','state':{'currentTerm':1}}
+            {'event':'HandleRequestVote','node':'n2','state':{'currentTerm':1}}
+            {'event':'HandleRequestVoteResponse','node':'n1'}
+            {'event':'Propose','node':'n1','value':'x'}
+            {'event':'Propose','node':'n1','value':'y'}
+            {'event':'Propose','node':'n1','value':'z'}
+            {'event':'HandleAppendEntries','node':'n2'}
+            {'event':'HandleAppendEntries','node':'n3','state':{'currentTerm':1}}
+            {'event':'HandleAppendEntries','node':'n2'}
+            {'event':'HandleAppendEntries','node':'n2'}
+            {'event':'HandleAppendEntries','node':'n3'}
+            {'event':'HandleAppendEntries','node':'n3'}
+            {'event':'HandleAppendEntriesResponse','node':'n1','state':{'commitIndex':4}}
+            {'event':'StartElection','node':'n2','state':{'currentTerm':2}}
+            {'event':'StartElection','node':'n3','state':{'currentTerm':2}}
+            {'event':'HandleRequestVote','node':'n1','state':{'currentTerm':2}}
+            {'event':'HandleRequestVote','node':'n1'}
+            {'event':'HandleRequestVote','node':'n3'}
+            {'event':'HandleRequestVoteResponse','node':'n2'}
+            {'event':'StartRead','node':'n2','value':'r'}
+            {'event':'AnswerRead','node':'n2','value':'r','index':5}
+            """);
+        ValidatorOptions few = new ValidatorOptions(100, OPTIONS.messages(), OPTIONS.bytes(), false);
+        Judgement judgement = new Judge(few, Acceptance.NOTHING, false).ofEvents("t", header, events);
+        assertNotEquals(Acceptance.Outcome.FAILED, judgement.outcome(), judgement.verdict()::toString);
+    }
+
+    /** The reader waits after the wrong event, so no later event makes the search replay it. */
+    @Test
+    void followedTraceStopsAtWrongEvent() throws IOException {
+        AtomicBoolean isStopped = new AtomicBoolean();
+        byte[] text = text(HEADER, shortWrongTrace(), "");
+        TraceSource source = new TraceSource("t") {
+            @Override
+            public InputStream open() {
+                return new ByteArrayInputStream(text) {
+                    @Override
+                    public synchronized int read(byte[] into, int offset, int length) {
+                        if (available() == 0) {
+                            pause();
+                        }
+                        return super.read(into, offset, length);
+                    }
+                };
+            }
+
+            @Override
+            public boolean isRereadable() {
+                return false;
+            }
+
+            @Override
+            public boolean isFollowed() {
+                return true;
+            }
+
+            @Override
+            public void stop() {
+                isStopped.set(true);
+            }
+        };
+        try (TraceInput input = TraceInput.open(source)) {
+            Verdict verdict = SingleRun.validate(input.trace(), source, OPTIONS, (event, where) -> {});
+            assertInstanceOf(Verdict.Diverged.class, verdict);
+        }
+        assertTrue(isStopped.get());
+    }
+
+    /** Only heartbeats are omitted, so a request with an entry needs a send event. */
+    @Test
+    void unloggedHeartbeatHasNoEntries() {
+        TraceHeader header = new TraceHeader(HEADER.servers(), HEADER.observes(), Map.of(), Set.of("Heartbeat"));
+        List<TraceEvent> events = AnyRaftTest.events("""
+            {'event':'StartElection','node':'n1','state':{'currentTerm':1,'votedFor':'n1','role':'Candidate'}}
+            {'event':'HandleRequestVote','node':'n2','state':{'currentTerm':1,'votedFor':'n1'}}
+            {'event':'HandleRequestVoteResponse','node':'n1','state':{'role':'Leader','log':{'length':1}}}
+            {'event':'HandleAppendEntries','node':'n2','msg':{'term':1,'from':'n1','prevLogIndex':0,'entries':{'length':1}},'state':{'log':{'length':1}}}
+            """);
+        assertInstanceOf(Verdict.Diverged.class, Validations.validate(header, events));
     }
 
     @Test
@@ -289,6 +396,8 @@ class WitnessSearchTest {
                 TraceFormatException.class, () -> TraceValidator.validate(reader(HEADER, events, "t", "{"), OPTIONS));
         assertInstanceOf(
                 Verdict.Diverged.class, TraceValidator.validate(reader(HEADER, shortWrongTrace(), "t", "{"), OPTIONS));
+        assertThrows(TraceFormatException.class, () -> merge(HEADER, events, "{"));
+        assertInstanceOf(Verdict.Diverged.class, merge(HEADER, shortWrongTrace(), "{"));
     }
 
     @Test

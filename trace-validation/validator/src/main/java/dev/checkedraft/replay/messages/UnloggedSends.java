@@ -133,7 +133,7 @@ public final class UnloggedSends {
     private boolean mayBeUnlogged(PackedMessage pattern) {
         return omitsHeartbeats
                 && pattern.kind == PackedMessage.Kind.APPEND_ENTRIES
-                && (omitsAllSends || pattern.entries == null || pattern.entries.size() == 0);
+                && (omitsAllSends || pattern.entryCount() == UNKNOWN || pattern.entryCount() == 0);
     }
 
     /** The current and then the past leaders that fit the pattern's sender, receiver and term. */

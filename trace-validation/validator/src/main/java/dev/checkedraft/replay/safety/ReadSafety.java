@@ -275,7 +275,8 @@ public final class ReadSafety {
         }
         finish(id, read.node);
         boolean isByLeader = ReadRules.isByLeader(read, values, states.get(0));
-        String stale = hasOrder ? commits.staleness(values.event, isByLeader, read.committed) : null;
+        boolean mayBeByLeader = states.stream().anyMatch(state -> ReadRules.isByLeader(read, values, state));
+        String stale = hasOrder ? commits.staleness(values.event, mayBeByLeader, read.committed) : null;
         if (stale != null && mayNameIndex(read, values, states.get(0))) {
             stale += ". If this response only returns a read index to wait for, report it as \"index\"";
         }
