@@ -35,21 +35,6 @@ EXTENDS Raft
 \* was sent; and `observes`, the fields that the trace reports whenever they change.
 VARIABLE event
 
-\* The log on each server's disk, as in AnyRaft.tla. Raft.tla's log is always on disk.
-VARIABLE stored
-
-traceVars == <<vars, event, stored>>
-
-CONSTANTS Initial, Configurations, OnAppend  \* as in AnyRaft.tla
-
-\* As in AnyRaft.tla. The replay engine replaces these by the quorums of the trace.
-ElectionQuorum == <<1, 2, 2>>
-CommitQuorum   == <<1, 2, 2>>
-
-\* The spec by which other implementations are judged. Raft.tla is a special case of it.
-\* dev.checkedraft.replay.anyraft finds the arguments of its actions.
-AnyRaft == INSTANCE AnyRaft
-
 i == event.node
 
 ----------------------------------------------------------------------------
@@ -108,20 +93,6 @@ EventStep ==
       [] event.event = "HandleAppendEntriesResponse" -> HandleAppendEntriesResponseStep
       [] event.event = "Restart"                     -> RestartStep
       [] event.event \in Reads                       -> UNCHANGED vars
-
-\* LeaderCommit of Raft.tla, fast for long logs. What a majority stores ends where some
-\* server's match ends or, in a cluster of one, where the log does. Terms never decrease
-\* along a log, so before an entry of an older term there is none to commit. A match beyond
-\* the log counts for nothing, as in Raft.tla; there is one only after a divergence.
-LeaderCommitByMatch(leader, term, entries, match) ==
-    LET Holders(index) == {leader} \cup {j \in Server \ {leader} : match[j] >= index}
-        committable == {index \in {match[j] : j \in Server} \cup {Len(entries)} :
-                            IF index > commitIndex[leader] /\ index <= Len(entries)
-                            THEN entries[index].term = term /\ IsMajority(Holders(index))
-                            ELSE FALSE}
-    IN IF committable = {}
-       THEN commitIndex[leader]
-       ELSE CHOOSE index \in committable : \A other \in committable : index >= other
 
 ----------------------------------------------------------------------------
 \* Which fields are compared, and how. Each definition compares a step of the spec with
@@ -184,7 +155,7 @@ Observed ==
     /\ SameSent
 
 ----------------------------------------------------------------------------
-TraceInit == Init /\ event = "none" /\ stored = log
+TraceInit == Init /\ event = "none"
 
-TraceNext == EventStep /\ Observed /\ UNCHANGED <<event, stored>>
+TraceNext == EventStep /\ Observed /\ UNCHANGED event
 =============================================================================

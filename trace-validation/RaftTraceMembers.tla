@@ -4,7 +4,7 @@
 (* RaftMembership restates take the place of Raft's, by                    *)
 (* RaftTraceMembers.cfg. Only ChangeVoters is new.                         *)
 (***************************************************************************)
-EXTENDS RaftTrace
+EXTENDS RaftReplay
 
 Membership == INSTANCE RaftMembership
 

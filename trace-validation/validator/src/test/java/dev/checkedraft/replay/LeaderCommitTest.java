@@ -88,7 +88,8 @@ class LeaderCommitTest {
     public static void main(String[] args) throws IOException {
         Path dir = Path.of(args[0]);
         Files.writeString(dir.resolve("SameCommit.tla"), MODULE);
-        for (String module : List.of("Raft", "AnyRaft", "RaftMembership", "RaftTrace", "RaftTraceMembers")) {
+        for (String module :
+                List.of("Raft", "AnyRaft", "RaftMembership", "RaftTrace", "RaftReplay", "RaftTraceMembers")) {
             Files.write(dir.resolve(module + ".tla"), SpecEvaluator.source(module));
         }
         ToolIO.setMode(ToolIO.TOOL);
@@ -106,7 +107,7 @@ class LeaderCommitTest {
                             + " Configurations = {}\n"
                             + " OnAppend = TRUE\n"
                             + "INIT SameInit\n"
-                            + "NEXT TraceNext\n");
+                            + "NEXT ReplayNext\n");
             ReplayTool tool = new ReplayTool(dir.toString(), "SameCommit", "SameCommit", new ModuleResolver(dir));
             SemanticNode body = tool.getRootModule()
                     .getOpDef(UniqueString.uniqueStringOf("BothCommitTheSame"))

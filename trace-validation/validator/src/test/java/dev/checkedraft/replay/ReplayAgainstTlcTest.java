@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.TraceModel;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
@@ -67,14 +68,14 @@ class ReplayAgainstTlcTest {
                         TestRuns.header(servers).servers(),
                         SpecEvaluator.fixed(TestRuns.header(servers).servers(), Quorums.majorities(servers)),
                         true)
-                .load((folder, resolver) -> new FastTool(folder, "RaftTrace", "RaftTrace", resolver));
+                .load((folder, resolver) -> new FastTool(folder, TraceModel.ROOT, TraceModel.ROOT, resolver));
     }
 
     /** The number of events that TraceNext explains, from the first on. */
     private static long eventsExplainedByTlc(FastTool tlc, TraceHeader header, List<TraceEvent> events) {
         TlcValues cluster = new TlcValues(header.servers());
         Value observes = cluster.observes(header.observes());
-        OpDefNode traceNext = tlc.getRootModule().getOpDef(UniqueString.uniqueStringOf("TraceNext"));
+        OpDefNode traceNext = tlc.getRootModule().getOpDef(UniqueString.uniqueStringOf("ReplayNext"));
         Action step = new Action(traceNext.getBody(), Context.Empty, traceNext);
         List<TLCState> states = List.of(tlc.getInitStates().elementAt(0));
         long explained = 0;

@@ -153,13 +153,12 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
 
             IsStepOfNext == IF event.event \\in Reads THEN TRUE ELSE Next = TRUE
 
-            ExportInit == Init /\\ stored = log /\\ explained = 0 /\\ event = IF Trace = <<>> THEN "none" ELSE Trace[1]
+            ExportInit == Init /\\ explained = 0 /\\ event = IF Trace = <<>> THEN "none" ELSE Trace[1]
 
             ExportNext ==
                 /\\ explained < Len(Trace)
                 /\\ %s
                 /\\ Observed
-                /\\ stored' = stored
                 /\\ explained' = explained + 1
                 /\\ event' = IF explained' < Len(Trace) THEN Trace[explained' + 1] ELSE "none"
 

@@ -56,7 +56,7 @@ final class SpecCoverage {
     private String commitRule() {
         return TraceSpec.BUILT_IN.substitutes().isValid("commit-rule")
                 ? "<p>Instead of <code>LeaderCommit</code>, the checker evaluated this equivalent definition, whose cost"
-                        + " does not grow with the log:</p>\n" + listing("RaftTrace")
+                        + " does not grow with the log:</p>\n" + listing(TraceSpec.REPLAY)
                 : "";
     }
 

@@ -245,8 +245,8 @@ final class Compiler {
             if (arguments.length > 0 || definition.getLevel() != LevelConstants.ConstantLevel) {
                 return inline(definition, position, arguments);
             }
-            // Definitions in RaftTrace.tla, such as the quorums, depend on the trace.
-            return definition.getLocation().source().equals("RaftTrace")
+            // Definitions in RaftReplay.tla, such as the quorums, depend on the trace.
+            return definition.getLocation().source().equals("RaftReplay")
                     ? namedConstant(name, tool.value(definition, TLCState.Empty))
                     : folded(definition, position);
         }

@@ -102,12 +102,12 @@ public final class Branches {
 
     private static boolean isInSpec(OpDefNode definition) {
         String module = definition.getLocation().source();
-        return module.equals("Raft") || module.equals("RaftTrace");
+        return List.of("Raft", "RaftTrace", TraceSpec.REPLAY, TraceSpec.MEMBERS).contains(module);
     }
 
     private void add(SemanticNode arm, String operator) {
         Location at = arm.getLocation();
-        // Definitions in RaftTrace.tla count only if they replace one of Raft.tla.
+        // Definitions in other modules count only if they replace one of Raft.tla.
         if (operator.isEmpty() || (!at.source().equals("Raft") && !operator.startsWith("LeaderCommit"))) {
             return;
         }

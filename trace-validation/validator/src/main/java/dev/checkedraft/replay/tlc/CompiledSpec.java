@@ -47,11 +47,11 @@ record CompiledSpec(
         Function<String, CompiledAction> any,
         @Nullable CompiledAction init,
         TLCState initial) {
-    /** The prefix of the names of AnyRaft.tla's actions in RaftTrace.tla. */
+    /** The prefix of the names of AnyRaft.tla's actions in RaftReplay.tla. */
     static final String ANY = "AnyRaft!";
 
     /** The name of the initial predicate in the compiled file. */
-    static final String INITIAL = "TraceInit";
+    static final String INITIAL = "ReplayInit";
 
     /**
      * Loads the compiled spec for these servers; null if the file was compiled from another version of the spec.
@@ -120,7 +120,7 @@ record CompiledSpec(
                 : new String(contents, StandardCharsets.UTF_8).lines().toList();
     }
 
-    /** The constants of RaftTrace.cfg. */
+    /** The constants of RaftReplay.cfg. */
     private static Map<String, Value> constants(TlcValues cluster, Membership membership) {
         List<String> servers = cluster.servers();
         Value empty = new StringValue("");

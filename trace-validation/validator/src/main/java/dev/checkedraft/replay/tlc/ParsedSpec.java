@@ -87,7 +87,7 @@ final class ParsedSpec {
             comparisons.put(compared, tool.definition(comparison).getBody());
         }
         branches = Branches.mark(tool, definitions, texts);
-        next = tool.definition("TraceNext");
+        next = tool.definition("ReplayNext");
     }
 
     /** Compiles all actions that can be compiled. */

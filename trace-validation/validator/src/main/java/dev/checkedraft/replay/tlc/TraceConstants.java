@@ -27,7 +27,7 @@ final class TraceConstants {
     private TraceConstants() {}
 
     /**
-     * Replaces the empty sets of RaftTrace.cfg, and makes TLC evaluate again each constant definition that uses those
+     * Replaces the empty sets of RaftReplay.cfg, and makes TLC evaluate again each constant definition that uses those
      * sets or a CHOOSE among names. TLC has cached the values of such definitions while loading the spec.
      */
     static void bind(ReplayTool tool) {

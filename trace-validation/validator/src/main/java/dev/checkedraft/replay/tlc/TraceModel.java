@@ -1,6 +1,7 @@
 package dev.checkedraft.replay.tlc;
 
 import static dev.checkedraft.replay.tlc.TraceSpec.MEMBERS;
+import static dev.checkedraft.replay.tlc.TraceSpec.REPLAY;
 
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.ModelConfig;
@@ -24,8 +25,11 @@ import tlc2.tool.impl.Tool;
 import util.FilenameToStream;
 import util.ToolIO;
 
-/** RaftTrace.tla and its configuration for one cluster, as TLC loads them. */
+/** RaftTrace.tla, the modules that extend it and their configuration for one cluster, as TLC loads them. */
 public final class TraceModel {
+    /** The root module of every replay. TLC numbers the variables once for all evaluators, and the numbers depend on it. */
+    public static final String ROOT = MEMBERS;
+
     private final TraceSpec spec;
     private final SpecText text;
     private final List<String> servers;
@@ -47,12 +51,12 @@ public final class TraceModel {
      */
     public String writeModules(Path folder) throws IOException {
         text.write("RaftTrace", folder);
-        return config();
+        return config("RaftTrace.cfg").text();
     }
 
     /** Loads the model into the validator's evaluator. */
     public ReplayTool load() {
-        ReplayTool tool = load((folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver));
+        ReplayTool tool = load((folder, resolver) -> new ReplayTool(folder, ROOT, ROOT, resolver));
         TraceConstants.bind(tool);
         if (spec.needsInterpreter(isFixed)) {
             tool.storeConfigurationsAs(Entries::configurationOf);
@@ -65,22 +69,21 @@ public final class TraceModel {
     /**
      * Loads the model into any of TLC's evaluators.
      *
-     * @param make creates a TLC tool from the directory with the modules and RaftTrace.cfg, and a resolver for it
+     * @param make creates a TLC tool from the directory with the modules and the configuration of {@link #ROOT}, and a resolver for it
      */
     public <T extends Tool> T load(BiFunction<String, FilenameToStream, T> make) {
-        String config = config() + (isFixed ? "" : text.read(MEMBERS + ".cfg")) + commitRule();
+        String config = replayConfig() + (isFixed ? "" : text.read(MEMBERS + ".cfg")) + commitRule();
         ToolIO.setMode(ToolIO.TOOL);
         try {
             Path folder = Cleanup.temporaryDirectory("trace-spec");
             try {
-                // All evaluators use the same modules, so that TLC numbers their variables in the same way.
-                text.write(MEMBERS, folder);
-                Files.writeString(folder.resolve("RaftTrace.tla"), withMembers(trace()));
-                Files.writeString(folder.resolve("RaftTrace.cfg"), config);
+                text.write(ROOT, folder);
+                Files.writeString(folder.resolve(REPLAY + ".tla"), withQuorums());
+                Files.writeString(folder.resolve(ROOT + ".cfg"), config);
                 return make.apply(folder.toString(), new ModuleResolver(folder));
             } catch (RuntimeException e) {
                 // TLC does not say why it cannot parse a module. This throws SANY's error, with its file and line.
-                text.module(MEMBERS);
+                text.module(ROOT);
                 throw e;
             } finally {
                 Cleanup.delete(folder);
@@ -102,37 +105,26 @@ public final class TraceModel {
                 + (isFixed ? "LeaderCommitByMatch" : "[RaftMembership] MemberLeaderCommit");
     }
 
-    /**
-     * RaftTrace.tla, followed by the definitions of the module that extends it. They must be one module, because TLC
-     * numbers the variables once for all evaluators, and the numbers depend on the root module.
-     */
-    private String withMembers(String trace) {
-        String members = text.read(MEMBERS + ".tla");
-        int from = find("EXTENDS\\s+RaftTrace\\b", TlaText.code(members)).end();
-        return trace.substring(0, find("====", TlaText.code(trace)).start()) + members.substring(from);
-    }
-
-    private static MatchResult find(String pattern, String code) {
-        return Pattern.compile(pattern)
-                .matcher(code)
-                .results()
-                .findFirst()
-                .orElseThrow(() -> new NotEvaluated("the RaftTrace modules have no text that matches " + pattern
-                        + ", which the validator replaces: restore it"));
-    }
-
     /** Replaces the first match outside of comments. */
     private static String replace(String text, String pattern, String replacement) {
-        MatchResult match = find(pattern, TlaText.code(text));
+        MatchResult match = Pattern.compile(pattern)
+                .matcher(TlaText.code(text))
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new NotEvaluated(REPLAY + ".tla has no text that matches " + pattern
+                        + ", which the validator replaces: restore it"));
         return text.substring(0, match.start()) + replacement + text.substring(match.end());
     }
 
-    /** RaftTrace.cfg for the servers. Their names cannot contain a quotation mark: see {@code TraceHeader}. */
-    private String config() {
+    /** A configuration file, with the servers. Their names cannot contain a quotation mark: see {@code TraceHeader}. */
+    private ModelConfig config(String file) {
+        return ModelConfig.parse(file, text.read(file)).with("Server = " + set(servers));
+    }
+
+    private String replayConfig() {
         String initial =
                 membership.voters().sets().stream().map(TraceModel::set).collect(Collectors.joining(", "));
-        return ModelConfig.parse("RaftTrace.cfg", text.read("RaftTrace.cfg"))
-                .with("Server = " + set(servers))
+        return config(REPLAY + ".cfg")
                 .with("Initial = {" + initial + "}")
                 .with("OnAppend = " + (membership.onAppend() ? "TRUE" : "FALSE"))
                 .text();
@@ -142,13 +134,13 @@ public final class TraceModel {
         return servers.stream().map(name -> "\"" + name + "\"").collect(Collectors.joining(", ", "{", "}"));
     }
 
-    /** The text of RaftTrace.tla, with the cluster's quorum sizes in ElectionQuorum and CommitQuorum. */
-    private String trace() {
+    /** The text of RaftReplay.tla, with the cluster's quorum sizes in ElectionQuorum and CommitQuorum. */
+    private String withQuorums() {
         String election = sizes(size -> membership.quorums(size).election());
         String commit = sizes(size -> membership.quorums(size).commit());
-        String trace = replace(
-                text.read("RaftTrace.tla"), "ElectionQuorum\\s*==\\s*<<[^>]*>>", "ElectionQuorum == " + election);
-        return replace(trace, "CommitQuorum\\s*==\\s*<<[^>]*>>", "CommitQuorum == " + commit);
+        String replay = replace(
+                text.read(REPLAY + ".tla"), "ElectionQuorum\\s*==\\s*<<[^>]*>>", "ElectionQuorum == " + election);
+        return replace(replay, "CommitQuorum\\s*==\\s*<<[^>]*>>", "CommitQuorum == " + commit);
     }
 
     /** A TLA+ sequence of the quorum sizes for each possible number of voters, from 1. */
