@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -39,7 +40,7 @@ public final class RunRules implements Promises {
     private final RuleMonitor monitor;
 
     @SuppressWarnings({"nullness:assignment", "nullness:argument"}) // its constructor does not use the promises
-    private final RuleTranslator translator = new RuleTranslator(this, false);
+    private final RuleTranslator translator = new RuleTranslator(this);
 
     private final BiConsumer<Rule, String> contradictions;
 
@@ -113,13 +114,13 @@ public final class RunRules implements Promises {
         }
 
         @Override
-        public long lastIndexOf(long term) {
+        public OptionalLong lastIndexOf(long term) {
             List<Entry> log = log();
             int index = log.size();
             while (index > 0 && log.get(index - 1).term() > term) {
                 index--;
             }
-            return index > 0 && log.get(index - 1).term() == term ? index : 0;
+            return OptionalLong.of(index > 0 && log.get(index - 1).term() == term ? index : 0);
         }
 
         @Override
@@ -322,6 +323,12 @@ public final class RunRules implements Promises {
     }
 
     @Override
+    public void lacksSender(long term) {}
+
+    @Override
+    public void lacksTerm() {}
+
+    @Override
     public void ask(String candidate, long term, Position last) {
         Server server = server(candidate);
         server.highestTerm = Math.max(server.highestTerm, term);
@@ -372,7 +379,7 @@ public final class RunRules implements Promises {
     /** Infers a term's base from its leader's AppendEntries or log. The result may be an unknown position. */
     private Position inferBase(Server server, long term, @Nullable ReportedMessage request) {
         List<Entry> log = server.log();
-        int first = (int) server.lastIndexOf(term);
+        int first = (int) server.lastIndexOf(term).orElseThrow();
         while (first > 1 && log.get(first - 2).term() == term) {
             first--;
         }
@@ -423,7 +430,9 @@ public final class RunRules implements Promises {
     @Override
     public void mayAcknowledge(String name, long term, long index) {
         Server server = server(name);
-        long limit = Math.max(server.receivedUpTo.getOrDefault(term, 0L), server.lastIndexOf(term));
+        long limit = Math.max(
+                server.receivedUpTo.getOrDefault(term, 0L),
+                server.lastIndexOf(term).orElseThrow());
         monitor.commits().mayAcknowledge(name, term, Math.min(index, limit));
     }
 

@@ -43,11 +43,17 @@ record LinePromises(RecordedPromises all, SourceLine source, boolean mayCommitFi
 
     @Override
     public void unclear(String server, long term) {
-        if (term == UNKNOWN) {
-            all.lacksTerm(source);
-        } else {
-            all.in(term).unclear().addAll(server.isEmpty() ? all.servers : List.of(server));
-        }
+        all.in(term).unclear().add(server);
+    }
+
+    @Override
+    public void lacksSender(long term) {
+        all.in(term).unclear().addAll(all.servers);
+    }
+
+    @Override
+    public void lacksTerm() {
+        all.lacksTerm(source);
     }
 
     @Override
@@ -105,7 +111,7 @@ record LinePromises(RecordedPromises all, SourceLine source, boolean mayCommitFi
     /** Records that a server reports the leader role, and the log that it holds as leader. */
     void reportsLead(ServerFacts server) {
         if (server.term() == UNKNOWN) {
-            all.lacksTerm(source);
+            lacksTerm();
             return;
         }
         election(server.term()).addLeader(server.name(), false, source);
@@ -259,7 +265,7 @@ record LinePromises(RecordedPromises all, SourceLine source, boolean mayCommitFi
     @Override
     public void announce(String leader, long term, long index) {
         Commit commit = new Commit(leader, term, index, true, source);
-        if (term != UNKNOWN && all.in(term).commits().announce(commit)) {
+        if (all.in(term).commits().announce(commit)) {
             addIfNew(all.in(term), commit);
         }
     }

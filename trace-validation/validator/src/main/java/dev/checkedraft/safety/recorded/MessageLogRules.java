@@ -4,8 +4,7 @@ import dev.checkedraft.safety.recorded.RuleVerdict.Line;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
-import dev.checkedraft.safety.rules.RuleTranslator;
-import dev.checkedraft.safety.rules.ServerFacts;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.UncheckedReasons;
 import dev.checkedraft.trace.MessageLogHeader;
 import dev.checkedraft.trace.MessageLogHeader.Completeness;
@@ -32,20 +31,13 @@ public final class MessageLogRules {
     /**
      * The terms of a server's messages. Rejections are ignored, since many implementations put arbitrary terms in them.
      */
-    private static final class Sender implements ServerFacts {
-        final String name;
+    private static final class Sender {
         final long firstTerm;
         long lastTerm;
         boolean isAscending = true;
 
         Sender(ReportedMessage first) {
-            name = first.from();
             firstTerm = first.term();
-        }
-
-        @Override
-        public String name() {
-            return name;
         }
     }
 
@@ -83,10 +75,31 @@ public final class MessageLogRules {
         SourceLine source = new SourceLine(where, lines, time);
         values.add(message.from(), message.to(), message.logIndex() + 1, message.entries(), source);
         LinePromises line = new LinePromises(promises, source, false);
-        new RuleTranslator(line, true).sends(sender, message, null);
+        addPromises(message, line);
         line.request(message, message.term());
         if (message.matchIndex() > 0) {
             promises.in(message.term()).election().followed.putIfAbsent(message.to(), source);
+        }
+    }
+
+    /** Adds the promises of a message that is no rejection. Unlike in a trace, every field is present and is trusted. */
+    private static void addPromises(ReportedMessage message, LinePromises line) {
+        String sender = message.from();
+        long term = message.term();
+        if (message.isFromLeader()) {
+            line.lead(sender, term, message);
+            line.send(term, message, message.lastIndex());
+            if (message.leaderCommit() > 0) {
+                line.announce(sender, term, message.leaderCommit());
+            }
+        } else if (!message.isResponse()) {
+            line.ask(sender, term, new Position(message.logTerm(), message.logIndex()));
+        } else if (message.isOfElection()) {
+            line.vote(sender, term, message.to());
+        } else if (message.matchIndex() > 0) {
+            line.acknowledge(sender, term, message.matchIndex());
+        } else {
+            line.mayAcknowledge(sender, term, 0);
         }
     }
 

@@ -88,12 +88,10 @@ final class TermElection {
         }
     }
 
-    /** Records the sender of a leader's message; {@code server} is empty if it is unknown. */
+    /** Records the sender of a leader's message. */
     void addSender(String server, boolean sendsEntries, SourceLine source) {
         hasLeader = true;
-        if (!server.isEmpty()) {
-            senders.putIfAbsent(server, source);
-        }
+        senders.putIfAbsent(server, source);
         if (sendsEntries) {
             sendersOfEntries.add(server);
         }

@@ -48,13 +48,14 @@ public interface Promises {
     /** The last index at which the leader of a term may have an entry of an earlier term. */
     long lastOlderEntry(long term);
 
-    /**
-     * A message omits a field, so it may be a vote or an acknowledgement that cannot be attributed.
-     *
-     * @param server the sender; empty if unknown
-     * @param term the message's term; {@link ReportedMessage#UNKNOWN} if it is omitted
-     */
+    /** A server's response omits a field, so it may be any vote or acknowledgement in its term. */
     void unclear(String server, long term);
+
+    /** A response omits its sender, so it may be any server's vote or acknowledgement in its term. */
+    void lacksSender(long term);
+
+    /** A message omits its term, so it may be a promise in any term. */
+    void lacksTerm();
 
     /** A message contradicts what is reported of its sender's log, which puts this rule in doubt. */
     void contradict(Rule rule, String text);

@@ -1,13 +1,13 @@
 package dev.checkedraft.safety.rules;
 
-import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
-
 import dev.checkedraft.trace.ReportedMessage;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Translates messages and reported states into {@link Promises}: the votes, acknowledgements and commits that the rules of
- * RaftMessages.tla are about. Tests, traces and message logs all use it.
+ * RaftMessages.tla are about. Both tests and traces use it.
  *
  * <p>A field that the receiver ignores promises nothing, and some implementations fill such fields carelessly. So a promise
  * is certain only if a response and its request agree on it. If a message contradicts the log that its sender reports, that
@@ -15,12 +15,19 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class RuleTranslator {
     private final Promises promises;
-    private final boolean isLiteral;
 
-    /** @param isLiteral whether to trust every field. True for a message log, whose writer omits the fields that mean nothing */
-    public RuleTranslator(Promises promises, boolean isLiteral) {
+    public RuleTranslator(Promises promises) {
         this.promises = promises;
-        this.isLiteral = isLiteral;
+    }
+
+    /** A reported number, unless it is omitted. */
+    private static OptionalLong known(long number) {
+        return number == ReportedMessage.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(number);
+    }
+
+    /** A reported server, unless it is omitted. */
+    private static Optional<String> known(String server) {
+        return server.isEmpty() ? Optional.empty() : Optional.of(server);
     }
 
     /**
@@ -31,19 +38,19 @@ public final class RuleTranslator {
      *     leader's log; otherwise {@link Position#EMPTY}
      */
     public Position sends(ServerFacts server, ReportedMessage message, @Nullable ReportedMessage request) {
-        long own = server.termOf(message);
-        long ofRequest = request == null ? UNKNOWN : server.termOf(request);
-        long term = own == UNKNOWN ? ofRequest : own;
-        // The receiver of a response may use the response's term or the request's. In most implementations they are
-        // equal.
-        long asked = ofRequest == UNKNOWN ? own : ofRequest;
-        if (term == UNKNOWN) {
+        OptionalLong own = known(server.termOf(message));
+        OptionalLong ofRequest = request == null ? OptionalLong.empty() : known(server.termOf(request));
+        if (own.isEmpty() && ofRequest.isEmpty()) {
             boolean promisesNothing = message.isOfElection() && (message.refuses() || !message.isResponse());
             if (!promisesNothing) {
-                promises.unclear(server.name(), UNKNOWN);
+                promises.lacksTerm();
             }
             return Position.EMPTY;
         }
+        long term = own.orElseGet(ofRequest::getAsLong);
+        // The receiver of a response may use the response's term or the request's. In most implementations they are
+        // equal.
+        long asked = ofRequest.orElse(term);
         if (message.isFromLeader()) {
             replicates(server, message, term);
         } else if (!message.isResponse()) {
@@ -68,65 +75,77 @@ public final class RuleTranslator {
      */
     public void sendsOther(ServerFacts server, String to, boolean mayHaveVotedForIt) {
         Position last = server.last();
-        if (server.term() == UNKNOWN) {
+        if (known(server.term()).isEmpty()) {
             if (last != null && last.index() > 0) {
                 promises.mayAcknowledge(server.name(), last.term(), last.index());
             }
             return;
-        } else if (server.leads()) {
-            promises.mayLead(server.name(), server.term());
         }
-        promises.mayAcknowledge(server.name(), server.term(), Math.max(0, server.lastIndexOf(server.term())));
+        long term = server.term();
+        if (server.leads()) {
+            promises.mayLead(server.name(), term);
+        }
+        promises.mayAcknowledge(server.name(), term, server.lastIndexOf(term).orElse(0));
         if (mayHaveVotedForIt) {
-            promises.mayVote(server.name(), server.term(), to);
+            promises.mayVote(server.name(), term, to);
         }
     }
 
     /** A server handles a message. Derives the sender's promises from it, in case the send is not reported. */
     public void receives(ServerFacts server, ReportedMessage message) {
-        long term = server.termOf(message);
-        if (message.isOfElection() && !message.isResponse()) {
-            Position last = advertised(message);
-            if (last != null && message.term() != UNKNOWN && !message.from().isEmpty()) {
-                promises.ask(message.from(), term, last);
+        Optional<String> sender = known(message.from());
+        if (message.isResponse()) {
+            if (!message.refuses() && !message.from().equals(server.name())) {
+                receivesConsent(server, message);
             }
-        } else if (!message.isResponse() || message.refuses() || message.from().equals(server.name())) {
-            return;
-        } else if (term == UNKNOWN || message.from().isEmpty()) {
-            promises.unclear("", term);
-        } else if (message.isOfElection()) {
-            promises.mayVote(message.from(), term, server.name());
-        } else if (message.matchIndex() == UNKNOWN) {
-            promises.unclear(message.from(), term);
+        } else if (message.isOfElection()
+                && sender.isPresent()
+                && known(message.term()).isPresent()) {
+            advertised(message).ifPresent(last -> promises.ask(sender.get(), message.term(), last));
+        }
+    }
+
+    /** Another server's response arrives, and is not known to be a refusal. */
+    private void receivesConsent(ServerFacts server, ReportedMessage response) {
+        OptionalLong term = known(server.termOf(response));
+        Optional<String> sender = known(response.from());
+        if (term.isEmpty()) {
+            promises.lacksTerm();
+        } else if (sender.isEmpty()) {
+            promises.lacksSender(term.getAsLong());
+        } else if (response.isOfElection()) {
+            promises.mayVote(sender.get(), term.getAsLong(), server.name());
+        } else if (known(response.matchIndex()).isEmpty()) {
+            promises.unclear(sender.get(), term.getAsLong());
         } else {
-            promises.mayAcknowledge(message.from(), term, message.matchIndex());
+            promises.mayAcknowledge(sender.get(), term.getAsLong(), response.matchIndex());
         }
     }
 
     // Elections -------------------------------------------------------------------------------------------------------
 
-    private static @Nullable Position advertised(ReportedMessage request) {
-        boolean isKnown = request.logTerm() != UNKNOWN && request.logIndex() != UNKNOWN;
-        return isKnown ? new Position(request.logTerm(), request.logIndex()) : null;
+    /** The end of the log that a RequestVote advertises, unless it omits a part of it. */
+    private static Optional<Position> advertised(ReportedMessage request) {
+        return known(request.logTerm()).isPresent() && known(request.logIndex()).isPresent()
+                ? Optional.of(new Position(request.logTerm(), request.logIndex()))
+                : Optional.empty();
     }
 
     private void asks(ServerFacts server, ReportedMessage request, long term) {
-        Position told = advertised(request);
-        if (told != null) {
-            promises.ask(server.name(), term, told);
-        }
+        Optional<Position> told = advertised(request);
+        told.ifPresent(last -> promises.ask(server.name(), term, last));
         Position own = server.last();
-        if (own == null || own.equals(told)) {
+        if (own == null || told.equals(Optional.of(own))) {
             return;
         }
         // The log may have changed since the election began: the server may have won it, or followed another leader.
         if (server.highestTerm() > term || server.leads() || own.term() >= term) {
             return;
         }
-        if (told != null && (own.isKnown() || own.index() != told.index())) {
-            promises.contradict(Rule.LOG, misdescribed(server.name(), told, own));
+        if (told.isPresent() && (own.isKnown() || own.index() != told.get().index())) {
+            promises.contradict(Rule.LOG, misdescribed(server.name(), told.get(), own));
         }
-        if (own.isKnown() && (told != null || server.isLastCertain())) {
+        if (own.isKnown() && (told.isPresent() || server.isLastCertain())) {
             promises.ask(server.name(), term, own);
         }
     }
@@ -139,7 +158,7 @@ public final class RuleTranslator {
     private void answersCandidate(ServerFacts server, ReportedMessage response, long term, long requestTerm) {
         if (response.refuses()) {
             return;
-        } else if (response.to().isEmpty()) {
+        } else if (known(response.to()).isEmpty()) {
             promises.unclear(server.name(), term);
             promises.unclear(server.name(), requestTerm);
         } else if (response.accepts() && term == requestTerm && term > 0) {
@@ -153,16 +172,15 @@ public final class RuleTranslator {
     // Replication -----------------------------------------------------------------------------------------------------
 
     private void replicates(ServerFacts server, ReportedMessage request, long term) {
-        if (isLiteral || request.hasEntries() || (server.leads() && server.term() == term)) {
+        if (request.hasEntries() || (server.leads() && server.term() == term)) {
             promises.lead(server.name(), term, request);
         } else if (!promises.mayLead(server.name(), term)) {
             return;
         }
-        if (isLiteral) {
-            promises.send(term, request, request.lastIndex());
-        }
         // The receiver may ignore a commit index beyond the entries that the message covers.
-        long commit = isLiteral ? request.leaderCommit() : Math.min(request.leaderCommit(), request.lastIndex());
+        long commit = Math.min(
+                known(request.leaderCommit()).orElse(0),
+                known(request.lastIndex()).orElse(0));
         if (commit > 0) {
             promises.announce(server.name(), term, commit);
         }
@@ -177,13 +195,17 @@ public final class RuleTranslator {
             mayHoldDespite(server, response, term);
             return;
         }
-        long covered = request == null ? UNKNOWN : request.lastIndex();
-        if (response.matchIndex() == UNKNOWN && covered == UNKNOWN) {
+        OptionalLong claimed = known(response.matchIndex());
+        OptionalLong covered = request == null ? OptionalLong.empty() : known(request.lastIndex());
+        if (claimed.isEmpty() && covered.isEmpty()) {
             promises.unclear(server.name(), term);
         }
-        long held = server.isLastCertain() ? Math.max(0, server.lastIndexOf(term)) : 0;
-        long claimed = response.matchIndex() > covered ? believed(server, response.matchIndex(), term) : 0;
-        promises.mayAcknowledge(server.name(), term, Math.max(held, Math.max(covered, claimed)));
+        long most = covered.orElse(0);
+        if (claimed.orElse(0) > most) {
+            most = Math.max(most, believed(server, claimed.getAsLong(), term));
+        }
+        long held = server.isLastCertain() ? server.lastIndexOf(term).orElse(0) : 0;
+        promises.mayAcknowledge(server.name(), term, Math.max(held, most));
     }
 
     /** How much to believe of a response that claims more than its request covered: only what the server's log has. */
@@ -191,41 +213,59 @@ public final class RuleTranslator {
         if (!server.isLastCertain() || server.highestTerm() > term) {
             return claimed;
         }
-        long held = server.lastIndexOf(term);
+        long held = server.lastIndexOf(term).orElse(0);
         return Math.min(claimed, held > 0 ? held : promises.lastOlderEntry(term));
     }
 
     private void mayHoldDespite(ServerFacts server, ReportedMessage rejection, long term) {
-        if (!isLiteral) {
-            long held = server.lastIndexOf(term);
-            long shown = Math.max(0, held == UNKNOWN ? rejection.matchIndex() : held);
-            promises.mayAcknowledge(server.name(), term, server.leads() && server.term() == term ? 0 : shown);
-        }
+        long shown =
+                server.lastIndexOf(term).orElse(known(rejection.matchIndex()).orElse(0));
+        promises.mayAcknowledge(server.name(), term, server.leads() && server.term() == term ? 0 : shown);
     }
 
+    /** Records what a response certainly acknowledges, and returns it as {@link #sends} does. */
     private Position answersLeader(
             ServerFacts server, ReportedMessage response, @Nullable ReportedMessage request, long term) {
-        if (!response.accepts() || response.matchIndex() <= 0 || response.to().equals(server.name())) {
+        long upTo = confirmedIndex(server, response, request, term);
+        Optional<String> leader = known(response.to());
+        // A response to the server itself, or to one that cannot be the term's leader, says nothing of the leader's
+        // log.
+        if (upTo == 0
+                || response.to().equals(server.name())
+                || (leader.isPresent() && !promises.mayLead(leader.get(), term))) {
             return Position.EMPTY;
         }
-        long withoutRequest = isLiteral ? Long.MAX_VALUE : server.lastIndexOf(term);
-        long upTo = Math.min(response.matchIndex(), request == null ? withoutRequest : request.lastIndex());
-        if (upTo <= 0 || !promises.mayLead(response.to(), term)) {
-            return Position.EMPTY;
-        } else if (request != null && request.hasEntries()) {
-            promises.lead(response.to(), term, request);
-            promises.send(term, request, upTo);
+        if (request != null) {
+            accepts(server, request, leader, term, upTo);
         }
-        // A server may answer after it has followed a later leader.
-        if (request != null && server.highestTerm() <= term) {
-            compareWithLog(server, request, upTo);
-        }
-
         // No commit depends on entries that arrive as committed, so the server need not keep them.
-        if (request == null || !request.hasEntries() || request.leaderCommit() < upTo) {
+        boolean arrivedCommitted = request != null && request.hasEntries() && request.leaderCommit() >= upTo;
+        if (!arrivedCommitted) {
             promises.acknowledge(server.name(), term, upTo);
         }
         return new Position(term, upTo);
+    }
+
+    /**
+     * The highest index that a response acknowledges and that a second source confirms: its request or, if there is none,
+     * the server's log. It is 0 if either is unknown.
+     */
+    private static long confirmedIndex(
+            ServerFacts server, ReportedMessage response, @Nullable ReportedMessage request, long term) {
+        OptionalLong confirmed = request == null ? server.lastIndexOf(term) : known(request.lastIndex());
+        return Math.min(response.acknowledged(), confirmed.orElse(0));
+    }
+
+    /** Records what follows if a server accepts a request up to an index: its sender leads, and both have those entries. */
+    private void accepts(ServerFacts server, ReportedMessage request, Optional<String> leader, long term, long upTo) {
+        if (request.hasEntries()) {
+            leader.ifPresent(name -> promises.lead(name, term, request));
+            promises.send(term, request, upTo);
+        }
+        // A server may answer after it has followed a later leader.
+        if (server.highestTerm() <= term) {
+            compareWithLog(server, request, upTo);
+        }
     }
 
     /** Checks that a server which acknowledges a request up to an index does not report another log. */
@@ -254,11 +294,11 @@ public final class RuleTranslator {
      */
     public void commits(ServerFacts server, long index, Position accepted) {
         if (server.leads()) {
-            promises.announce(server.name(), server.term(), index);
+            known(server.term()).ifPresent(term -> promises.announce(server.name(), term, index));
             return;
         }
         // Without the server's term, it is unknown which acknowledgements came before this commit.
-        boolean hasTerm = server.term() != UNKNOWN;
+        boolean hasTerm = known(server.term()).isPresent();
         Position last = server.last();
         if (index <= accepted.index()) {
             promises.commit(server.name(), accepted.term(), index, hasTerm);

@@ -1,20 +1,18 @@
 package dev.checkedraft.safety.rules;
 
 import dev.checkedraft.trace.ReportedMessage;
+import java.util.OptionalLong;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What a trace or a test reports about a server at one step; never a guess. By default, only the server's name is known. */
+/** What a trace or a test reports about a server at one step; never a guess. */
 public interface ServerFacts {
     String name();
 
-    default long term() {
-        return ReportedMessage.UNKNOWN;
-    }
+    /** Its term, which may be {@link ReportedMessage#UNKNOWN}. */
+    long term();
 
     /** The highest term that the server has entered, or in which it has heard from a leader. */
-    default long highestTerm() {
-        return term();
-    }
+    long highestTerm();
 
     /** The term of a message that the server sends or handles. If the message omits it, that is the server's own term. */
     default long termOf(ReportedMessage message) {
@@ -22,32 +20,23 @@ public interface ServerFacts {
     }
 
     /** Whether the server reports that it is the leader of its term. */
-    default boolean leads() {
-        return false;
-    }
+    boolean leads();
 
     /** The last position in the server's log, whose term may be unknown; null if even the log's length is unknown. */
-    default @Nullable Position last() {
-        return null;
-    }
+    @Nullable
+    Position last();
 
     /** False if {@link #last} is only known from an earlier line of a recording, so that a missing line may have changed it. */
-    default boolean isLastCertain() {
-        return false;
-    }
+    boolean isLastCertain();
 
     /** Whether the server may acknowledge a snapshot before loading it. In a trace, the event with the response also loads it. */
     default boolean mayLoadLater() {
         return false;
     }
 
-    /** The last index at which the log may have an entry of this term; 0 if it has none, {@code UNKNOWN} if not reported. */
-    default long lastIndexOf(long term) {
-        return ReportedMessage.UNKNOWN;
-    }
+    /** The last index at which the log may have an entry of this term; 0 if it has none, empty if not reported. */
+    OptionalLong lastIndexOf(long term);
 
     /** Whether its log is known to have an entry of another term at a position's index. */
-    default boolean hasOtherEntry(Position position) {
-        return false;
-    }
+    boolean hasOtherEntry(Position position);
 }
