@@ -3,7 +3,7 @@ package dev.checkedraft.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.judge.Choice;
+import dev.checkedraft.replay.Choice;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.tlc.TraceSpec;

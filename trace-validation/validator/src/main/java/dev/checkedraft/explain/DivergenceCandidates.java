@@ -3,6 +3,7 @@ package dev.checkedraft.explain;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.SpecState;
+import dev.checkedraft.replay.anyraft.AnyStep;
 import dev.checkedraft.replay.anyraft.AnySteps;
 import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
 import dev.checkedraft.replay.anyraft.StepQuery;
@@ -158,8 +159,7 @@ final class DivergenceCandidates {
                 event.action(), event.node(), event.msg(), sent, event.value(), event.voters(), state, unknown);
         EventValues remaining = new EventValues(without, cluster);
         StepQuery query = query(remaining, before, packet, (after, message) -> responses(after, packet));
-        return new AnySteps(query, false)
-                .find().stream().map(AnySteps.AnyStep::after).toList();
+        return new AnySteps(query, false).find().stream().map(AnyStep::after).toList();
     }
 
     private List<PackedMessage> responses(TLCState after, @Nullable PackedMessage handled) {

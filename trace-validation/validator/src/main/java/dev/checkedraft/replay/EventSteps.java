@@ -1,8 +1,8 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.anyraft.AnyStep;
 import dev.checkedraft.replay.anyraft.AnySteps;
-import dev.checkedraft.replay.anyraft.AnySteps.AnyStep;
 import dev.checkedraft.replay.anyraft.ChoiceText;
 import dev.checkedraft.replay.anyraft.DiskVariables;
 import dev.checkedraft.replay.anyraft.EarlierStates;

@@ -1,6 +1,5 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.TlcValues;

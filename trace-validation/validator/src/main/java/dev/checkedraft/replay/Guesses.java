@@ -1,6 +1,5 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,7 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.anyraft.Ambiguity;
-import dev.checkedraft.replay.anyraft.AnySteps.AnyStep;
+import dev.checkedraft.replay.anyraft.AnyStep;
 import dev.checkedraft.replay.anyraft.ChoiceText;
 import dev.checkedraft.replay.anyraft.EarlierStates;
 import dev.checkedraft.replay.anyraft.RareSteps;

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.Judgement;
-import dev.checkedraft.judge.Choice;
+import dev.checkedraft.replay.Choice;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.TraceStyle;

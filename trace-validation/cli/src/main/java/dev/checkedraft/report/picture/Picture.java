@@ -1,6 +1,6 @@
 package dev.checkedraft.report.picture;
 
-import dev.checkedraft.judge.Choice;
+import dev.checkedraft.replay.Choice;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.Grading;

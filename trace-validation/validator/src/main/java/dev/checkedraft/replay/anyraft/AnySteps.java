@@ -1,11 +1,17 @@
 package dev.checkedraft.replay.anyraft;
 
+import static dev.checkedraft.replay.anyraft.Arguments.FALSE;
+import static dev.checkedraft.replay.anyraft.Arguments.NO_FLUSH;
+import static dev.checkedraft.replay.anyraft.Arguments.NO_MATCH;
+import static dev.checkedraft.replay.anyraft.Arguments.REJECT;
+import static dev.checkedraft.replay.anyraft.Arguments.TRUE;
+import static dev.checkedraft.replay.anyraft.Arguments.number;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.anyraft.ParameterCandidates.Response;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
-import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
@@ -14,8 +20,6 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.BoolValue;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
@@ -30,14 +34,6 @@ import tlc2.value.impl.Value;
  * flushed more can do.
  */
 public final class AnySteps {
-    static final Value TRUE = BoolValue.ValTrue;
-    static final Value FALSE = BoolValue.ValFalse;
-
-    // Arguments of a follower's actions: HandleAppendEntries(i, m, adopt, append, flush, commit, success, matches).
-    static final Value NO_FLUSH = FALSE;
-    static final Value REJECT = FALSE;
-    static final Value NO_MATCH = IntValue.gen(0);
-
     /**
      * How many entries beyond a new commit index to search for an entry of the leader's own term. The leader must have
      * flushed such an entry to count its own copy.
@@ -64,9 +60,6 @@ public final class AnySteps {
     private final List<TLCState> contradicting = new ArrayList<>();
 
     private @Nullable AnyAction firstAttempt;
-
-    /** A step that agrees with everything the event reports. */
-    public record AnyStep(TLCState after, List<PackedMessage> sent) {}
 
     /** An action of {@code AnyRaft.tla} with the arguments tried. */
     public record AnyAction(String name, List<Value> arguments) {}
@@ -408,9 +401,5 @@ public final class AnySteps {
         System.arraycopy(first, 0, all, 0, first.length);
         System.arraycopy(last, 0, all, first.length, last.length);
         return all;
-    }
-
-    static Value number(int number) {
-        return IntValue.gen(number);
     }
 }

@@ -28,7 +28,7 @@ public final class ChoiceText {
     private final List<PackedMessage> sent;
     private final List<String> differences = new ArrayList<>();
 
-    private ChoiceText(EventValues values, TLCState before, AnySteps.AnyStep step) {
+    private ChoiceText(EventValues values, TLCState before, AnyStep step) {
         this.values = values;
         this.before = before;
         action = values.event.action();
@@ -43,11 +43,7 @@ public final class ChoiceText {
      * @param raftSent the messages sent by that action
      */
     public static @Nullable Described of(
-            EventValues values,
-            TLCState before,
-            AnySteps.AnyStep step,
-            List<TLCState> raft,
-            List<PackedMessage> raftSent) {
+            EventValues values, TLCState before, AnyStep step, List<TLCState> raft, List<PackedMessage> raftSent) {
         ChoiceText choice = new ChoiceText(values, before, step);
         String text = choice.describe(raft, raftSent);
         return text == null ? null : new Described(text, choice.refusesAppend(raftSent));

@@ -1,9 +1,9 @@
 package dev.checkedraft.replay.anyraft;
 
-import static dev.checkedraft.replay.anyraft.AnySteps.FALSE;
-import static dev.checkedraft.replay.anyraft.AnySteps.NO_FLUSH;
-import static dev.checkedraft.replay.anyraft.AnySteps.TRUE;
-import static dev.checkedraft.replay.anyraft.AnySteps.number;
+import static dev.checkedraft.replay.anyraft.Arguments.FALSE;
+import static dev.checkedraft.replay.anyraft.Arguments.NO_FLUSH;
+import static dev.checkedraft.replay.anyraft.Arguments.TRUE;
+import static dev.checkedraft.replay.anyraft.Arguments.number;
 import static dev.checkedraft.replay.tlc.PackedMessage.UNKNOWN;
 
 import dev.checkedraft.core.Entry;

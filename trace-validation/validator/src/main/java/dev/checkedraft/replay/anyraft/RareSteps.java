@@ -1,13 +1,12 @@
 package dev.checkedraft.replay.anyraft;
 
-import static dev.checkedraft.replay.anyraft.AnySteps.FALSE;
-import static dev.checkedraft.replay.anyraft.AnySteps.NO_FLUSH;
-import static dev.checkedraft.replay.anyraft.AnySteps.NO_MATCH;
-import static dev.checkedraft.replay.anyraft.AnySteps.REJECT;
-import static dev.checkedraft.replay.anyraft.AnySteps.TRUE;
-import static dev.checkedraft.replay.anyraft.AnySteps.number;
+import static dev.checkedraft.replay.anyraft.Arguments.FALSE;
+import static dev.checkedraft.replay.anyraft.Arguments.NO_FLUSH;
+import static dev.checkedraft.replay.anyraft.Arguments.NO_MATCH;
+import static dev.checkedraft.replay.anyraft.Arguments.REJECT;
+import static dev.checkedraft.replay.anyraft.Arguments.TRUE;
+import static dev.checkedraft.replay.anyraft.Arguments.number;
 
-import dev.checkedraft.replay.anyraft.AnySteps.AnyStep;
 import dev.checkedraft.replay.tlc.Agreement;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;

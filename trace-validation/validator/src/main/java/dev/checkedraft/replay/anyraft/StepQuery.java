@@ -1,6 +1,5 @@
 package dev.checkedraft.replay.anyraft;
 
-import dev.checkedraft.replay.anyraft.AnySteps.AnyStep;
 import dev.checkedraft.replay.tlc.Agreement;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;

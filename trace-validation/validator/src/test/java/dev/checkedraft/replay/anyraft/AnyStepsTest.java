@@ -49,7 +49,7 @@ class AnyStepsTest {
             RecordValue message = handled == null ? null : spec.cluster().message(handled);
             StepQuery query = new StepQuery(
                     spec, agreement, values, state, message, (after, of) -> sent(spec.cluster(), after, of));
-            List<AnySteps.AnyStep> steps = new AnySteps(query, false).find();
+            List<AnyStep> steps = new AnySteps(query, false).find();
             assertFalse(steps.isEmpty(), () -> "no step of AnyRaft.tla: " + event);
             state = steps.get(0).after();
         }

@@ -1,4 +1,4 @@
-package dev.checkedraft.judge;
+package dev.checkedraft.replay;
 
 import dev.checkedraft.trace.TraceLocation;
 
