@@ -1,9 +1,6 @@
 package dev.checkedraft.spec.invariant;
 
-import dev.checkedraft.spec.proof.TemporalFormula;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.translation.ActionPath;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -50,23 +47,17 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
             return new Formula(
                     name, reads(definition.getBody()), isAction ? new TreeSet<>(variables) : Set.of(), false);
         }
-        Set<String> reads = new TreeSet<>();
-        Set<Set<String>> subscripts = new HashSet<>();
-        try {
-            TemporalFormula temporal = TemporalFormula.of(definition.getBody());
-            for (TemporalFormula.Part part : temporal.always()) {
-                if (!temporal.initial().isEmpty()
-                        || !Nodes.operator(part.node()).equals("$SquareAct")) {
-                    throw wrong(definition, "is an unsupported temporal formula: " + FORMS);
-                }
-                SemanticNode[] sides = Nodes.arguments(part.node());
-                reads.addAll(reads(sides[0]));
-                subscripts.add(new TreeSet<>(ActionPath.variables(sides[1], part.env())));
-            }
-        } catch (UntranslatableException e) {
+        List<StepProperty> steps = StepProperty.allOf(definition.getBody());
+        if (steps.isEmpty()) {
             throw wrong(
                     definition,
                     "is an unsupported temporal formula, or its subscript is not a tuple of variables: " + FORMS);
+        }
+        Set<String> reads = new TreeSet<>();
+        Set<Set<String>> subscripts = new HashSet<>();
+        for (StepProperty step : steps) {
+            reads.addAll(reads(step.action()));
+            subscripts.add(step.subscript());
         }
         if (subscripts.size() != 1 || subscripts.contains(Collections.<String>emptySet())) {
             throw wrong(definition, "must have exactly one subscript, which lists variables: " + FORMS);

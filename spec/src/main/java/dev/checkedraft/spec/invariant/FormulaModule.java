@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.invariant;
 
-import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.syntax.ParsedModules;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import java.io.IOException;
@@ -125,7 +124,8 @@ final class FormulaModule {
     /** Writes and parses the module. All generated text is on line 1, so the user's lines shift by one and columns not at all. */
     private SpecTree parse() throws IOException {
         String head = "---- MODULE " + Formulas.MODULE + " ---- EXTENDS "
-                + String.join(", ", Lists.join(List.of(spec), List.copyOf(extended))) + " " + String.join(" ", added)
+                + Stream.concat(Stream.of(spec), extended.stream()).collect(Collectors.joining(", ")) + " "
+                + String.join(" ", added)
                 + (text.hasNames() ? "" : " " + UNNAMED + " ==");
         Files.writeString(folder.resolve(Formulas.MODULE + ".tla"), head + "\n" + body().stripTrailing() + "\n====\n");
         return SpecTree.read(folder, Formulas.MODULE);

@@ -3,7 +3,6 @@ package dev.checkedraft.spec.walk;
 import dev.checkedraft.spec.invariant.Formula;
 import dev.checkedraft.spec.invariant.StatedFormulas;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +12,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.OpDefNode;
 
@@ -61,8 +61,9 @@ public final class ClusterCheck {
                         claims.isEmpty() ? "" : "Proof_ == INSTANCE " + proof + " WITH " + unread,
                         "===="));
         claims.addAll(formulas(lemmas, variables));
-        List<String> names =
-                Lists.join(theorems, claims).stream().map(Formula::name).toList();
+        List<String> names = Stream.concat(theorems.stream(), claims.stream())
+                .map(Formula::name)
+                .toList();
         model = WalkModel.load(folder, MODULE, tree.constants(), names);
     }
 
@@ -83,7 +84,8 @@ public final class ClusterCheck {
 
     /** A search for a violation of any property. */
     WalkSearch ofAll(List<String> suspects) {
-        return new WalkSearch(model, Lists.join(theorems, claims), suspects);
+        return new WalkSearch(
+                model, Stream.concat(theorems.stream(), claims.stream()).toList(), suspects);
     }
 
     boolean isOfTheorem(String formula) {
