@@ -2,6 +2,7 @@ package dev.checkedraft.schedule;
 
 import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.CheckProgress;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.CrashDuring;
@@ -11,6 +12,7 @@ import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Duplicate;
 import dev.checkedraft.schedule.Decision.Heal;
+import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Heartbeat;
 import dev.checkedraft.schedule.Decision.Input;
 import dev.checkedraft.schedule.Decision.Partition;
@@ -135,8 +137,10 @@ final class DecisionComponents {
             return new Crash(node);
         } else if (decision instanceof Restart) {
             return new Restart(node);
+        } else if (decision instanceof HealAll || decision instanceof Recover || decision instanceof CheckProgress) {
+            return decision; // these name no node
         }
-        return decision; // the remaining decisions name no node
+        throw new AssertionError("no renumbering for " + decision.getClass());
     }
 
     private static List<Integer> renumber(List<Integer> nodes, int missing) {

@@ -114,7 +114,9 @@ public final class DecisionText {
             return NodeIds.name(crash.node()) + " crashes";
         } else if (decision instanceof Restart restart) {
             return NodeIds.name(restart.node()) + " restarts from its persisted state";
+        } else if (decision instanceof Deliver || decision instanceof Drop || decision instanceof Duplicate) {
+            return decision.text();
         }
-        return decision.text();
+        throw new AssertionError("no description for " + decision.getClass());
     }
 }

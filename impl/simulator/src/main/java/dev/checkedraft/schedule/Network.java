@@ -90,6 +90,7 @@ public final class Network<P extends Envelope<?>> {
      * Applies a decision that cuts or restores links, or drops or duplicates a message.
      *
      * @return the number of links or copies of messages that changed; 0 if the decision does not apply
+     * @throws IllegalArgumentException for any other kind of decision
      */
     public int carryOut(Decision decision) {
         MessageRef ref = decision.message();
@@ -104,14 +105,16 @@ public final class Network<P extends Envelope<?>> {
         } else if (decision instanceof HealAll) {
             applies = anyCut();
             Arrays.fill(cut, 0);
-        } else if (packet != null && decision instanceof Drop) {
+        } else if (!(decision instanceof Drop || decision instanceof Duplicate)) {
+            throw new IllegalArgumentException("not a decision about the network: " + decision);
+        } else if (packet == null) {
+            applies = false;
+        } else if (decision instanceof Drop) {
             applies = packet.isInFlight();
             land(packet);
-        } else if (packet != null && decision instanceof Duplicate) {
+        } else {
             applies = true;
             addCopy(packet);
-        } else {
-            applies = false;
         }
         return applies ? 1 : 0;
     }

@@ -1,7 +1,12 @@
 package dev.checkedraft.schedule;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.checkedraft.sim.ServerProvider;
+import dev.checkedraft.sim.Simulation;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -101,6 +106,60 @@ class DecisionTextTest {
     void renumbersNodesIfTheSecondIsRemoved(String line, String expected) {
         Decision left = parse(line).without(2);
         assertEquals(expected, left == null ? null : left.text());
+    }
+
+    /** One decision of each kind. */
+    private static List<Decision> everyKind() {
+        List<Decision> decisions = Stream.concat(
+                        TEXTS.keySet().stream(),
+                        Stream.of("tick n1 crash-after-sending 1", "tick n1 crash-after-deeds 1"))
+                .map(DecisionTextTest::parse)
+                .toList();
+        assertEquals(
+                kinds(Decision.class).collect(Collectors.toSet()),
+                decisions.stream().map(Object::getClass).collect(Collectors.toSet()));
+        return decisions;
+    }
+
+    @Test
+    void renumbersEveryKindOfDecision() {
+        for (Decision decision : everyKind()) {
+            assertEquals(decision, decision.without(3));
+        }
+    }
+
+    @Test
+    void describesEveryKindOfDecisionWithoutItsMessage() {
+        for (Decision decision : everyKind()) {
+            assertEquals(
+                    decision.message() == null ? DecisionText.of(decision, "MESSAGE") : decision.text(),
+                    DecisionText.of(decision, null));
+        }
+    }
+
+    @Test
+    void theNetworkRefusesEveryDecisionThatIsNotAboutIt() {
+        Set<String> verbs = Set.of("drop", "duplicate", "cut", "heal", "partition");
+        for (Decision decision : everyKind()) {
+            Network<Envelope<?>> network = new Network<>(3, Network.ALL);
+            if (verbs.contains(decision.text().split(" ", 2)[0])) {
+                assertDoesNotThrow(() -> network.carryOut(decision));
+            } else {
+                assertThrows(IllegalArgumentException.class, () -> network.carryOut(decision), decision.text());
+            }
+        }
+    }
+
+    @Test
+    void theSimulatorHandlesEveryKindOfDecision() {
+        for (Setup setup : List.of(Setup.of(3, 1), Setup.of(3, 1).doing(ServerProvider.OF_CORE))) {
+            for (Decision decision : everyKind()) {
+                try (Simulation simulation = new Simulation(setup)) {
+                    boolean applied = simulation.step(decision);
+                    assertFalse(applied && decision instanceof Decision.CrashWithin);
+                }
+            }
+        }
     }
 
     private static Decision parse(String line) {
