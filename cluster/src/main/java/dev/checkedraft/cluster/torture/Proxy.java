@@ -1,6 +1,7 @@
 package dev.checkedraft.cluster.torture;
 
 import dev.checkedraft.concurrent.Daemons;
+import dev.checkedraft.host.disk.DiskFiles;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -56,7 +57,7 @@ final class Proxy implements Closeable {
     void cut(boolean isCut) {
         cut = isCut;
         if (isCut) {
-            open.forEach(Proxy::closeQuietly);
+            open.forEach(DiskFiles::closeQuietly);
         }
     }
 
@@ -122,14 +123,6 @@ final class Proxy implements Closeable {
     private static void write(byte[] frame, DataOutputStream out) throws IOException {
         out.writeInt(frame.length);
         out.write(frame);
-    }
-
-    private static void closeQuietly(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // It is closed already.
-        }
     }
 
     @Override

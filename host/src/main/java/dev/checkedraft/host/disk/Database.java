@@ -3,11 +3,9 @@ package dev.checkedraft.host.disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -109,7 +107,7 @@ final class Database implements AutoCloseable {
         this.saveCount = saveCount;
         this.log = log;
         walFile = WriteAheadLog.of(file);
-        walKey = keyOf(walFile);
+        walKey = DiskFiles.keyOf(walFile);
         checkpointFrames = policy.checkpointFrames().getAsInt();
     }
 
@@ -303,17 +301,9 @@ final class Database implements AutoCloseable {
         if (comparesKey) {
             nextKeyCheck = System.nanoTime() + KEY_CHECK_NANOS;
         }
-        if (comparesKey ? !Objects.equals(walKey, keyOf(walFile)) : !Files.exists(walFile)) {
+        if (comparesKey ? !Objects.equals(walKey, DiskFiles.keyOf(walFile)) : !Files.exists(walFile)) {
             throw new StoreException(
                     walFile + ": was removed while the node ran: read a node's database only with sqlite3 -readonly");
-        }
-    }
-
-    private static @Nullable Object keyOf(Path file) throws IOException {
-        try {
-            return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-        } catch (NoSuchFileException e) {
-            return null;
         }
     }
 

@@ -1,6 +1,9 @@
 package dev.checkedraft.host.table;
 
+import dev.checkedraft.host.service.RaftException;
 import dev.checkedraft.host.service.RaftException.Reason;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -23,5 +26,14 @@ public record Result(
     public static Result notLeader(@Nullable String leader) {
         String problem = leader == null ? "this node knows no leader, try again" : "ask the leader, " + leader;
         return new Result(Reason.NOT_LEADER, problem, leader);
+    }
+
+    /** Completes a client's future with the value of the reply, or with a {@link RaftException}. */
+    public <T> void complete(CompletableFuture<T> future, Function<String, T> value) {
+        if (reason == null) {
+            future.complete(value.apply(text));
+        } else {
+            future.completeExceptionally(new RaftException(reason, text, leader));
+        }
     }
 }
