@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.LevelNode;
-import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
-import tla2sany.semantic.SemanticNode;
 
 /**
  * One of a user's formulas: a state predicate, or an action property {@code [][A]_v}.
@@ -45,7 +42,10 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
         if (definition.getLevel() < LevelConstants.TemporalLevel) {
             boolean isAction = definition.getLevel() == LevelConstants.ActionLevel;
             return new Formula(
-                    name, reads(definition.getBody()), isAction ? new TreeSet<>(variables) : Set.of(), false);
+                    name,
+                    StepProperty.readsOf(definition.getBody()),
+                    isAction ? new TreeSet<>(variables) : Set.of(),
+                    false);
         }
         List<StepProperty> steps = StepProperty.allOf(definition.getBody());
         if (steps.isEmpty()) {
@@ -56,28 +56,13 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
         Set<String> reads = new TreeSet<>();
         Set<Set<String>> subscripts = new HashSet<>();
         for (StepProperty step : steps) {
-            reads.addAll(reads(step.action()));
+            reads.addAll(step.reads());
             subscripts.add(step.subscript());
         }
         if (subscripts.size() != 1 || subscripts.contains(Collections.<String>emptySet())) {
             throw wrong(definition, "must have exactly one subscript, which lists variables: " + FORMS);
         }
-        if (reads.contains("Value")) {
-            // With membership changes, Value in an operator of Raft.tla stands for Value and Configurations together.
-            reads.addAll(reads(definition.getBody()).stream()
-                    .filter("Configurations"::equals)
-                    .toList());
-        }
         return new Formula(name, reads, subscripts.iterator().next(), true);
-    }
-
-    private static Set<String> reads(SemanticNode node) {
-        Set<String> names = new TreeSet<>();
-        ((LevelNode) node)
-                .getAllParams().stream()
-                        .filter(OpDeclNode.class::isInstance)
-                        .forEach(name -> names.add(name.getName().toString()));
-        return names;
     }
 
     static IllegalArgumentException wrong(OpDefNode definition, String what) {

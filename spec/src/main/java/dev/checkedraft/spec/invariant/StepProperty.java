@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.Subst;
 import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.SymbolNode;
 
-/** A conjunct {@code [][A]_v} of a temporal formula: the action A, and the variables in v. */
-record StepProperty(SemanticNode action, Set<String> subscript) {
-    /** An expression, with what the instances around it substitute for variables, by the ID of their declarations. */
+/** A conjunct {@code [][A]_v} of a temporal formula: the variables and constants that A reads, and the variables in v. */
+record StepProperty(Set<String> reads, Set<String> subscript) {
+    /** An expression, with what the instances and calls around it substitute for names, by the ID of their declarations. */
     private record Scoped(SemanticNode node, Map<Integer, Scoped> substitutions) {
         Scoped at(SemanticNode part) {
             return new Scoped(part, substitutions);
@@ -29,6 +32,33 @@ record StepProperty(SemanticNode action, Set<String> subscript) {
             }
             return new Scoped(instance.getBody(), inner);
         }
+
+        /** The body of the definition that this expression applies. */
+        Scoped inside(OpDefNode definition) {
+            Map<Integer, Scoped> inner = new HashMap<>(substitutions);
+            for (int k = 0; k < definition.getArity(); k++) {
+                inner.put(definition.getParams()[k].getUid(), at(Nodes.arguments(node)[k]));
+            }
+            return new Scoped(definition.getBody(), inner);
+        }
+
+        Set<String> reads() {
+            Set<String> names = new TreeSet<>();
+            for (SymbolNode symbol : ((LevelNode) node).getAllParams()) {
+                Scoped substitute = substitutions.get(symbol.getUid());
+                if (substitute != null) {
+                    names.addAll(substitute.reads());
+                } else if (symbol instanceof OpDeclNode) {
+                    names.add(symbol.getName().toString());
+                }
+            }
+            return names;
+        }
+    }
+
+    /** The variables and constants on which an expression without free parameters depends. */
+    static Set<String> readsOf(SemanticNode expression) {
+        return new Scoped(expression, Map.of()).reads();
     }
 
     /** The conjuncts of a formula; empty if any has another form, or a subscript that is not a tuple of variables. */
@@ -48,12 +78,11 @@ record StepProperty(SemanticNode action, Set<String> subscript) {
             Set<String> subscript = new TreeSet<>();
             return Nodes.operator(step).equals("$SquareAct")
                     && addVariables(formula.at(Nodes.arguments(step)[1]), subscript)
-                    && all.add(new StepProperty(Nodes.arguments(step)[0], subscript));
+                    && all.add(new StepProperty(
+                            formula.at(Nodes.arguments(step)[0]).reads(), subscript));
         }
         OpDefNode definition = Nodes.definition(node);
-        return definition != null
-                && !definition.getInRecursive()
-                && addConjuncts(formula.at(definition.getBody()), all);
+        return definition != null && !definition.getInRecursive() && addConjuncts(formula.inside(definition), all);
     }
 
     private static boolean addVariables(Scoped tuple, Set<String> variables) {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -67,6 +69,23 @@ class FormulasTest {
         assertEquals(List.of("First", "Second", "Both"), formulas.names());
         assertTrue(formulas.formula("Both").reads().contains("messages"));
         assertEquals(List.of("Asked", "Leads", "Busy"), formulas.helpers());
+    }
+
+    @Test
+    void actionPropertyReadsItsArgumentsAndWhatAnInstanceSubstitutes() throws IOException {
+        SpecFiles edited = SPEC.copy();
+        Files.writeString(
+                edited.root().resolve("Frozen.tla"),
+                "---- MODULE Frozen ----\nVARIABLES x, y\nStays == [][x' = x]_y\n====\n");
+        Path properties = edited.find("RaftProperties.tla");
+        String added = "Always(A) == [][A]_vars\nINSTANCE Frozen WITH x <- role, y <- currentTerm\n";
+        Files.writeString(properties, Files.readString(properties).replaceFirst("(?m)^====", added + "===="));
+
+        Formulas formulas =
+                Formulas.parse(edited, "Passed == Always(log' = log)\nRenamed == Stays", "mine.tla", false);
+        assertEquals(Set.of("log"), formulas.formula("Passed").reads());
+        assertEquals(Set.of("role"), formulas.formula("Renamed").reads());
+        assertEquals(Set.of("currentTerm"), formulas.formula("Renamed").subscript());
     }
 
     @Test
