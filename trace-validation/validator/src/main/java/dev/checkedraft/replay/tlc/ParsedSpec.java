@@ -33,7 +33,7 @@ import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.Value;
 
 /**
- * {@code RaftTrace.tla}, parsed by TLC. This class interprets the actions that could not be compiled, and explains why
+ * {@code RaftTrace.tla} and the modules that extend it, parsed by TLC. This class interprets the actions that could not be compiled, and explains why
  * a step does not agree with an event.
  */
 final class ParsedSpec {
