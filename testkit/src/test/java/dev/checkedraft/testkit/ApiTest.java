@@ -41,7 +41,7 @@ class ApiTest {
 
     /** Internal types. Signatures that contain them are internal, too. */
     private static final Pattern INTERNAL = Pattern.compile(
-            "\\b(tlc|explore)\\.[A-Z]|explain\\.Reason|replay\\.SpecState|judge\\.UnloggedSends|validate\\.ServerView"
+            "\\b(tlc|explore)\\.[A-Z]|explain\\.Reason|replay\\.SpecState|validate\\.ServerView"
                     + "|explain\\.SentMessage|drive\\.StepRecord|ConformReport\\.Place|server\\.StepObserver"
                     + "|host\\.(disk|net|replica)\\.|spec\\.variant\\.");
 

@@ -20,9 +20,9 @@ public final class RuleTranslator {
         this.promises = promises;
     }
 
-    /** A reported number, unless it is omitted. */
+    /** A reported number, unless it is omitted, or negative and so meaningless. */
     private static OptionalLong known(long number) {
-        return number == ReportedMessage.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(number);
+        return number < 0 ? OptionalLong.empty() : OptionalLong.of(number);
     }
 
     /** A reported server, unless it is omitted. */
@@ -230,6 +230,7 @@ public final class RuleTranslator {
         Optional<String> leader = known(response.to());
         // A response to the server itself, or to one that cannot be the term's leader, says nothing of the leader's
         // log.
+        // A response that omits its receiver is taken to go to that leader.
         if (upTo == 0
                 || response.to().equals(server.name())
                 || (leader.isPresent() && !promises.mayLead(leader.get(), term))) {
@@ -239,7 +240,9 @@ public final class RuleTranslator {
             accepts(server, request, leader, term, upTo);
         }
         // No commit depends on entries that arrive as committed, so the server need not keep them.
-        boolean arrivedCommitted = request != null && request.hasEntries() && request.leaderCommit() >= upTo;
+        boolean arrivedCommitted = request != null
+                && request.hasEntries()
+                && known(request.leaderCommit()).orElse(0) >= upTo;
         if (!arrivedCommitted) {
             promises.acknowledge(server.name(), term, upTo);
         }
