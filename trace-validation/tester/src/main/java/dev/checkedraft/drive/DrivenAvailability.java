@@ -2,7 +2,6 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.safety.AvailabilityCheck;
-import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.TraceHeader;
@@ -86,8 +85,7 @@ public final class DrivenAvailability extends AvailabilityCheck {
     }
 
     private static boolean isBehind(DrivenNode node, DrivenNode other) {
-        return !Position.in(node.log(), node.log().size())
-                .isAtLeast(Position.in(other.log(), other.log().size()));
+        return !node.last().isAtLeast(other.last());
     }
 
     @Override

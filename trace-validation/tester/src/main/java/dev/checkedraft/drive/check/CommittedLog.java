@@ -41,7 +41,8 @@ public final class CommittedLog {
 
     private static final Unknown ENCODED = new Unknown(UncheckedReasons.ENCODED_VALUES);
 
-    private static final Comparator<NodeView> UP_TO_DATE = Comparator.comparingLong(CommittedLog::lastTerm)
+    private static final Comparator<NodeView> UP_TO_DATE = Comparator.comparingLong(
+                    (NodeView node) -> node.last().term())
             .thenComparingInt(node -> node.log().size());
 
     private List<NodeView> nodes = List.of();
@@ -151,7 +152,7 @@ public final class CommittedLog {
             }
         }
         // A leader of a later term may have replaced the entry, in writes that are not described yet.
-        if (committed == null || lastTerm(mostUpToDate) < node.reportedTerm()) {
+        if (committed == null || mostUpToDate.last().term() < node.reportedTerm()) {
             return NOT_DESCRIBED;
         }
         return provesMismatch(committed, value) ? new Differs(committed.value()) : NOT_PROPOSED;
@@ -221,10 +222,5 @@ public final class CommittedLog {
 
     private static boolean hasEntry(NodeView node, long index) {
         return index > node.snapshotEnd() && index <= node.log().size();
-    }
-
-    private static long lastTerm(NodeView node) {
-        List<Entry> log = node.log();
-        return log.isEmpty() ? 0 : log.get(log.size() - 1).term();
     }
 }

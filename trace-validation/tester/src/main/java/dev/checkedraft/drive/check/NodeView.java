@@ -2,6 +2,7 @@ package dev.checkedraft.drive.check;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 
@@ -11,6 +12,11 @@ public interface NodeView {
 
     /** The log according to the node's reported writes. Callers must not modify it. */
     List<Entry> log();
+
+    /** The position at which {@link #log} ends. */
+    default Position last() {
+        return Position.in(log(), log().size());
+    }
 
     Voters voters();
 

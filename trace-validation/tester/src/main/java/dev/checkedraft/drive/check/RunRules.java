@@ -100,7 +100,7 @@ public final class RunRules implements Promises {
 
         @Override
         public @Nullable Position last() {
-            return hasLog ? Position.in(log(), log().size()) : null;
+            return hasLog ? node.last() : null;
         }
 
         @Override
