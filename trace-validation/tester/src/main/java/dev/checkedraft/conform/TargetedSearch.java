@@ -36,15 +36,10 @@ final class TargetedSearch {
      * @param budget in units of {@link TestCluster#cost}
      * @param progress receives a line about the progress of a long search
      */
-    TargetedSearch(
-            TestCluster cluster,
-            ConformOptions options,
-            List<FailedRun> findings,
-            long budget,
-            Consumer<String> progress) {
+    TargetedSearch(TestCluster cluster, List<FailedRun> findings, long budget, Consumer<String> progress) {
         this.budget = budget;
         this.cluster = cluster;
-        this.search = new ViolationSearch(cluster, options, progress);
+        this.search = new ViolationSearch(cluster, progress);
         this.findings = findings;
         this.costLimit = cluster.cost() + budget;
         for (FailedRun failed : findings) {

@@ -66,11 +66,11 @@ final class ViolationSearch {
     private long progressLines = 0;
 
     /** @param listener receives a line about the progress of a long search */
-    ViolationSearch(TestCluster cluster, ConformOptions options, Consumer<String> listener) {
+    ViolationSearch(TestCluster cluster, Consumer<String> listener) {
         this.listener = listener;
         this.cluster = cluster;
         this.planner = new RunPlanner(cluster);
-        this.options = options;
+        this.options = cluster.options;
         this.rng = new Rng(options.seed());
         this.directedRng = new Rng(~options.seed());
     }

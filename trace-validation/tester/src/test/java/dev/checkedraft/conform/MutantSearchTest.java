@@ -142,7 +142,7 @@ class MutantSearchTest {
             } else if (findings.get(0).failure().isAtLeast(Grade.UNSAFE)) {
                 return new Detection(run, cluster.cost());
             }
-            ViolationSearch search = new ViolationSearch(cluster, options, line -> {});
+            ViolationSearch search = new ViolationSearch(cluster, line -> {});
             findings.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
             boolean isFound = search.search(Grade.DIES, Grade.UNSAFE, (long) budget * SEARCH_INPUTS) != null;
             return isFound ? new Detection(0, cluster.cost()) : null;

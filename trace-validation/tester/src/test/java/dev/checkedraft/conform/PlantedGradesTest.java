@@ -74,7 +74,7 @@ class PlantedGradesTest {
             RunResult result = new RunPlanner(cluster).run(new RandomRun(options.forGenerators(), run));
             Failure failure = result.failure();
             if (failure != null && failure.grade() != null) {
-                ViolationSearch search = new ViolationSearch(cluster, options, line -> {});
+                ViolationSearch search = new ViolationSearch(cluster, line -> {});
                 result.findings().all().forEach(finding -> search.addPrefix(result, finding));
                 RunResult worse = search.search(failure.grade(), Grade.LOSES_DATA, INPUTS);
                 Failure worst = worse == null ? failure : worse.failure();

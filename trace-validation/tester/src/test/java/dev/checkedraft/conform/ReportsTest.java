@@ -323,7 +323,7 @@ class ReportsTest {
         ConformOptions options = PortingKit.options(3, 1, Level.ALL);
         List<String> lines = new ArrayList<>();
         try (TestCluster cluster = TestCluster.ofPort(PortingKit.inProcess(), options)) {
-            ViolationSearch search = new ViolationSearch(cluster, options, lines::add);
+            ViolationSearch search = new ViolationSearch(cluster, lines::add);
             for (long left : List.of(200_000L, 150_000L, 140_000L, 100_000L, 0L)) {
                 assertEquals(left > 0, search.hasBudgetLeft(200_000, cluster.cost() + left));
             }
@@ -390,7 +390,7 @@ class ReportsTest {
             List<List<String>> notes = new ArrayList<>();
             List<Long> costs = new ArrayList<>();
             for (TestCluster cluster : List.of(used, unused)) {
-                Investigation investigation = new Investigation(cluster, options, line -> {});
+                Investigation investigation = new Investigation(cluster, line -> {});
                 long before = cluster.cost();
                 notes.add(investigation
                         .investigate(failures.findings(), failed -> "")

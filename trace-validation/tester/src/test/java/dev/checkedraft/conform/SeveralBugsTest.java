@@ -62,7 +62,7 @@ class SeveralBugsTest {
             log.add(0, cluster.replay(LinkedSchedule.of(oldVote), true));
             assertEquals(Grade.DEVIATES, log.findings().get(0).failure().grade());
 
-            FailedRun worst = new Investigation(cluster, OPTIONS, line -> {})
+            FailedRun worst = new Investigation(cluster, line -> {})
                     .searchFrom(log.findings())
                     .get(0);
             assertEquals(Grade.LOSES_DATA, worst.failure().grade());
