@@ -19,7 +19,7 @@ public final class DirectedCases {
     public static final String RESOURCE = "directed-cases.txt";
 
     /** A case and the features that it needs. It needs {@code SLIPS} if it misuses the API or forges a packet. */
-    private record Directed(TestCase testCase, Set<Feature> needed) {
+    record Directed(TestCase testCase, Set<Feature> needed) {
         Directed(TestCase testCase) {
             this(testCase, NeededFeatures.of(testCase));
         }
@@ -39,7 +39,7 @@ public final class DirectedCases {
         }
     }
 
-    private static final List<Directed> STORED =
+    static final List<Directed> STORED =
             read(RESOURCE).map(Directed::fromInputs).toList();
 
     /** The cases that mutation testing does not select: those in written-cases.txt, and the {@link InvalidCalls}. */
@@ -68,17 +68,7 @@ public final class DirectedCases {
         return select(NEAR_MATCHES.stream(), feature, features);
     }
 
-    /** Like {@link #forFeature}, but only the cases in {@link #RESOURCE}, without their repaired copies. */
-    public static List<TestCase> stored(Feature feature, Set<Feature> features) {
-        return select(STORED.stream(), feature, features);
-    }
-
-    /** The case for a port without {@link Feature#SLIPS}: unchanged, without its forged packets, or none. */
-    public static Stream<TestCase> withoutMisuse(TestCase testCase) {
-        return new Directed(testCase).withoutMisuse().map(Directed::testCase);
-    }
-
-    private static List<TestCase> select(Stream<Directed> cases, Feature feature, Set<Feature> features) {
+    static List<TestCase> select(Stream<Directed> cases, Feature feature, Set<Feature> features) {
         return cases.filter(each -> features.containsAll(each.needed) && Collections.max(each.needed) == feature)
                 .map(Directed::testCase)
                 .toList();
