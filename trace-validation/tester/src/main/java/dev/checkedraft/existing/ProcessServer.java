@@ -46,13 +46,13 @@ final class ProcessServer implements RaftServer {
         effects = recorder;
         budget = new AnswerBudget(disk);
         parser = new AnswerParser(config.id(), config.servers());
-        StartInput start = new StartInput(config);
+        Map<String, Object> start = StartInput.of(config);
         start.put("voters", config.voters().sets());
         start.put("with", with);
         if (!capabilities.settings().isEmpty()) {
             start.put("settings", capabilities.settings());
         }
-        String fields = PortJson.write(start.fields());
+        String fields = PortJson.write(start);
         // The records are JSON already, so splice them in before the closing brace of the other fields.
         String prefix = "{\"start\":" + fields.substring(0, fields.length() - 1) + ",\"disk\":[";
         ask(disk.stream().map(String::valueOf).collect(Collectors.joining(",", prefix, "]}}")));

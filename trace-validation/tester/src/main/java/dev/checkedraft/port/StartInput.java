@@ -6,9 +6,11 @@ import java.util.Map;
 
 /** Builds a {@code start} input, beginning with the fields common to all protocol versions. */
 public final class StartInput {
-    private final Map<String, Object> fields = new LinkedHashMap<>();
+    private StartInput() {}
 
-    public StartInput(Config config) {
+    /** Returns the common fields, in a map to which the caller adds those of its version. */
+    public static Map<String, Object> of(Config config) {
+        Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", config.id());
         fields.put("servers", config.servers());
         fields.put("seed", config.seed());
@@ -16,13 +18,6 @@ public final class StartInput {
         fields.put("maxElectionTimeout", config.maxElectionTimeout());
         fields.put("heartbeatInterval", config.heartbeatInterval());
         fields.put("maxEntries", config.maxEntries());
-    }
-
-    public void put(String name, Object value) {
-        fields.put(name, value);
-    }
-
-    public Map<String, ?> fields() {
         return fields;
     }
 }

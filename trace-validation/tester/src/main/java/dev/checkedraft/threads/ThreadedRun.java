@@ -8,6 +8,7 @@ import dev.checkedraft.trace.TraceSink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -144,13 +145,10 @@ public final class ThreadedRun {
     /** The leader of the newest term; null if none is known. */
     @Nullable
     Surroundings leader() {
-        Surroundings leader = null;
-        for (Surroundings server : servers.values()) {
-            if (server.leads() && (leader == null || server.term() > leader.term())) {
-                leader = server;
-            }
-        }
-        return leader;
+        return servers.values().stream()
+                .filter(Surroundings::leads)
+                .max(Comparator.comparingLong(Surroundings::term))
+                .orElse(null);
     }
 
     /** Called each time a server is traced as leader, before the messages of that step are sent. */

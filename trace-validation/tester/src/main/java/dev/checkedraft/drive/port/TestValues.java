@@ -55,9 +55,8 @@ public final class TestValues {
         String kind = token.substring(plus + 1);
         if (plus < 0) {
             return token;
-        } else if (STANDALONE.containsKey(kind)) {
-            return STANDALONE.getOrDefault(kind, token);
         }
-        return SUFFIXES.containsKey(kind) ? token.substring(0, plus) + SUFFIXES.get(kind) : token;
+        String suffix = SUFFIXES.get(kind);
+        return suffix == null ? STANDALONE.getOrDefault(kind, token) : token.substring(0, plus) + suffix;
     }
 }
