@@ -70,6 +70,35 @@ class VariantTutorialTest {
                 "ElectionInTime");
     }
 
+    /** Follows "Forks of the core" in docs/VARIANT-REFERENCE.md, which shows that the Java resets the field as the spec does. */
+    @Test
+    void aForkCanTraceItsNewVariable(@TempDir Path checkout) throws IOException, InterruptedException {
+        Shell shell = Shell.in(checkout);
+        shell.copyCheckout();
+        shell.expect("git apply docs/commit-notice.patch", 0);
+        Path core = checkout.resolve("impl/core/src/main/java/dev/checkedraft/core");
+        Path simulator = checkout.resolve("impl/simulator/src/main/java/dev/checkedraft");
+        EditedSpecs.edit(
+                simulator.resolve("trace/StateField.java"),
+                "LOG(\"log\"",
+                "ANNOUNCED(\"announced\", Type.NUMBER, (node, peers) -> node.announced()), LOG(\"log\"");
+        addAccessor(core.resolve("RaftState.java"), ";");
+        addAccessor(core.resolve("Raft.java"), "{ return announced; }");
+        addAccessor(core.resolve("RaftNode.java"), "{ return raft.announced(); }");
+        addAccessor(simulator.resolve("sim/CompactedState.java"), "{ return node.announced(); }");
+        addAccessor(simulator.resolve("trace/TracedState.java"), "{ return node.announced(); }");
+        shell.build();
+        shell.compile("impl/simulator/src/main/java/dev/checkedraft/sim/CompactedState.java");
+        shell.expect("./raft simulate --crash 0.01 --partition 0.01 -o run.ndjson", 0);
+        assertTrue(Files.readString(checkout.resolve("run.ndjson")).contains("\"announced\":0"));
+        shell.expect("./raft validate --strict run.ndjson", 0, "accepted", "AnnounceCommit");
+    }
+
+    private static void addAccessor(Path file, String body) throws IOException {
+        String source = Files.readString(file);
+        Files.writeString(file, source.substring(0, source.lastIndexOf('}')) + "public long announced()" + body + "}");
+    }
+
     @Test
     void jqwikPassesTheForkAndShrinksItsBug(@TempDir Path checkout) throws IOException, InterruptedException {
         Shell shell = Shell.in(checkout);
