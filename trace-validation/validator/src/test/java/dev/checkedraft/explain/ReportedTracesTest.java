@@ -37,13 +37,13 @@ class ReportedTracesTest {
     @TestFactory
     Stream<DynamicTest> hasTheVerdictOfTheTable() throws IOException {
         Map<String, List<String>> rows = new HashMap<>();
-        Files.readAllLines(SampleTrace.RESOURCES.resolve("reported/README.md")).stream()
-                .filter(line -> line.startsWith("| "))
-                .map(line -> List.of(line.substring(2, line.length() - 2).split(" \\| ", -1)))
+        Files.readAllLines(SampleTrace.RESOURCES.resolve("reported/verdicts.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> List.of(line.split(" +", -1)))
                 .forEach(row -> rows.put(row.get(0), row));
         Set<String> withoutFile = new HashSet<>(rows.keySet());
         SampleTrace.reported().forEach(trace -> withoutFile.remove(trace.name()));
-        assertEquals(Set.of("trace", "---"), withoutFile, "only the table's header has no trace");
+        assertEquals(Set.of(), withoutFile, "rows without a trace");
         return SampleTrace.reported().stream()
                 .map(trace -> DynamicTest.dynamicTest(trace.name(), () -> {
                     Verdict verdict = trace.validate();
@@ -112,7 +112,7 @@ class ReportedTracesTest {
         }
     }
 
-    /** MESSAGES.md has these numbers. */
+    /** FORMAT.md has these numbers. */
     @Test
     void messagesAloneRefuseSomeBadTracesAndNoGoodOne() throws IOException {
         Map<String, Integer> counts = new TreeMap<>();
