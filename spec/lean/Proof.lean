@@ -6,6 +6,17 @@ import Proof.Witness
 # The THEOREMs of the specs
 
 `Claim` is printed from the TLA+ modules at each run. It has a field for each THEOREM.
+
+The proof follows `spec/ARGUMENT.md`, and uses the same names. One proof serves `Raft.tla` and
+`RaftMembership.tla`, because all it needs from quorums is that they intersect. Read `Proof` in this order:
+
+1. `Logs`, `Invariant`: definitions, and the invariant on votes, logs and acknowledgements.
+2. `Chosen`: the key step. A chosen entry is never lost, and no term has two leaders.
+3. `Growth`, `Moves`: six elementary changes of one server's state, each of which preserves the invariant.
+4. `Actions`, `Simulation`, `Orderly`: each action's effect on one server, decomposed into moves.
+5. `Shared`, `OfRaft`, `OfMembership`: the mapping from the translated actions to these actions.
+6. `Safety`, `History`, `Refinement`: the safety properties.
+7. `Witness`: runs that commit and take every action.
 -/
 namespace Tla
 

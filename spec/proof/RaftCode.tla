@@ -341,7 +341,24 @@ KeepsLeader ==
         leader' = IF role[self] = Raft!Follower /\ currentTerm'[self] = currentTerm[self] THEN leader ELSE Nil
 
 ----------------------------------------------------------------------------
-\* Timers, and the pace of a leader.
+\* Timers, and the pace of a leader. With the statements of the calls below, these give the liveness guarantees:
+\*
+\* - Election timer. It is reset exactly when the server hears from the current term's leader, grants a vote,
+\*   campaigns, or gains or loses leadership.
+\* - Campaigning. A voter campaigns no earlier than the minimum timeout and no later than the maximum. A non-voter
+\*   follows the rule without PreVote in MEMBERSHIP.md, including the learner delay.
+\* - Heartbeats. A new leader sends to every peer immediately, and then at least every heartbeatInterval ticks. Ticks
+\*   cause at most one heartbeat per interval.
+\* - Commit index. Each AppendEntries advertises the commit index, at least for the entries that the message covers.
+\* - Messages. A request gets one response. A proposal, a heartbeat or a new commit index causes at most as many
+\*   messages as there are peers. A response causes another message only if it raises matchIndex or makes the leader
+\*   backtrack, so every exchange terminates.
+\* - Membership changes. A change is accepted once the previous one and an entry of the leader's term are committed.
+\*   This is proved for adding or removing one voter and for entering or leaving joint consensus, if Config.servers
+\*   lists all voters in the change. Changes that retain an unlisted voter are only tested.
+\* - Snapshots. A snapshot is offered if and only if the entry at nextIndex is compacted. Only a rejection moves
+\*   nextIndex back into the compacted range. A peer added by addServer may start there.
+\* - Disk writes. A Ready never persists a term, vote, entry or snapshot that is already on disk.
 
 Leads      == role'[self] = Raft!Leader
 StillLeads == role[self] = Raft!Leader /\ Leads
@@ -763,6 +780,12 @@ AddServerStep(nothing) ==
 \* The class Journal. Take makes a change, and makes the present state the saved one. NewSum and Add get that change,
 \* and return a sum of the present state: so Add's result is an argument of the next Add, whatever calls lie between.
 \* Of such a sum, Whole and then State make DiskAt(upTo), which is what Restart needs.
+\*
+\* A change has the term, the vote and the new log suffix. It may also have a prefix: the last index, term and voters of
+\* the entries that are no longer stored. A whole change has every entry after the prefix. Take returns one only on
+\* request, or if the prefix lies beyond the persisted log, so compaction rewrites no entries. A sum may begin at any
+\* change, since earlier records may have been deleted. Whole then returns the correct state or none. The proof also
+\* covers the changes in stored records of format 65, which have a prefix only if they are whole.
 
 IsDueResult    == isDue
 HasFenceResult == hasFence

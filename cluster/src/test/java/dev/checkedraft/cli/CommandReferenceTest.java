@@ -58,31 +58,39 @@ class CommandReferenceTest {
     }
 
     private static String reference() {
-        StringBuilder index = new StringBuilder("\n## All commands\n\n");
+        StringBuilder index = new StringBuilder("\n## Commands by task\n\n");
         StringBuilder sections = new StringBuilder();
         for (CommandGroup group : CommandGroup.values()) {
             List<CommandSpec> commands = group.commandsIn(RAFT);
-            index.append(commands.stream()
-                    .map(command -> "[`%1$s`](#raft-%1$s)".formatted(command.name()))
-                    .collect(Collectors.joining(", ", "- " + group.heading() + ": ", "\n")));
             sections.append("\n## ").append(group.heading()).append('\n');
-            commands.forEach(command -> sections.append(section(command, List.of())));
+            if (group == CommandGroup.DEMO) {
+                sections.append(summaries(commands));
+            } else {
+                index.append(commands.stream()
+                        .map(command -> "[`%1$s`](#raft-%1$s)".formatted(command.name()))
+                        .collect(Collectors.joining(", ", "- " + group.heading() + ": ", "\n")));
+                commands.forEach(command -> sections.append(section(command)));
+            }
         }
         return index.append(sections).toString();
     }
 
-    /** @param siblings the subcommands of the command's parent, whose options need not be repeated */
-    private static String section(CommandSpec command, List<CommandSpec> siblings) {
-        List<CommandSpec> subcommands = command.subcommands().values().stream()
-                .map(CommandLine::getCommandSpec)
-                .toList();
+    /** Lists commands without their options, which only {@code --help} shows. */
+    private static String summaries(List<CommandSpec> commands) {
+        return commands.stream()
+                .map(command -> "- `%s`: %s\n"
+                        .formatted(
+                                command.qualifiedName(),
+                                markdown(command.usageMessage().description()[0])))
+                .collect(Collectors.joining(
+                        "", "\nRun each of these with `--help` for its options and exit codes.\n\n", ""));
+    }
+
+    private static String section(CommandSpec command) {
         return "\n### " + command.qualifiedName() + "\n"
                 + paragraphs(command.usageMessage().description())
-                + arguments(command, siblings)
-                + paragraphs(command.usageMessage().footer())
-                + subcommands.stream()
-                        .map(subcommand -> section(subcommand, subcommands))
-                        .collect(Collectors.joining());
+                + arguments(command)
+                + paragraphs(command.usageMessage().footer());
     }
 
     /** Consecutive indented lines become one code block. */
@@ -95,27 +103,13 @@ class CommandReferenceTest {
                 .replace("```\n\n```\n", "");
     }
 
-    private static String arguments(CommandSpec command, List<CommandSpec> siblings) {
-        String options = options(command);
-        String first = siblings.stream()
-                .filter(sibling -> !options.isEmpty() && options(sibling).equals(options))
-                .findFirst()
-                .orElse(command)
-                .qualifiedName();
-        String table = command.positionalParameters().stream()
+    private static String arguments(CommandSpec command) {
+        Stream<OptionSpec> options = command.options().stream()
+                .filter(option ->
+                        !option.hidden() && !option.inherited() && !option.usageHelp() && !option.versionHelp());
+        return Stream.<ArgSpec>concat(command.positionalParameters().stream(), options)
                 .map(CommandReferenceTest::row)
                 .collect(Collectors.joining("", "\n| Argument | Description |\n| --- | --- |\n", ""));
-        return first.equals(command.qualifiedName())
-                ? table + options
-                : table + "\nThe options are those of [`%s`](#%s).\n".formatted(first, first.replace(' ', '-'));
-    }
-
-    private static String options(CommandSpec command) {
-        return command.options().stream()
-                .filter(option ->
-                        !option.hidden() && !option.inherited() && !option.usageHelp() && !option.versionHelp())
-                .map(CommandReferenceTest::row)
-                .collect(Collectors.joining());
     }
 
     private static String row(ArgSpec argument) {

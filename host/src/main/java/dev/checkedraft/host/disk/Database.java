@@ -20,7 +20,22 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>A failed fsync cannot be retried: Linux marks the pages clean, and may drop them from its cache. By default, SQLite
  * runs WAL checkpoints inside a commit and inside a close, ignores their errors, and tries again later. So this class
- * runs them itself, and writes nothing after an error. DESIGN.md lists what it assumes of SQLite.
+ * runs them itself, and writes nothing after an error.
+ *
+ * <p>The class also relies on these behaviors, from SQLite's documentation (pragma.html, wal.html, walformat.html and
+ * fileformat2.html at sqlite.org) and its source code. The members' comments have the others.
+ *
+ * <ul>
+ *   <li>With {@code synchronous=NORMAL}, SQLite fsyncs the WAL before a WAL checkpoint, the database after a complete
+ *       one, and the WAL header before reuse. It does not fsync commits, so this class does.
+ *   <li>The first connection rebuilds the WAL index, and so does any that finds its header invalid. A start clears that
+ *       header, since a connected reader would preserve an index that a failed fsync has made wrong.
+ *   <li>If a change of the journal mode fails, SQLite rolls it back before it reports the error.
+ *   <li>SQLite ignores unknown pragmas. So each setting is read back, and a start fails if one had no effect.
+ * </ul>
+ *
+ * <p>A WAL checkpoint stalls writes for four fsyncs, which sets the tail latency. Each node therefore draws its own
+ * intervals ({@link SyncPolicy}), so that followers rarely stall together.
  */
 final class Database implements AutoCloseable {
     /** The statements of one transaction. */

@@ -235,7 +235,7 @@ final class TypeCheck {
         } else if (node instanceof OpApplNode application) {
             return application(application, scope);
         }
-        return rejectUnlessInSpec(tree.text(node) + " is not supported: see the formula language in docs/FORMULAS.md");
+        return rejectUnlessInSpec(tree.text(node) + " is not supported: see the formula language in docs/INVARIANTS.md");
     }
 
     private Type string(StringNode node) {
@@ -457,7 +457,7 @@ final class TypeCheck {
             }
             default ->
                 rejectUnlessInSpec(Nodes.notation(Nodes.operator(node))
-                        + " is not supported: see the formula language in docs/FORMULAS.md");
+                        + " is not supported: see the formula language in docs/INVARIANTS.md");
         };
     }
 

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
                     + " spec does not allow. Safe variations of Raft.tla are accepted with a note unless you pass"
                     + " --strict.",
             "Divergences are graded by the five message rules (docs/RULES.md). The same rules check"
-                    + " logs that contain only messages (docs/MESSAGES.md)."
+                    + " logs that contain only messages (docs/FORMAT.md)."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -160,7 +160,7 @@ final class ValidateCommand implements Callable<Integer> {
             names = "--invariant",
             paramLabel = "FORMULA",
             description = "also check this TLA+ formula, or file of formulas, on the reported state after each event"
-                    + " (docs/FORMULAS.md)")
+                    + " (docs/INVARIANTS.md)")
     private @Nullable String invariant;
 
     @Option(names = "--junit-xml", paramLabel = "FILE", description = "also write the verdicts as a JUnit report")

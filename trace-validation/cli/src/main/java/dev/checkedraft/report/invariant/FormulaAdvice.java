@@ -22,7 +22,7 @@ final class FormulaAdvice {
             case UNBOUNDED_QUANTIFIER -> "Add a bounding set, as in \\A i \\in Server.";
             case OTHER ->
                 "The prover supports the operators that Raft.tla uses, and compares only values of the same type."
-                        + " See docs/FORMULAS.md for the list.";
+                        + " See docs/INVARIANTS.md for the list.";
         };
     }
 

@@ -241,7 +241,7 @@ public final class Summary {
         }
         section(body, "The slowest run of each workload", String.join("", pictures));
         body.append("<p>The build also measures how many injected bugs these checks find: see");
-        body.append(" <code>docs/CLAIMS.md</code>.</p>\n</main>\n");
+        body.append(" <code>docs/PROOF.md</code>.</p>\n</main>\n");
         String style = Html.resource("report/picture/palette.css") + Html.resource("report/verify/summary.css");
         String page = Html.resource("report/verify/summary.html")
                 .replace("@@TITLE@@", "Checked Raft: " + verdict)

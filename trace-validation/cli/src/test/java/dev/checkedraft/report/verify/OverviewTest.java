@@ -80,7 +80,7 @@ class OverviewTest {
                   passed  The key-value demo: 10 simulated runs
 
                 Not checked in this run:
-                  The steps that connect the core's theorems: argued on paper in docs/CORE-PROOF.md
+                  The steps that connect the core's theorems: argued on paper in docs/PROOF.md
                   The Lean proofs, including that of RaftServer's safety kernel: run raft prove --lean
                   RaftServer's conformance to Cluster.tla, and RaftHost: mvn verify tests them
                 """, text());
@@ -115,10 +115,10 @@ class OverviewTest {
     }
 
     @Test
-    void theoremsMatchReadmeAndProofPlans() throws IOException {
-        String readme = Files.readString(Path.of("../README.md"));
+    void theoremsMatchManualAndProofPlans() throws IOException {
+        String page = Files.readString(Path.of("../docs/PROOF.md"));
         for (Overview.Theorem theorem : Overview.THEOREMS) {
-            assertTrue(readme.contains(theorem.title()), theorem.statement());
+            assertTrue(page.contains(theorem.title()), theorem.statement());
             for (String module : theorem.modules()) {
                 Path plan = Path.of("../spec/proof", module + (module.equals("RaftCode") ? "" : "Induction") + ".json");
                 for (JsonNode base : new ObjectMapper().readTree(plan.toFile()).path("inherits")) {
