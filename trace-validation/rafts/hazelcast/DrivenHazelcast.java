@@ -54,6 +54,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * The Raft of Hazelcast's CP subsystem, unchanged, behind {@link RaftServer}: its network, its threads, its disk and
  * its clock are replaced.
+ *
+ * <p>The adapter runs one {@code RaftNodeImpl} per member, without the rest of Hazelcast. It supplies a persistent
+ * store, which only the Enterprise edition has; only {@code no-leader.schedule} restarts a member from it. Each entry
+ * is one write, fsynced when the library flushes. Term and vote are written together and fsynced immediately. The state
+ * machine is a hash of the applied values, which is part of each snapshot.
+ *
+ * <p>The library has no learners or single-member groups: a lone member never starts an election ({@code PreVoteTask},
+ * line 58).
  */
 final class DrivenHazelcast implements RaftServer, RaftIntegration {
     private static final int MILLIS_A_TICK = 100;

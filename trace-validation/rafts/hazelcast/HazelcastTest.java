@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Hazelcast 5.4.0's Raft under the schedules of {@code raft conform}. README.md explains its bugs. */
+/** Hazelcast 5.4.0's Raft under the schedules of {@code raft conform}. FOUND.md lists its bugs. */
 class HazelcastTest {
     static List<Path> schedules() throws IOException {
         return ExampleSchedules.in("hazelcast");

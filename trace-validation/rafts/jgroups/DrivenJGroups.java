@@ -43,6 +43,16 @@ import org.jgroups.util.Runner;
  * <p>In jgroups-raft, the node that runs the election declares the one with the best log to be the leader. In Raft, a
  * leader must have requested the votes itself. So the message that declares another node is dropped, and only
  * elections that their own candidate wins succeed.
+ *
+ * <p>The {@code RAFT} and {@code ELECTION} protocols run with the in-memory log and no log cache. {@code
+ * JGroupsElection} replaces the voting thread. {@code JGroupsDisk} overrides two log methods that fail after a
+ * snapshot, so that they behave as in the default {@code FileBasedLog}. Each store call is one write, fsynced
+ * immediately. The state machine is a hash of the applied values, and their number, which are part of each snapshot.
+ *
+ * <p>Most random runs hit a known bug, which would mask a rarer one. With membership changes, a few runs are undecided
+ * because too many spec states are consistent with them. A run may also remain leaderless because a server that is
+ * unaware of its removal keeps running elections. That is not counted as a bug: the library would declare another
+ * server the winner, which the adapter prevents.
  */
 final class DrivenJGroups implements RaftServer, StateMachine {
     /** How long a candidate waits for votes, in ticks. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** jgroups-raft 1.1.4 under schedules of {@code raft conform}. README.md explains its bugs. */
+/** jgroups-raft 1.1.4 under schedules of {@code raft conform}. FOUND.md lists its bugs. */
 class JGroupsTest {
     static List<Path> schedules() throws IOException {
         return ExampleSchedules.in("jgroups");

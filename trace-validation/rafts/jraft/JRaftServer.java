@@ -46,6 +46,21 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * An unmodified sofa-jraft node behind {@link RaftServer}, with its own threads. Each input ends only when all
  * threads are idle, so that it is one step with one state after it.
+ *
+ * <p>The adapter replaces the storage, transport, timers and thread pools. Each store call is one write, fsynced
+ * immediately, and term and vote are written together. The state machine is a hash of the applied values, which a
+ * snapshot stores as the checksum of its only file. The adapter makes these choices of its own:
+ *
+ * <ul>
+ *   <li>Leases are always expired, and a leader steps down later than it normally would.
+ *   <li>The library cannot promote a learner or demote a voter in a single change, so the adapter removes the server
+ *       and adds it again.
+ *   <li>A follower's read request is dropped if it is a duplicate or arrives at another follower.
+ *   <li>A leader that has removed itself keeps replicating to its successor until its TimeoutNow call returns or times
+ *       out ({@code NodeImpl.stepDown}, line 1351). If it enters a newer term in the meantime, it sends that term's
+ *       entries and commit indexes under its old term, which AnyRaft.tla does not allow. The adapter drops these
+ *       messages, because its call timeout is twice the library's. It is not known whether they can violate safety.
+ * </ul>
  */
 final class JRaftServer implements RaftServer {
     private static final int MILLIS_A_TICK = 100;
@@ -396,7 +411,7 @@ final class JRaftServer implements RaftServer {
         time.after(CALL_TIMEOUT, () -> complete(request, null, new TimeoutException("no response")));
     }
 
-    /** Such a message is lost. Only a leader that has removed itself sends one, and README.md says why it does. */
+    /** Such a message is lost. Only a leader that has removed itself sends one, as the class comment explains. */
     private boolean isOfEarlierTerm(Message message) {
         return (message instanceof AppendEntriesRequest append && append.getTerm() < disk.term())
                 || (message instanceof InstallSnapshotRequest snapshot && snapshot.getTerm() < disk.term());

@@ -16,7 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** sofa-jraft 1.4.1 under the schedules of {@code raft conform}. README.md explains each bug. */
+/**
+ * sofa-jraft 1.4.1 under the schedules of {@code raft conform}. FOUND.md lists its bugs.
+ *
+ * <p>Random runs expose those bugs only as deviations or exceptions. Pass {@code -Draft.jraft-runs=300} for more runs.
+ */
 class SofaJRaftTest {
     private static final ConformOptions RUNS =
             ConformOptions.DEFAULT.withRuns(Integer.getInteger("raft.jraft-runs", 50), 200);

@@ -49,6 +49,11 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * A server of Kafka's KRaft behind {@link RaftServer}: the library's unmodified client, with its network, inbox, disk
  * and clock replaced. A step is the part of a poll that handles one message, or the rest of the poll.
+ *
+ * <p>The log is the library's {@code MockLog}, and an exception during a poll is fatal to the server. Each record batch
+ * is one write, fsynced when the library flushes. Term and vote are written together and fsynced immediately. Storing a
+ * snapshot and then deleting its entries are two writes, each fsynced immediately. The state machine is a hash of the
+ * applied values, which is the only data record of each snapshot.
  */
 final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessageQueue, ExpirationService {
     private static final String CLUSTER = "cluster";

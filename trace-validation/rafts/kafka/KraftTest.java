@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Kafka's KRaft under the schedules of {@code raft conform}. Its followers fetch entries; the leader does not send
  * them.
+ *
+ * <p>Few random runs hit a known bug, so pass {@code -Draft.kraft-runs=300} to see one. The results can vary, because
+ * the order in which the library sends to its peers differs between JVMs.
  */
 class KraftTest {
     private static final int RUNS = Integer.getInteger("raft.kraft-runs", 20);
@@ -94,7 +97,7 @@ class KraftTest {
         return ExampleSchedules.in("kafka");
     }
 
-    /** README.md explains the bugs. */
+    /** FOUND.md lists the bugs. */
     @ParameterizedTest
     @MethodSource("schedules")
     @Tag("saved")

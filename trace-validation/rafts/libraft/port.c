@@ -1,7 +1,15 @@
 /* Connects unmodified libraft to the protocol of `raft conform`. To build it: gcc -o port port.c -lraft
  *
  * libraft needs an I/O backend, which calls it back when a request is done. This one reports each write and message to
- * `raft conform`. It encodes them as words in a JSON string, and gets them back unchanged. */
+ * `raft conform`. It encodes them as words in a JSON string, and gets them back unchanged.
+ *
+ * A server takes a snapshot only when the schedule says so, and keeps 2 trailing entries instead of 2,048. Every server
+ * starts with the initial configuration in its log, even if it is added later. Each raft_io call is one write, fsynced
+ * immediately, but a truncation becomes durable only with the next write. The state machine is a hash of the applied
+ * values, which is the data of each snapshot.
+ *
+ * On startup, a sole voter becomes leader without an election and commits its whole log. Random runs report this as
+ * `Lead: not allowed`, `Ignore: role` or `Ignore: commitIndex`. It is harmless if no other server has led that term. */
 #include <raft.h>
 #include <stdlib.h>
 #include <string.h>

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** MicroRaft 0.9 under the schedules of {@code raft conform}. README.md explains each bug. */
+/** MicroRaft 0.9 under the schedules of {@code raft conform}. FOUND.md lists its bugs. */
 class DrivenMicroRaftTest {
     /** With membership changes, the runs find that a removed server votes for itself. */
     private static final ConformOptions FIXED_MEMBERS =

@@ -1,4 +1,17 @@
-// Connects NuRaft to `raft conform`: its clock, timers and background threads, and the inputs. See README.md.
+// Connects NuRaft to `raft conform`: its clock, timers and background threads, and the inputs.
+//
+// The adapter needs C++17 on Linux and nlohmann's JSON library. It shortens the timeouts and sets reserved_log_items_
+// to 0, which matters only with snapshots. Learners are part of the initial configuration, and are promoted and demoted
+// with flip_learner_flag. A call consists of two messages and fails after the maximum election timeout.
+//
+// Each entry is one write, fsynced at the end of a batch. Term and vote are written together, to a separate file. The
+// state machine is a hash of the applied values, which is the only object of each snapshot.
+//
+// No saved schedule duplicates a message, and only one has crashes. Random runs report three more behaviors. They are
+// not counted as findings, because none is known to lose data unless a message is duplicated:
+// - A follower keeps entries that conflict with an installed snapshot until the leader sends later ones.
+// - A joining server installs a snapshot from an older term.
+// - A follower with a snapshot receives the log's first entries again and overwrites them. The log store then exits.
 #include <libnuraft/peer.hxx>
 
 #include <list>

@@ -1,4 +1,15 @@
 %% Connects Ra 3.1, https://github.com/rabbitmq/ra, to `raft conform`: its unmodified ra_server, and a log in memory.
+%%
+%% The adapter needs Erlang/OTP 27 or later. Its entry point is port:main, and its modules must precede Ra's in the code
+%% path. This module replaces ra_server_proc, sender replaces its snapshot senders, and the other three replace Ra's
+%% modules of the same names. Learners are non_voter members. The adapter passes the initial ones in initial_members,
+%% whereas Ra's users add them later.
+%%
+%% There are three files: the term and vote, the log, and snapshots. The seed determines when the log is fsynced. The
+%% state machine is a hash of the applied values, which is part of each snapshot.
+%%
+%% RaftsInUseTest also replays the eight schedules without snapshots or reads against Ra 2.17.2, and gets the same
+%% grades.
 -module(port).
 -export([main/0, disk/0, write/1, did/1, send/4, log/4, init/1, apply/3]).
 -include("ra.hrl").

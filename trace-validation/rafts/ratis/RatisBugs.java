@@ -11,8 +11,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes the bugs of Ratis 3.3.0 that README.md describes, by what the trace shows of their causes. Another
+ * Recognizes the bugs of Ratis 3.3.0 that FOUND.md lists, by what the trace shows of their causes. Another
  * divergence of the same name is a failure.
+ *
+ * <p>An empty message commits a conflicting first entry. A follower may commit only up to the last entry that a message
+ * covers. If the message has no entries and no previous entry, Ratis treats the first log entry as covered ({@code
+ * ServerImplUtils.effectiveCommitIndex}). A former leader then commits a first entry that no other server received.
+ * That entry is always a configuration, so no write is lost. {@code raft validate} rejects the last line of {@code
+ * first-entry.ndjson}.
+ *
+ * <p>An election races with request handling. It increments the term in memory and then persists it with the self-vote
+ * ({@code LeaderElection.askForVotes}). Its {@code synchronized (server)} block locks a wrapper, not the object that
+ * the request handlers lock. As a result, some traces contain a response that is inconsistent with the term that the
+ * adapter read. No harmful effect is known.
  */
 final class RatisBugs {
     private static final Pattern LOG = Pattern.compile(

@@ -50,7 +50,12 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A Ratis server. Its state is read under the lock that Ratis itself takes to change it. */
+/**
+ * A Ratis server. Its state is read under the lock that Ratis itself takes to change it.
+ *
+ * <p>Ratis writes to real files. {@code RatisRpc} replaces the transport, and therefore uses {@code
+ * LogAppenderDefault}. The default gRPC transport has a different appender.
+ */
 @SuppressWarnings("SynchronizeOnNonFinalField") // the lock is Ratis's, which creates another one at each start
 final class RatisServer implements ThreadedServer {
     private final RaftGroup group;

@@ -30,7 +30,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks unmodified Apache Ratis 3.3.0, with its own threads and clock, against AnyRaft.tla. */
+/**
+ * Checks unmodified Apache Ratis 3.3.0, with its own threads and clock, against AnyRaft.tla.
+ *
+ * <p>The findings depend on thread timing, and most runs show neither. {@code -Draft.ratis-runs=25} performs 25 runs of
+ * each kind.
+ */
 @Tag("real-time") // threads with election timeouts
 class RatisTest {
     /** The number of runs for each kind of faults. */

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks the saved trace that README.md cites. */
+/** Checks the saved trace that FOUND.md cites. */
 @Tag("saved")
 class RatisTraceTest {
     @Test

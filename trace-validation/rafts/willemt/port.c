@@ -1,4 +1,9 @@
-/* Connects unmodified willemt/raft to the protocol of `raft conform`. Its arguments are the options to test: snapshots, members.
+/* Connects unmodified willemt/raft to the protocol of `raft conform`. Its arguments are the options to test: snapshots, members,
+ * one-voter. It needs Jansson.
+ *
+ * The adapter also implements snapshot transfer and the steps of a membership change, which the library leaves to the
+ * application. Each callback is one write, fsynced immediately. The state machine is a hash of the applied values,
+ * which the adapter saves and loads itself.
  *
  * Records, messages and entries are JSON arrays and objects of this program's own, which it gets back unchanged. */
 #include <jansson.h>

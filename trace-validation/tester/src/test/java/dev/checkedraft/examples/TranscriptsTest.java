@@ -37,7 +37,7 @@ class TranscriptsTest {
     void transcriptHasExpectedVerdict(Path file) throws IOException, InterruptedException {
         String text = transcript(file);
         Schedule schedule = Schedule.load(file);
-        assertEquals(schedule, Schedule.parse(text), "record the transcript again, as FOUND.md describes");
+        assertEquals(schedule, Schedule.parse(text), "record the transcript again, as VERDICTS.md describes");
         Playback servers = new Playback(TranscriptText.parse(text));
         ConformReport report = new Conformance(servers, ConformOptions.DEFAULT).replay(schedule);
         assertNull(servers.mismatch());
