@@ -11,7 +11,15 @@
 //
 //     ./raft conform -- node trace-validation/ports/javascript/raft.mjs
 //
-// Node 18 or later, nothing but its standard library. README.md says how it differs from the port in Python.
+// Node 18 or later, nothing but its standard library. It also runs in the browser, for `raft play`. It makes the same
+// decisions and sends the same messages as the port in Python, which compares states where this one listens to events.
+//
+// Pitfalls of JavaScript:
+// - node:readline treats U+2028 and U+2029 as line breaks. Values can contain them, so this file splits lines itself.
+// - An input chunk can end in the middle of a character. setEncoding("utf8") carries that part over to the next chunk.
+// - Numeric strings, such as object keys, compare as strings: "10" < "9".
+// - | and >> truncate numbers to 32 bits. Terms and indexes can be larger, and are exact up to 2^53.
+// - Math.random cannot be seeded, so the port uses SHA-256 instead.
 
 import { EventEmitter } from "node:events";
 import { createHash } from "node:crypto";

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * A {@link Port} with optional features: membership changes, snapshots and the others in the chapters "Members" and
- * "Options" of WRITE-A-PORT.md. Only the methods of the features in {@link #extras} are called.
+ * "Options" of PORT-OPTIONS.md. Only the methods of the features in {@link #extras} are called.
  */
 public interface FullPort extends Port {
     /** The optional features that this port supports. */
