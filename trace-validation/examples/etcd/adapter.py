@@ -5,8 +5,35 @@
     adapter.py --per-node IN OUT   one trace for each server, n1.ndjson and so on in the directory OUT, for
                                    validate --merge
 
-etcd-io/raft writes IN when it is built with the tag with_tla. README.md in this directory says how events are
-translated.
+etcd-io/raft writes IN when it is built with the tag with_tla.
+
+One trace event can cover several log lines and carries the state after the last of them. If the log shows an
+unexplained state change, the converter writes an Ignore with the new state, so that validate rejects it.
+
+- InitState through BecomeFollower, and the Bootstrap entries: initial, or Restart later in the log.
+- BecomeCandidate: StartElection.
+- BecomeLeader after its own vote arrives: Lead.
+- Replicate, followed by the leader's response to itself: One Propose per entry. A new leader's first entry is its
+  no-op.
+- SendAppendEntriesRequest with MsgApp, MsgHeartbeat or MsgSnap: SendAppendEntries, SendHeartbeat or SendAppendEntries
+  from index 0, respectively.
+- ReceiveAppendEntriesResponse: HandleAppendEntriesResponse. Responses to heartbeats or to a stale leader acknowledge
+  nothing.
+- A leader's response to itself that triggers a commit: AdvanceCommitIndex.
+- A message from an older term, or one with no response and no effect: Ignore.
+- BecomeFollower in the same term, without a message: StepDown.
+- BecomeFollower in a newer term, without a message, after a rejected PreVote or a read: HandleRequestVote that rejects
+  that term's candidate.
+- ChangeConf, and the unlogged entry that leaves joint consensus: ChangeVoters.
+- Messages to and from learners: None, unless membership changes.
+
+When a node crashes, its actions since its last write are omitted, unless another node received a message they sent.
+
+If membership changes, the trace uses version 3 and includes all nodes, even learners. When a candidate or leader
+applies a configuration, the converter writes an Ignore with the new voters. For a follower, it checks only that the
+configuration is in the log.
+
+The converter also accepts logs from extended tracers that record reads, applied entries or compaction.
 """
 
 from __future__ import annotations

@@ -60,7 +60,7 @@ def entry(data: bytes) -> dict[str, Any]:
 
 
 def line(m: Fields) -> dict[str, Any] | None:
-    """A message as MESSAGES.md has it; None for PreVotes, forwarded proposals and the like."""
+    """A message as FORMAT.md has it; None for PreVotes, forwarded proposals and the like."""
     kind = first(m, TYPE)
     agrees = not first(m, REJECT)
     own: dict[str, Any]

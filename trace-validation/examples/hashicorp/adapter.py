@@ -4,7 +4,28 @@
     adapter.py IN OUT
 
 IN has one JSON object on each line: {"tag":"config","config":{"servers":[...]}}, then {"tag":"trace","event":{...}} for
-each event. README.md in this directory says how events are translated.
+each event. README.md in this directory says where to log them. They are translated as follows:
+
+- BootstrapCluster, which logs no event: initial, with term 1 and one configuration entry from that term.
+- BecomeCandidate: StartElection.
+- HandleRequestVoteRequest: HandleRequestVote.
+- HandleRequestVoteResponse: HandleRequestVoteResponse. A server's own vote becomes Lead if it completes the quorum, and
+  is otherwise dropped.
+- BecomeLeader: None, since the last vote already made it leader.
+- AdvanceCommitIndex: AdvanceCommitIndex.
+- HandleAppendEntriesRequest: HandleAppendEntries. The response acknowledges the entries that the request covered.
+- SendReplicateEntries, SendHeartbeat: SendAppendEntries. A heartbeat is empty and starts at index 0, so it has no
+  consistency check.
+- HandleReplicateResponse, HandleHeartbeatResponse: HandleAppendEntriesResponse.
+- ProposeConfigChange: ChangeVoters, with the new configuration.
+
+When a leader's lastLogIndex grows, the converter writes one Propose per new entry, including the no-op.
+
+DemoteVoter and RemoveServer remove a voter. AddNonvoter adds a non-voter, but does not demote an existing voter. If the
+command is missing, the converter assumes that a voter is being removed, and stops if the server is not a voter.
+
+A sole voter commits the addition of a second voter by itself and requires both servers only from the next entry on. The
+converter therefore reports the change together with that next entry.
 """
 
 from __future__ import annotations

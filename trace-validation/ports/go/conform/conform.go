@@ -7,6 +7,33 @@
 //
 // Waiting for a standard sync.Mutex, or for real I/O, does not count as waiting. So a Raft that holds a mutex while it waits for a
 // timer, a message or the disk has to import the package sync below this one. The program ends with that advice if it does not.
+// Take no locks in State.
+//
+// To test your own implementation:
+//
+//  1. Copy this package and implement Raft.
+//  2. Call Node.Call from your transport, Node.Wrote from your storage, and Node.AppliedWithContents from your state machine.
+//  3. To test reads, implement Reader. The package reports which responses confirm each read.
+//
+// Your code may make RPCs during startup, print to stdout (which is redirected to stderr), and seed itself from the clock (which
+// starts at a different time on each server).
+//
+// # Pitfalls of the simulated clock
+//
+//   - Code that sleeps until a deadline and then checks whether it has passed must import the package time below this one,
+//     because simulated timers fire exactly on time.
+//   - Busy-waiting stops the clock. Add a time.Sleep to the loop.
+//   - Leaked goroutines run for a simulated hour after Stop. Reduce Port.Grace, which makes runs much faster.
+//
+// # A slow disk
+//
+// The adapter's option -slow-disk 4 delays one write in four by up to 4 ticks, while other goroutines and timers keep running.
+// Incoming requests wait, unless Concurrent declares that the Raft handles them during writes. You cannot use this option if State
+// needs a lock that is held during writes. Two rare races are then safe, but not modeled in AnyRaft.tla, so they deviate:
+//
+//   - "Restart: votedFor": a server answers a heartbeat while it is persisting its vote and has another request queued, and then
+//     crashes.
+//   - "HandleRequestVote: never sent": a follower starts an election without becoming a candidate.
 package conform
 
 import (

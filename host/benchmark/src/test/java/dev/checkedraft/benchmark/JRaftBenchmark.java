@@ -18,6 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares the host with sofa-jraft. Each has a JVM of its own, and they work in alternating rounds, since a shared
  * machine changes its speed within seconds.
+ *
+ * <p>All requests go to the leader, and a failed request fails the benchmark. sofa-jraft has the same Netty version as
+ * the host, and a 3 s election timeout.
+ *
+ * <ul>
+ *   <li>{@code latency} sends a write every 8 ms and a linearizable read every 7.3 ms. Latency is measured from each
+ *       request's scheduled send time. A preloaded library replaces every fsync with a 10 ms wait.
+ *   <li>{@code cpu} runs with 1 and with 64 closed-loop clients, and uses real fsyncs in the temporary directory. CPU
+ *       time includes all three nodes, the clients, the kernel and the garbage collector, but not the JIT compiler.
+ *       Each ratio is the median of the rounds' ratios, so it differs from the ratio of the two columns.
+ * </ul>
  */
 final class JRaftBenchmark {
     private static final int FSYNC_MILLIS = 10;

@@ -11,7 +11,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Offers the host ten times the load that it can serve. Each case has a new cluster, in a JVM with a capped heap. */
+/**
+ * Offers the host ten times the load that it can serve. Each case has a new cluster, in a JVM with a capped heap.
+ *
+ * <p>A case's name gives its workload, its request type, and the node that receives the requests. {@code
+ * -Draft.cases='slow-read-.*'} selects cases. The heap is capped at the sum of the three nodes' budgets, and a case
+ * fails if the JVM runs out of heap or a node stops. The columns are:
+ *
+ * <ul>
+ *   <li>{@code peak per second}: the highest throughput with 16, 64 or 256 clients, measured before or after the
+ *       overload.
+ *   <li>{@code offered / peak}: the load actually sent, as a multiple of the peak. It is below 10 if the load generator
+ *       cannot keep up (it shares the CPUs with the nodes), or if a higher peak was measured after the overload.
+ *   <li>{@code goodput / peak}: the rate of successful requests in the last 10 seconds of the overload, as a percentage
+ *       of the peak.
+ *   <li>{@code peak live heap}: the highest heap usage after a full GC. The benchmark forces one every 2 seconds, and
+ *       the pauses count against goodput.
+ *   <li>{@code recovery}: the time from the end of the overload to the first of 10 consecutive requests that each
+ *       succeed within twice the baseline latency. The baseline is a single client's p99 before the overload.
+ *   <li>{@code new terms}: how much the term increased because of elections during the case.
+ * </ul>
+ */
 final class OverloadBenchmark {
     /** What the three nodes may use, with nothing extra for the clients. */
     private static final long HEAP_MIB = 3 * OverloadRun.MEMORY_MIB;

@@ -8,6 +8,19 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * Log compaction: snapshots replace the beginning of a log (section 7). A leader's snapshot is, in the spec and in
  * traces, an AppendEntries with all entries up to its index.
+ *
+ * <p>The caller has three more requirements:
+ *
+ * <ul>
+ *   <li>Persist the result of {@link #compact} atomically with the state machine's data, which must match the snapshot
+ *       index. After {@link #install}, replace both.
+ *   <li>On the leader, call {@link #snapshotFor} for each peer at least once per heartbeat. A {@link Ready} never
+ *       requests a snapshot, so a follower that needs compacted entries would otherwise never catch up. A snapshot may
+ *       be sent in chunks, interleaved with heartbeats.
+ *   <li>Pass {@code snapshotFor} the index of the data you send. The persisted snapshot is always valid. The live state
+ *       machine is valid only if the node has already delivered its last applied entry, which may not be the case after
+ *       a restart.
+ * </ul>
  */
 public final class Compaction {
     private Compaction() {}

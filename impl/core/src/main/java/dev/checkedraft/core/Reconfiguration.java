@@ -8,6 +8,9 @@ import java.util.TreeSet;
 /**
  * Membership changes (section 6; {@code spec/RaftMembership.tla}). A server uses the last configuration in its log,
  * committed or not.
+ *
+ * <p>If you implement your own PreVote, let non-voters start it too. They cannot use {@link RaftNode#electionDue} as
+ * the trigger, because it depends on the vote requests that PreVote suppresses.
  */
 public final class Reconfiguration {
     private Reconfiguration() {}

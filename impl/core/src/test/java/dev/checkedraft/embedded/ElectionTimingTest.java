@@ -14,7 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The README's timing requirement: a minimum election timeout of two fsyncs and a round trip, times two. In ticks. */
+/**
+ * The README's timing requirement: a minimum election timeout of two fsyncs and a round trip, times two. In ticks.
+ *
+ * <p>A vote takes the candidate's fsync, a round trip and the voter's fsync. The required timeout is twice that,
+ * because each fsync may wait for an earlier one.
+ */
 class ElectionTimingTest {
     private int timeout;
 

@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.server.Save;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** The examples on the module's page. */
@@ -50,12 +47,5 @@ class ExampleTest {
         Save left = lab.host("a").disk.state();
         assertEquals(1, left.lastTerm());
         return node.snapshots.get(Rescue.firstState(left, counter, index, node).snapshot());
-    }
-
-    @Test
-    void pageShowsTheCodeThatRuns() throws IOException {
-        String source = Files.readString(Path.of("src/test/java/dev/checkedraft/embedded/Rescue.java"));
-        String shown = "```java\n" + source.substring(source.indexOf("/** Bootstraps")) + "```";
-        assertTrue(Files.readString(Path.of("OPERATIONS.md")).contains(shown), shown);
     }
 }

@@ -14,6 +14,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs the commands in each file of {@code transcripts} on a {@link Lab}, and compares the indented lines with what the
  * servers do. After an intended change, {@code -Draft.rewrite=true} updates those lines. Review the difference.
+ *
+ * <p>To try your own scenario, add a file with these commands, and let that option fill in the output:
+ *
+ * <ul>
+ *   <li>{@code cluster abc} and {@code add d} start servers. Server a leads term 1, and its no-op is committed at index
+ *       1.
+ *   <li>{@code propose}, {@code read}, {@code transfer}, {@code change-voters} and {@code compact} call the server
+ *       named first.
+ *   <li>{@code output a} processes one server's outputs, leaving its packets in flight.
+ *   <li>{@code settle} processes outputs and delivers packets until the cluster is idle.
+ *   <li>{@code tick N} ticks all servers N times and settles. {@code skip N} does the same, but hides the output.
+ *   <li>{@code isolate c} and {@code heal} partition and reconnect the network.
+ *   <li>{@code slow-disks bc} holds these servers' writes, and {@code fsync b} completes one. Otherwise, a write
+ *       finishes before the server's next output.
+ *   <li>{@code lose-disk c} restarts a server with an empty disk.
+ * </ul>
  */
 class ServerTranscriptsTest {
     private static final String INDENT = "    ";

@@ -212,6 +212,28 @@ public final class Emitter {
      *
      * <p>A request or heartbeat is sent only if the server has been candidate or leader of its term since the last event.
      * Otherwise the message is dropped, as if the network had lost it.
+     *
+     * <p>Sample the state at these points:
+     *
+     * <ul>
+     *   <li>Before passing a request to the server, and when an AppendEntries response arrives: only this method.
+     *   <li>After handling a request, before sending the response: {@code begin(request)}, {@code send}, this method.
+     *       If the handler fails, omit {@code send}, but still sample, because it may have partly completed.
+     *   <li>Before the server sends a request: {@code begin()}, {@code send}, this method.
+     *   <li>When a RequestVote response arrives: {@code begin(response)}, this method.
+     * </ul>
+     *
+     * <p>Handle one request at a time, and do not sample while one is in progress. Otherwise the emitter cannot tell
+     * which message changed the log. Each sample must be a state that the server was actually in:
+     *
+     * <ul>
+     *   <li>Hold the lock that protects the term and role, so that they are consistent.
+     *   <li>Read the commit index first, then the leader's {@code matchIndex}, then the log. In any other order, a
+     *       concurrent commit can appear to lack a quorum.
+     *   <li>Read the term and vote from disk, because the in-memory copies do not survive a crash.
+     *   <li>Report entries lost in a crash with {@link #restarted}, not earlier.
+     *   <li>List any field that can lag behind under {@code late} in the header.
+     * </ul>
      */
     public void observed(StateFields fields) {
         if (!open) {

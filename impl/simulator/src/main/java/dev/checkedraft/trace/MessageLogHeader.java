@@ -3,7 +3,7 @@ package dev.checkedraft.trace;
 import java.util.List;
 import java.util.Set;
 
-/** The first line of a log of messages. See {@code docs/MESSAGES.md}. */
+/** The first line of a log of messages. See {@code docs/FORMAT.md}. */
 public record MessageLogHeader(List<String> servers, Quorums quorums, Completeness complete, Set<String> witnesses) {
     /** The value of the field {@code format}. */
     public static final String FORMAT = "checked-raft-messages";

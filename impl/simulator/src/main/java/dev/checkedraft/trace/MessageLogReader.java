@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Reads a log of messages line by line. Anything that violates the format (see {@code docs/MESSAGES.md}) throws a {@link
+ * Reads a log of messages line by line. Anything that violates the format (see {@code docs/FORMAT.md}) throws a {@link
  * TraceFormatException}. Encodings and line ends are those of a trace.
  */
 public final class MessageLogReader {

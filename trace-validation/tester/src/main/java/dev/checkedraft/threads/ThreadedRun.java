@@ -26,6 +26,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * <pre>{@code
  * new ThreadedRun(Faults.CRASHES, 3, seed, 150, MyServer::new).live(40).mustConform();
  * }</pre>
+ *
+ * <p>Connect a {@link ThreadedServer} in three places. Its transport passes each message to {@link Surroundings#send},
+ * which returns the response. Its state machine applies entries to {@link Surroundings#machine}. Optionally, its
+ * storage writes through {@link Surroundings#write}, so that crashes can also occur at writes.
+ *
+ * <p>The run fails if the trace diverges from AnyRaft.tla, two state machines differ, an acknowledged write is lost, or
+ * a read is stale. {@link ThreadedReport#failures} can accept known divergences, provided that the trace is still shown
+ * to satisfy the five rules. Since a run cannot be repeated, save the report's {@code header} and {@code events} after
+ * a failure.
  */
 public final class ThreadedRun {
     /** The maximum time for all servers to catch up at the end, in election timeouts. */

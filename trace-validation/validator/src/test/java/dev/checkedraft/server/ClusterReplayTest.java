@@ -26,7 +26,18 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
-/** Real servers under all faults take only steps of Cluster.tla, the spec that is proved linearizable, and take each. */
+/**
+ * Real servers under all faults take only steps of Cluster.tla, the spec that is proved linearizable, and take each.
+ *
+ * <p>TLC's evaluator checks that each step has the model's state and outputs. Steps that cannot be observed, such as
+ * Apply and Admit, are inferred. Each commit replays one run, and the nightly {@code long} suite replays enough to take
+ * every action of the model.
+ *
+ * <p>The replay can miss bugs in snapshot restoration and request timeouts. It does not compare an application's query
+ * results, the contents of PreVote requests, their responses or HasSnapshot, the flow control fields, or the answers to
+ * leadership transfers and failed membership changes. For speed, it computes LastConfig and LacksEntriesOf in Java, and
+ * skips rejected reads and most writes that were never appended.
+ */
 @PropertyDefaults(shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class ClusterReplayTest {
