@@ -32,7 +32,7 @@ class SimulatedServerTest {
     @TempDir
     Path folder;
 
-    /** These are the clusters with servers in the README's property. */
+    /** These are the clusters with servers in {@code ClustersTest}. */
     @ParameterizedTest
     @ValueSource(strings = {"nodes 3\nwith snapshots", "nodes 5\nvoters 3\nwith snapshots"})
     void generatedSchedulesReachTheMessagesThatAServerIgnores(String start) {

@@ -4,7 +4,7 @@ import dev.checkedraft.safety.rules.Acceptance;
 import java.util.Comparator;
 import java.util.List;
 
-/** The exit codes of all commands, as documented in the README. */
+/** The exit codes of all commands, as documented in COMMANDS.md. */
 public final class ExitCode {
     /** Everything that was checked holds. */
     public static final int OK = 0;
