@@ -5,7 +5,6 @@ import dev.checkedraft.spec.substitute.NotEvaluated;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.UserObj;
 import tlc2.value.impl.UserValue;
@@ -18,19 +17,69 @@ import tlc2.value.impl.Value;
 final class ClientValues extends UserObj {
     private static final long serialVersionUID = 1L;
 
+    /** The values that have joined, and the condition for further ones. */
+    private sealed interface Elements {
+        boolean contains(Value value);
+
+        boolean allows(Value value);
+
+        void add(Value value);
+    }
+
+    /** The values that occur in the header's constants. They join Value before its assumptions can be evaluated. */
+    private static final class Early implements Elements {
+        private final List<Value> values = new ArrayList<>();
+
+        /** Tests the set S of {@code ASSUME Value \subseteq S}, if any. This is the only check until {@link #open} is called. */
+        private Predicate<Value> isInRange = value -> true;
+
+        @Override
+        public boolean contains(Value value) {
+            return values.stream().anyMatch(one -> Values.same(one, value));
+        }
+
+        @Override
+        public boolean allows(Value value) {
+            return isInRange.test(value);
+        }
+
+        @Override
+        public void add(Value value) {
+            values.add(value);
+        }
+    }
+
+    /** The values from {@link #open} on, which satisfy all assumptions. */
+    private record Checked(TlcValueSet values) implements Elements {
+        @Override
+        public boolean contains(Value value) {
+            return values.contains(value);
+        }
+
+        @Override
+        public boolean allows(Value value) {
+            return values.allows(value);
+        }
+
+        @Override
+        public void add(Value value) {
+            values.add(value);
+        }
+    }
+
+    /** Answers TLC's question whether a value that has not joined is in the set. An answer never makes the value join. */
+    private interface Newcomers {
+        boolean admit(ClientValues set, Value value);
+    }
+
     /** Recognizes Nil and NoOp, which no client can propose unless the spec defines them as numbers. */
     private final transient Predicate<Value> isNilOrNoOp;
 
-    /** The values that occur in the header's constants. They join Value before its assumptions can be evaluated. */
-    private final transient List<Value> early = new ArrayList<>();
+    private final transient Early early = new Early();
+    private transient Elements elements = early;
 
-    private transient @Nullable TlcValueSet shown;
-
-    /** The set S of {@code ASSUME Value \subseteq S}, if any. This is the only check until {@link #open} is called. */
-    private transient @Nullable Value range;
-
-    /** The values that the current call of {@link #draw} would add; null outside that call. */
-    private transient @Nullable List<Value> drawn;
+    /** TLC finds this object inside sets such as {@code Seq(Value)}, so {@link #draw} cannot pass its answers as an argument. */
+    private transient Newcomers newcomers = ClientValues::refuse;
 
     ClientValues(Predicate<Value> isNilOrNoOp) {
         this.isNilOrNoOp = isNilOrNoOp;
@@ -41,22 +90,18 @@ final class ClientValues extends UserObj {
     }
 
     void restrictTo(Value set) {
-        range = set;
+        early.isInRange = value -> Values.isIn(value, set);
     }
 
     /** Starts to check the assumptions, once all other constants have their values. */
     void open(TlcValueSet values) {
-        shown = values;
-        early.stream().filter(values::allows).forEach(values::add);
+        elements = new Checked(values);
+        early.values.stream().filter(values::allows).forEach(values::add);
     }
 
     /** The constant Value in a property: the values so far, and if possible one more, so that no quantifier is vacuous. */
     Value soFar() {
-        return shown != null ? shown.witness() : asSet();
-    }
-
-    boolean contains(Value value) {
-        return shown != null ? shown.contains(value) : early.stream().anyMatch(one -> Values.same(one, value));
+        return elements instanceof Checked checked ? checked.values.witness() : asSet();
     }
 
     /**
@@ -66,26 +111,31 @@ final class ClientValues extends UserObj {
      */
     boolean draw(Value element, Value set) {
         List<Value> joining = new ArrayList<>();
-        drawn = joining;
-        boolean isIn = Values.isIn(element, set);
-        drawn = null;
-        TlcValueSet values = shown;
+        boolean isIn;
+        newcomers = (self, value) -> mayJoin(value) && joining.add(value);
+        try {
+            isIn = Values.isIn(element, set);
+        } finally {
+            newcomers = ClientValues::refuse;
+        }
         if (isIn) {
-            joining.forEach(values != null ? values::add : early::add);
+            joining.forEach(elements::add);
         }
         return isIn;
     }
 
     @Override
     public boolean member(Value element) {
-        List<Value> joining = drawn;
-        if (contains(element)) {
-            return true;
-        } else if (joining != null) {
-            return (element instanceof IntValue || !isNilOrNoOp.test(element))
-                    && allows(element)
-                    && joining.add(element);
-        } else if (mayBeUnseen(element)) {
+        return elements.contains(element) || newcomers.admit(this, element);
+    }
+
+    private boolean mayJoin(Value element) {
+        return (element instanceof IntValue || !isNilOrNoOp.test(element)) && elements.allows(element);
+    }
+
+    /** The answer outside a {@link #draw}: false, or {@link NotEvaluated} if the trace does not determine it. */
+    private boolean refuse(Value element) {
+        if (mayBeUnseen(element)) {
             throw new NotEvaluated("the trace does not determine whether " + element
                     + " is in Value: list Value in the header's \"constants\"");
         }
@@ -96,12 +146,8 @@ final class ClientValues extends UserObj {
     private boolean mayBeUnseen(Value element) {
         return element instanceof IntValue
                 && !isNilOrNoOp.test(element)
-                && allows(element)
-                && !allows(Constants.atom("another value"));
-    }
-
-    private boolean allows(Value element) {
-        return shown != null ? shown.allows(element) : range == null || Values.isIn(element, range);
+                && elements.allows(element)
+                && !elements.allows(Constants.atom("another value"));
     }
 
     @Override
