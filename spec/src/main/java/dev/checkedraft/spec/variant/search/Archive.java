@@ -35,11 +35,11 @@ final class Archive {
 
     private final Map<Integer, Pool> shapesByLength = new HashMap<>();
     private final Map<Kind, Pool> situationsByKind = new LinkedHashMap<>();
-    private final Map<List<Object>, Pool> stepsByEffect = new LinkedHashMap<>();
+    private final Map<Run.Kind, Pool> stepsByEffect = new LinkedHashMap<>();
     private final Map<Property, Pool> failuresByLemma = new LinkedHashMap<>();
 
     /**
-     * The lemmas that failed after a restart {@linkplain Run#hasLostWork lost work}. A safe variant has many such
+     * The lemmas that failed after a restart {@linkplain WalkNotes#hasLostWork lost work}. A safe variant has many such
      * failures, such as a term that goes back before it was persisted. They must not crowd out the other failures.
      */
     private final Map<Property, Pool> failuresAfterLoss = new LinkedHashMap<>();
@@ -107,9 +107,11 @@ final class Archive {
 
     void addFailure(Property lemma, Run run) {
         if (run.outline().longestLog() <= Collections.max(LENGTHS)) {
-            List<String> election =
-                    run.idle == null ? List.of() : run.outline().election(server -> server.role() + server.inUse());
-            pool(run.hasLostWork ? failuresAfterLoss : failuresByLemma, lemma).add(List.of(shape(run), election), run);
+            List<String> election = run.notes.idle().isEmpty()
+                    ? List.of()
+                    : run.outline().election(server -> server.role() + server.inUse());
+            pool(run.notes.hasLostWork() ? failuresAfterLoss : failuresByLemma, lemma)
+                    .add(List.of(shape(run), election), run);
         }
     }
 
@@ -125,11 +127,11 @@ final class Archive {
                 run.outline().election(Outline.Server::role),
                 state.log().size(),
                 state.isBehind(),
-                run.reportedLosses);
+                run.notes.reportedLosses());
         for (Losses.Loss loss : lost) {
             pool(restartsByLoss, loss).add(key, run);
             if (loss instanceof Losses.Reported reported) {
-                run.reportedLosses |= 1L << reported.variable();
+                run.notes.addLoss(reported);
             }
         }
         return true;

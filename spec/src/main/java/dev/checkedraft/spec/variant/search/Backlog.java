@@ -56,7 +56,7 @@ final class Backlog {
     Run extend(Run run) {
         if (followUps.isEmpty()) {
             return null;
-        } else if (!run.isFollowUp || server == null) {
+        } else if (!run.notes.isFollowUp() || server == null) {
             begin(run);
         }
         Value actor = server;
@@ -67,7 +67,7 @@ final class Backlog {
         for (FollowUps.Action action : due) {
             Run longer = stepper.step(run, action.by(actor));
             if (longer != null) {
-                longer.markAsFollowUp();
+                longer.notes.markAsFollowUp();
                 noteTaken(action);
                 return longer;
             }
@@ -88,7 +88,7 @@ final class Backlog {
     }
 
     private void end(Run run, Value actor) {
-        run.setPostponing(actor, due.size() < followUps.size() && anyFollowUp(run, actor) != null);
+        run.notes.setPostponing(run.position(actor), due.size() < followUps.size() && anyFollowUp(run, actor) != null);
         taken.stream().distinct().forEach(action -> action.countBacklog(!due.contains(action)));
         taken.clear();
         due.clear();
@@ -108,8 +108,8 @@ final class Backlog {
     /** Whether the last step changes a server for good. A response that only passes through an outbox does not. */
     boolean hasLastingEffect(Run run) {
         Value actor = followUps.isEmpty() ? null : run.actor();
-        if (actor == null || !run.changesServers || !run.canContinue()) {
-            return run.changesServers;
+        if (actor == null || !run.changesServers() || !run.canContinue()) {
+            return run.changesServers();
         }
         Run end = run;
         for (int k = 0; k < MAX_REPEATS && end != null && end.canContinue(); k++) {

@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import tlc2.value.impl.Value;
@@ -26,13 +25,7 @@ final class CrashPoints {
      * @param inUse the server's variables in use, as in {@link Outline.Server}
      */
     private record CrashPoint(
-            List<Object> input,
-            int followUps,
-            Disjunct last,
-            String shape,
-            int entries,
-            long inUse,
-            boolean isBehind) {}
+            Run.Kind input, int followUps, Disjunct last, String shape, int entries, long inUse, boolean isBehind) {}
 
     private final Map<CrashPoint, Integer> restarts = new HashMap<>();
 
@@ -43,7 +36,7 @@ final class CrashPoints {
             return false;
         }
         Run input = run;
-        while (input.isFollowUp && input.parent != null) {
+        while (input.notes.isFollowUp() && input.parent != null) {
             input = input.parent;
         }
         Outline.Server state = outline.server(server);

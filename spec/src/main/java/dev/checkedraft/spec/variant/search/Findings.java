@@ -54,7 +54,7 @@ final class Findings {
     }
 
     private void noteErrors(Run run) {
-        if (run.error != null) {
+        if (run.error().isPresent()) {
             invalid = invalid == null ? run : invalid;
             invalidSteps++;
         }
@@ -63,10 +63,7 @@ final class Findings {
 
     /** Notes if the history variables cannot record the last step of a run. */
     void checkHistory(Run run) {
-        String historyError = run.historyError;
-        if (historyError != null) {
-            unchecked.putIfAbsent("HistoryNext", historyError);
-        }
+        run.historyError().ifPresent(reason -> unchecked.putIfAbsent("HistoryNext", reason));
     }
 
     /** Returns the proof's lemmas that fail. They are slow, but expose a mistake long before it violates safety. */
@@ -110,7 +107,7 @@ final class Findings {
     boolean violates(Run run, Property property) {
         // HistoryNext has no value if a commit index is beyond the log. Such a state still violates StateMachineSafety.
         boolean hasValues =
-                run.error == null && (run.historyError == null || property.name.equals("StateMachineSafety"));
+                run.error().isEmpty() && (run.historyError().isEmpty() || property.name.equals("StateMachineSafety"));
         try {
             return hasValues && errors.getOrDefault(property, 0) < MOST_ERRORS && !property.holds(run);
         } catch (RuntimeException | StackOverflowError e) {

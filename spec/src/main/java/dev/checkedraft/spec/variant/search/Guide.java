@@ -108,9 +108,10 @@ final class Guide {
         Run longer = chooseStep(run);
         // A step of the whole of Next may be a restart too.
         if (longer != null
-                && !longer.hasLostWork
-                && (restarts.restarted(longer) != null || longer.disjunct.equals(Disjunct.WHOLE))) {
-            longer.hasLostWork = backlog.interruptsWork(longer);
+                && !longer.notes.hasLostWork()
+                && (restarts.restarted(longer) != null || longer.disjunct.equals(Disjunct.WHOLE))
+                && backlog.interruptsWork(longer)) {
+            longer.notes.markLostWork();
         }
         return longer;
     }
@@ -163,7 +164,7 @@ final class Guide {
 
     private @Nullable Run deliverLate(Run run) {
         Run longer = lateMessages.deliver(run, message -> deliver(run, message), backlog::hasLastingEffect, random);
-        if (longer != null && (!longer.sent.isEmpty() || longer.idle != null)) {
+        if (longer != null && (!longer.sent.isEmpty() || longer.notes.idle().isPresent())) {
             // The receiver may be outside the episode, and must get the responses to what it sends, now or later.
             connected = List.of();
         }
@@ -195,7 +196,7 @@ final class Guide {
         Collections.shuffle(receivers, random);
         for (Disjunct receiver : receivers) {
             Run longer = stepper.step(run, new Move(receiver, envelope.message(), List.of(), List.of()));
-            if (longer != null && (!longer.sent.isEmpty() || longer.changesServers || !longer.canContinue())) {
+            if (longer != null && (!longer.sent.isEmpty() || longer.changesServers() || !longer.canContinue())) {
                 return longer;
             }
         }

@@ -79,7 +79,7 @@ final class History {
             sampler.requireAssigned(spec.variables);
             return sampler.assigned;
         } catch (RuntimeException | StackOverflowError e) {
-            run.historyError = sampler.describe(e);
+            run.failHistory(sampler.describe(e));
             spec.historyVariables()
                     .forEach(name -> run.state.bind(name, run.before().lookup(name)));
             return List.of();
@@ -100,14 +100,13 @@ final class History {
             if (run.length == 0) {
                 throw e;
             }
-            run.historyError = e.reason();
+            run.failHistory(e.reason());
         }
-        for (int k = 0; k < spec.variables.size(); k++) {
-            UniqueString variable = spec.variables.get(k);
+        for (UniqueString variable : spec.variables) {
             if (!run.state.containsKey(variable)) {
                 run.state.bind(variable, recorded.lookup(variable));
             }
-            run.changed.set(k, !Values.same(Values.of(run.before(), variable), Values.of(run.state, variable)));
+            run.setChanged(variable, !Values.same(Values.of(run.before(), variable), Values.of(run.state, variable)));
         }
     }
 

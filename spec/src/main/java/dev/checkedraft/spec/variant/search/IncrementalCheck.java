@@ -60,7 +60,7 @@ final class IncrementalCheck {
 
     private boolean hasValueForEachServer(Run step) {
         return CHECKED.stream()
-                .filter(variable -> step.length == 0 || step.changed.get(cluster.spec.variables.indexOf(variable)))
+                .filter(variable -> step.length == 0 || step.changes(variable))
                 .allMatch(variable -> isOnServers(Values.of(step.state, variable)));
     }
 

@@ -39,7 +39,7 @@ final class Losses {
     Set<Loss> of(Run restart, Value server) {
         Set<Loss> losses = new LinkedHashSet<>();
         List<UniqueString> variables = restart.step.spec.ownVariables;
-        TLCState initial = restart.idle;
+        TLCState initial = restart.notes.idle().orElse(null);
         int position = restart.position(server);
         for (int k = 0; initial != null && k < variables.size(); k++) {
             Value restored = Values.valueAt(restart.state, variables.get(k), position);

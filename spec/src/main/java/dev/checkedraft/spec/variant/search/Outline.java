@@ -3,6 +3,7 @@ package dev.checkedraft.spec.variant.search;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -61,12 +62,12 @@ final class Outline {
     final int commits;
     private final List<Value> names;
     private final List<Server> servers = new ArrayList<>();
-    private final int postponers;
+    private final Set<Integer> postponers;
     private @Nullable String shape;
 
     Outline(Run run, UniqueString committed) {
         names = run.setting.servers;
-        postponers = run.postponers;
+        postponers = run.notes.postponers();
         List<Value> history = values(run.state.lookup(committed));
         commits = history.size();
         int committedTerm =
@@ -147,7 +148,7 @@ final class Outline {
         for (int k = 0; k < servers.size(); k++) {
             Server server = servers.get(k);
             logs.add((server.leads() ? "L" : "")
-                    + ((postponers & (1 << k)) != 0 ? "P" : "")
+                    + (postponers.contains(k) ? "P" : "")
                     + server.log.stream().map(terms::indexOf).toList());
         }
         Collections.sort(logs);
@@ -164,7 +165,7 @@ final class Outline {
     }
 
     private static long inUse(Run run, int position) {
-        TLCState idle = run.idle;
+        TLCState idle = run.notes.idle().orElse(null);
         long bits = 0;
         List<UniqueString> variables = run.step.spec.ownVariables;
         for (int k = 0; idle != null && k < variables.size(); k++) {

@@ -27,7 +27,7 @@ final class Pool {
 
         Cell(Run run) {
             this.run = run;
-            lengthToBeat = run.inputs;
+            lengthToBeat = run.notes.inputs();
         }
 
         /** A low cost makes a pick likely. Most violations need conflicting entries, and only short logs. */
@@ -58,9 +58,9 @@ final class Pool {
             return true;
         }
         known.hits++;
-        if (run.inputs < known.lengthToBeat) {
+        if (run.notes.inputs() < known.lengthToBeat) {
             known.run = run;
-            known.lengthToBeat = run.inputs;
+            known.lengthToBeat = run.notes.inputs();
         }
         return false;
     }

@@ -97,8 +97,8 @@ final class Property {
             return isThorough && !isSampled;
         }
         return isThorough
-                ? run.length == 0 || isAboutSteps() || reads.intersects(run.changed)
-                : !isLemma && reads.intersects(run.changed);
+                ? run.length == 0 || isAboutSteps() || run.changesAny(reads)
+                : !isLemma && run.changesAny(reads);
     }
 
     private boolean isAboutSteps() {

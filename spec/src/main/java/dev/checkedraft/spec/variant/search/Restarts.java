@@ -70,8 +70,8 @@ final class Restarts {
         if (restart == null || !findings.checkSafety(restart)) {
             return;
         }
-        if (archive.addRestart(restart, server)) {
-            restart.hasLostWork |= backlog.interruptsWork(restart);
+        if (archive.addRestart(restart, server) && backlog.interruptsWork(restart)) {
+            restart.notes.markLostWork();
         }
         if (restart.outline().isAtRisk()) {
             archive.add(restart);

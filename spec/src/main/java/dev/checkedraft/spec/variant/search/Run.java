@@ -5,56 +5,44 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
+import util.UniqueString;
 
 /** A run of the spec, as a linked list: its last state and step, and the run before that step. Runs share their prefixes. */
 final class Run {
+    /**
+     * What steps that tend to have the same consequences have in common.
+     *
+     * @param actions SANY's identifiers of the step's calls of actions
+     * @param changed the positions of the variables that the step changed
+     */
+    record Kind(List<Integer> actions, BitSet changed) {}
+
     final @Nullable Run parent;
     final Constants.Setting setting;
     final TLCState state;
     final int length;
     final Disjunct disjunct;
 
-    /** Whether {@link Backlog} took the last step. */
-    boolean isFollowUp;
-
-    /** Whether a server of this run has restarted while it had a follow-up to take. */
-    boolean hasLostWork;
-
-    /** A bit for each {@linkplain #position position} of a server that has put off a follow-up. {@link Backlog} sets it. */
-    int postponers;
-
-    /** A bit for each variable of which a restart in this run has lost a {@linkplain Losses.Reported reported} value. */
-    long reportedLosses;
-
-    /** The initial state if the variant has follow-ups, so that {@link Outline} can tell which variables are in use. */
-    @Nullable
-    TLCState idle;
-
-    /** The number of steps that are not follow-ups. Limits on a run's length use this, to treat all variants alike. */
-    int inputs;
+    final WalkNotes notes;
 
     /** The choices, calls and assignments of the last step. */
     final Solver step;
 
-    /** The positions of the variables that the last step changed. */
-    final BitSet changed = new BitSet();
-
-    /** Whether the last step changed more than the messages. */
-    boolean changesServers;
-
     /** The messages that the last step sent. */
     final List<Envelope> sent = new ArrayList<>();
 
-    /** Why the last step cannot be evaluated, in which case the state is incomplete. */
-    @Nullable
-    String error;
+    // Stepper, History and Successors complete the fields below before the run is checked or extended.
 
-    /** Why the history variables cannot record the last step, in which case they are unchanged. */
-    @Nullable
-    String historyError;
+    /** The positions of the variables that the last step changed. */
+    private final BitSet changed = new BitSet();
+
+    private boolean changesServers;
+    private @Nullable String error;
+    private @Nullable String historyError;
 
     private @Nullable Outline outline;
 
@@ -65,22 +53,52 @@ final class Run {
         this.disjunct = disjunct;
         this.step = step;
         length = parent == null ? 0 : parent.length + 1;
-        inputs = parent == null ? 0 : parent.inputs + 1;
-        hasLostWork = parent != null && parent.hasLostWork;
-        postponers = parent == null ? 0 : parent.postponers;
-        reportedLosses = parent == null ? 0 : parent.reportedLosses;
-        idle = parent == null ? null : parent.idle;
+        notes = parent == null ? new WalkNotes() : parent.notes.next();
     }
 
-    void markAsFollowUp() {
-        isFollowUp = true;
-        inputs--;
+    /** Notes whether the last step changed a variable. */
+    void setChanged(UniqueString variable, boolean isChanged) {
+        changed.set(step.spec.variables.indexOf(variable), isChanged);
     }
 
-    /** Notes whether a server has put off a follow-up. */
-    void setPostponing(Value server, boolean isPostponing) {
-        int bit = 1 << position(server);
-        postponers = isPostponing ? postponers | bit : postponers & ~bit;
+    boolean changes(UniqueString variable) {
+        return changed.get(step.spec.variables.indexOf(variable));
+    }
+
+    /** Whether the last step changed one of the variables at these positions. */
+    boolean changesAny(BitSet variables) {
+        return changed.intersects(variables);
+    }
+
+    boolean changesNothing() {
+        return changed.isEmpty();
+    }
+
+    /** Whether the last step changed more than the messages. */
+    boolean changesServers() {
+        return changesServers;
+    }
+
+    void markServersChanged() {
+        changesServers = true;
+    }
+
+    /** Why the last step cannot be evaluated, in which case the state is incomplete. */
+    Optional<String> error() {
+        return Optional.ofNullable(error);
+    }
+
+    void fail(String reason) {
+        error = reason;
+    }
+
+    /** Why the history variables cannot record the last step, in which case they are unchanged. */
+    Optional<String> historyError() {
+        return Optional.ofNullable(historyError);
+    }
+
+    void failHistory(String reason) {
+        historyError = reason;
     }
 
     /** The server that took the last step: its first parameter that is a server or a message to one. Null if none is. */
@@ -100,9 +118,9 @@ final class Run {
         return Values.position(setting.servers, server);
     }
 
-    /** The last step's actions and the variables that it changed. Steps of one kind tend to have the same consequences. */
-    List<Object> kind() {
-        return List.of(step.calls.stream().map(call -> call.node.getUid()).toList(), changed);
+    /** The kind of the last step. */
+    Kind kind() {
+        return new Kind(step.calls.stream().map(call -> call.node.getUid()).toList(), changed);
     }
 
     TLCState before() {

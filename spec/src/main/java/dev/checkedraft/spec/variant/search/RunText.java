@@ -30,7 +30,7 @@ final class RunText {
         List<Counterexample.Step> steps = new ArrayList<>();
         Map<String, TlaValue> before = Map.of();
         for (Run at : run.prefixes()) {
-            Map<String, TlaValue> after = at.error == null ? values(at.state, spec) : before;
+            Map<String, TlaValue> after = at.error().isEmpty() ? values(at.state, spec) : before;
             steps.add(
                     at.length == 0
                             ? new Counterexample.Step("Init", null, null, after, List.of())

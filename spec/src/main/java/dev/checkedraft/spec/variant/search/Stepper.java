@@ -78,10 +78,9 @@ final class Stepper {
         for (int k = 0; k < ATTEMPTS; k++) {
             Run run = extend(null, setting, Move.ANY, false);
             if (run != null) {
-                String error = run.error != null ? run.error : run.historyError;
-                if (error != null) {
-                    throw new IllegalArgumentException(error);
-                }
+                run.error().or(run::historyError).ifPresent(reason -> {
+                    throw new IllegalArgumentException(reason);
+                });
                 spec.ownVariables.stream()
                         .filter(name -> isEmpty((Value) run.state.lookup(name)))
                         .forEach(networks::add);
@@ -124,11 +123,11 @@ final class Stepper {
         try {
             if (!sampler.solve(
                     raft.ofStep(run.length),
-                    () -> accepts(run) && (mayStutter || run.length == 0 || !run.changed.isEmpty()))) {
+                    () -> accepts(run) && (mayStutter || run.length == 0 || !run.changesNothing()))) {
                 return null;
             }
         } catch (RuntimeException | StackOverflowError e) {
-            run.error = sampler.describe(e);
+            run.fail(sampler.describe(e));
             return run;
         }
         noteChanges(run, history.recordAny(run, random));
@@ -178,8 +177,10 @@ final class Stepper {
                 continue;
             }
             if (networks.contains(variable) ? noteSent(old, now, run.sent) : !Values.same(old, now)) {
-                run.changed.set(spec.variables.indexOf(variable));
-                run.changesServers |= !networks.contains(variable);
+                run.setChanged(variable, true);
+                if (!networks.contains(variable)) {
+                    run.markServersChanged();
+                }
             }
         }
     }
@@ -216,7 +217,7 @@ final class Stepper {
     void confirm(Run run) {
         for (Run at : run.prefixes()) {
             for (SemanticNode conjunct : raft.ofStep(at.length)) {
-                if (at.error == null && isFalse(conjunct, at)) {
+                if (at.error().isEmpty() && isFalse(conjunct, at)) {
                     throw new IllegalStateException(
                             "step " + at.length + " of a walk violates " + Nodes.place(conjunct));
                 }

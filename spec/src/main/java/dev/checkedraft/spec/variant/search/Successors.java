@@ -69,7 +69,7 @@ final class Successors {
                 Values.Key key = new Values.Key(message);
                 hasNew |= !cluster.messages.contains(key) && sent.add(key);
             }
-            step.changed.set(spec.variables.indexOf(MessageUses.MESSAGES), hasNew);
+            step.setChanged(MessageUses.MESSAGES, hasNew);
             state = state.copy().bind(MessageUses.MESSAGES, SetEnumValue.EmptySet);
         }
         if (steps.isEmpty()) {

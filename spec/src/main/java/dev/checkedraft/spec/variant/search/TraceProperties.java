@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -32,7 +33,7 @@ final class TraceProperties {
     record Part(Property property, boolean isIncremental, boolean isEntryType, boolean usesValues, TlcChoices choices) {
         private boolean isDue(Run step, boolean isVouchedFor) {
             boolean isKnown = isIncremental && isVouchedFor && step.length > 0;
-            boolean lacksHistory = step.historyError != null && property.readsHistory();
+            boolean lacksHistory = step.historyError().isPresent() && property.readsHistory();
             return !isKnown && !lacksHistory && property.isDue(step, true);
         }
     }
@@ -88,12 +89,12 @@ final class TraceProperties {
         int violating = 0;
         for (Run step : steps) {
             Property violated = violatedBy(step, isVouchedFor, withAllMessages);
-            String historyError = step.historyError;
+            Optional<String> historyError = step.historyError();
             if (violated != null) {
                 violating++;
                 first = first != null ? first : rejection(violated, step, withAllMessages);
-            } else if (historyError != null) {
-                throw new NotEvaluated(historyError);
+            } else if (historyError.isPresent()) {
+                throw new NotEvaluated(historyError.get());
             }
         }
         useValues(anyValue);
@@ -113,7 +114,7 @@ final class TraceProperties {
 
     /** @param isVouchedFor whether the incremental check has passed */
     private @Nullable Property violatedBy(Run step, boolean isVouchedFor, UnaryOperator<Run> withAllMessages) {
-        if (step.length > 0 && step.changed.isEmpty()) {
+        if (step.length > 0 && step.changesNothing()) {
             return null;
         }
         for (Iterator<Part> each = parts.iterator(); each.hasNext(); ) {

@@ -119,7 +119,7 @@ final class Walks {
         }
         Run initial = start(variant, Draws.any(variant.settings().bySize.getOrDefault(size, List.of()), random));
         if (initial != null && !followUps.known().isEmpty()) {
-            initial.idle = initial.state;
+            initial.notes.markAsIdle(initial.state);
         }
         return initial;
     }
@@ -188,7 +188,7 @@ final class Walks {
     private Run extend(Run run, Guide guide, Archive archive, boolean withLemmas) {
         steps++;
         Run longer = guide.extend(run);
-        inputs += longer != null && longer.isFollowUp && longer.canContinue() ? 0 : 1;
+        inputs += longer != null && longer.notes.isFollowUp() && longer.canContinue() ? 0 : 1;
         if (longer == null) {
             return run;
         }
@@ -211,7 +211,7 @@ final class Walks {
     }
 
     private void checkProof(Run run, Archive archive, boolean withLemmas) {
-        if (run.inputs <= LONGEST_FOR_PROOF) {
+        if (run.notes.inputs() <= LONGEST_FOR_PROOF) {
             for (Property lemma : findings.checkProof(run, withLemmas)) {
                 archive.addFailure(lemma, findings.onset(run, lemma));
             }
