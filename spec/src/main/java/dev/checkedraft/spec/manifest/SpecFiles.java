@@ -103,12 +103,10 @@ public final class SpecFiles {
         Path directory = Cleanup.temporaryDirectory("spec");
         for (Path folder : folders()) {
             Path target = Files.createDirectories(directory.resolve(root.relativize(folder)));
-            try (Stream<Path> files = Files.list(folder)) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    // Files.copy would keep a read-only file's mode.
-                    try (InputStream in = Files.newInputStream(file)) {
-                        Files.copy(in, target.resolve(folder.relativize(file)));
-                    }
+            for (Path file : Folders.list(folder, Files::isRegularFile)) {
+                // Files.copy would keep a read-only file's mode.
+                try (InputStream in = Files.newInputStream(file)) {
+                    Files.copy(in, target.resolve(folder.relativize(file)));
                 }
             }
         }
@@ -133,9 +131,7 @@ public final class SpecFiles {
     public List<Path> modules() throws IOException {
         List<Path> modules = new ArrayList<>();
         for (Path folder : folders()) {
-            try (Stream<Path> files = Files.list(folder)) {
-                files.filter(SpecFiles::isModule).sorted().forEach(modules::add);
-            }
+            modules.addAll(Folders.list(folder, SpecFiles::isModule));
         }
         return modules;
     }
@@ -146,12 +142,8 @@ public final class SpecFiles {
 
     /** The modules in {@code proof}; none if the directory is flat. */
     public List<Path> proofModules() throws IOException {
-        if (!Files.isDirectory(root.resolve("proof"))) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(root.resolve("proof"))) {
-            return files.filter(SpecFiles::isModule).sorted().toList();
-        }
+        Path proof = root.resolve("proof");
+        return Files.isDirectory(proof) ? Folders.list(proof, SpecFiles::isModule) : List.of();
     }
 
     /** The path in the top directory with this file's name. */

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.run;
 
+import dev.checkedraft.spec.manifest.Folders;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -74,11 +75,8 @@ record CheckpointLabel(String text, Set<String> earlier) {
     private static long checksum(ModelConfig config, SpecFiles files) throws IOException {
         CRC32 checksum = checksum(config.text());
         for (Path folder : files.folders().stream().filter(Files::isDirectory).toList()) {
-            try (Stream<Path> all = Files.list(folder)) {
-                for (Path module :
-                        all.filter(CheckpointLabel::isModule).sorted().toList()) {
-                    checksum.update(Files.readAllBytes(module));
-                }
+            for (Path module : Folders.list(folder, CheckpointLabel::isModule)) {
+                checksum.update(Files.readAllBytes(module));
             }
         }
         return checksum.getValue();

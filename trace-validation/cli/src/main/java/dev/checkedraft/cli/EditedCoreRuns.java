@@ -12,6 +12,7 @@ import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.RunPart;
 import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.Folders;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.code.Javac;
 import dev.checkedraft.text.PrintableText;
@@ -72,11 +73,8 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         Path edited = spec;
         if (edited != null) {
             Path modules = Files.createDirectories(classes.resolve("dev/checkedraft/spec/tla"));
-            try (Stream<Path> files = Files.list(edited)) {
-                for (Path file : files.filter(one -> one.toString().endsWith(".tla") && Files.isRegularFile(one))
-                        .toList()) {
-                    Files.copy(file, modules.resolve(edited.relativize(file)));
-                }
+            for (Path file : Folders.list(edited, one -> one.toString().endsWith(".tla") && Files.isRegularFile(one))) {
+                Files.copy(file, modules.resolve(edited.relativize(file)));
             }
         }
         List<String> command = new ArrayList<>(List.of(

@@ -1,5 +1,6 @@
 package dev.checkedraft.cli;
 
+import dev.checkedraft.spec.manifest.Folders;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.PartFinder;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Finds the traces that the arguments of {@code raft validate} refer to. */
 final class TraceArguments {
@@ -62,17 +62,12 @@ final class TraceArguments {
         if (file.equals("-") || !Files.isDirectory(Path.of(file))) {
             return List.of(file);
         }
-        try (Stream<Path> inside = Files.list(Path.of(file))) {
-            List<String> traces = inside.filter(trace -> TRACE_NAME
-                            .matcher(String.valueOf(trace.getFileName()))
-                            .matches())
-                    .map(Path::toString)
-                    .sorted()
-                    .toList();
-            if (traces.isEmpty()) {
-                throw new IOException(file + ": no traces (*.ndjson or *.jsonl) in this directory");
-            }
-            return traces;
+        List<Path> traces = Folders.list(
+                Path.of(file),
+                trace -> TRACE_NAME.matcher(String.valueOf(trace.getFileName())).matches());
+        if (traces.isEmpty()) {
+            throw new IOException(file + ": no traces (*.ndjson or *.jsonl) in this directory");
         }
+        return traces.stream().map(Path::toString).sorted().toList();
     }
 }
