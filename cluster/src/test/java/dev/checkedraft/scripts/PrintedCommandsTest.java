@@ -234,8 +234,7 @@ class PrintedCommandsTest {
     void replayOfFailingRun() throws IOException, InterruptedException {
         CheckedRun run =
                 CheckedRun.of(Schedule.parse("nodes 2\nwith no-vote node\ntimeout n1\ncrash n1\nrestart n1\n"));
-        String text =
-                FailingRun.of(run, run.failure(), shell.directory, "a test").text();
+        String text = FailingRun.of(run, shell.directory, "a test").text();
         String command = Shell.find("\\(run it with \\./raft (.*)\\):", text);
         assertTrue(shell.run(ExitCode.FAILED, shell.raft + " " + command).contains("is violated"));
     }

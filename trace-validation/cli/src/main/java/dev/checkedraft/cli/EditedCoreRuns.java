@@ -21,8 +21,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -127,16 +127,14 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
 
     private static int search(String command) throws IOException, InterruptedException {
         for (RunPart part : PARTS) {
-            for (Map.Entry<Long, CheckedRun> failed :
-                    CheckedRuns.run(part, 1, RUNS, 0, done -> {}).failed().entrySet()) {
-                Failure failure = failed.getValue().failure();
-                if (failure != null) {
-                    FailingRun run = FailingRun.of(failed.getValue(), failure, Path.of(""), "raft prove");
-                    System.out.println("A run of these sources on the JVM shows a bug:");
-                    System.out.println(run.text(
-                            command + " " + ShellCommand.quoted(run.file().toString())));
-                    return ExitCode.FAILED;
-                }
+            Collection<CheckedRun> failed =
+                    CheckedRuns.run(part, 1, RUNS, 0, done -> {}).failed().values();
+            if (!failed.isEmpty()) {
+                FailingRun run = FailingRun.of(failed.iterator().next(), Path.of(""), "raft prove");
+                System.out.println("A run of these sources on the JVM shows a bug:");
+                System.out.println(
+                        run.text(command + " " + ShellCommand.quoted(run.file().toString())));
+                return ExitCode.FAILED;
             }
         }
         System.out.println(RUNS * PARTS.size()

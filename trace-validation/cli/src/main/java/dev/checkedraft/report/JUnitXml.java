@@ -25,10 +25,6 @@ public final class JUnitXml {
      * @param type the grade of a failure; empty if it has none
      */
     public record Case(String name, double seconds, int exit, String line, String text, String type) {
-        public Case(String name, double seconds, int exit, String line, String text) {
-            this(name, seconds, exit, line, text, "");
-        }
-
         boolean isFailure() {
             return exit == ExitCode.FAILED;
         }

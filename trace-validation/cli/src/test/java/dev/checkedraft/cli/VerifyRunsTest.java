@@ -65,7 +65,7 @@ class VerifyRunsTest {
         assertNotNull(failure);
         assertEquals("Progress", failure.kind());
         assertTrue(run.recursIn(Schedule.parse(schedule.text())));
-        FailingRun.of(run, failure, dir, "this test").picture().draw(dir.resolve("run.html"));
+        FailingRun.of(run, dir, "this test").picture().draw(dir.resolve("run.html"));
         String drawn = Files.readString(dir.resolve("run.html"));
         assertTrue(drawn.contains("<h2 class=\"other\">FAILED: " + failure.what()), drawn);
     }
@@ -73,7 +73,7 @@ class VerifyRunsTest {
     @Test
     void savedFailureRequiresItsDecisionsUpToTheFirstWrongStep() throws IOException {
         CheckedRun run = CheckedRun.of(Schedule.parse("nodes 3\nrecover 5\n"));
-        Path file = FailingRun.of(run, run.failure(), dir, "this test").file();
+        Path file = FailingRun.of(run, dir, "this test").file();
         assertEquals(1, Schedule.load(file).required());
         // More time stands in for a fix.
         Files.writeString(file, Files.readString(file).replace("recover 5", "recover 500"));

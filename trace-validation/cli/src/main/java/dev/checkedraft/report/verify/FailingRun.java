@@ -43,11 +43,14 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
     /**
      * Shrinks and saves the schedule of a failed run.
      *
-     * @param failure the failure
      * @param folder the directory in which to save the schedule
      * @param foundBy the command that found the run, as a comment for the file
      */
-    public static FailingRun of(CheckedRun run, Failure failure, Path folder, String foundBy) throws IOException {
+    public static FailingRun of(CheckedRun run, Path folder, String foundBy) throws IOException {
+        Failure failure = run.failure();
+        if (failure == null) {
+            throw new IllegalStateException("the run has not failed");
+        }
         Schedule found = run.outcome().schedule();
         long start = System.nanoTime();
         boolean repeats = run.recursIn(found);
