@@ -17,6 +17,13 @@ public final class GivenOptions {
         return command.commandLine().getParseResult().hasMatchedOption(option);
     }
 
+    /** The options on the command line, in their order there. */
+    List<String> all() {
+        return command.commandLine().getParseResult().matchedOptions().stream()
+                .map(OptionSpec::longestName)
+                .toList();
+    }
+
     /**
      * Prints a note for each of these options that was given.
      *
