@@ -153,9 +153,9 @@ final class MergeAttempt {
     Progress step(boolean mayContinue, boolean yieldsToWitness) {
         Choice choice = choose(mayContinue);
         if (choice != null) {
-            PackedMessage handled = choice.event.values().handled;
-            boolean isVague = choice.hasRivals && handled != null && handled.isVague();
-            if (yieldsToWitness && (isVague || replay().untried().callsForWitness())) {
+            // Reads are checked until the order is in doubt, and never by the witness search, so it must not start
+            // earlier.
+            if (yieldsToWitness && choice.hasRivals && callsForWitness(choice.event)) {
                 return Progress.VAGUE;
             }
             storeAlternative(choice);
@@ -163,6 +163,11 @@ final class MergeAttempt {
         }
         List<LocatedEvent> heads = mayContinue ? List.of() : queues.heads();
         return heads.isEmpty() ? Progress.WAITS : handleNoneReady(heads);
+    }
+
+    private boolean callsForWitness(LocatedEvent next) {
+        PackedMessage handled = next.values().handled;
+        return (handled != null && handled.isVague()) || replay().untried().callsForWitness();
     }
 
     // -------------------------------------------------------------------------------------------------- the next event

@@ -335,6 +335,33 @@ class WitnessSearchTest {
         assertNotEquals(Acceptance.Outcome.FAILED, judgement.outcome(), judgement.verdict()::toString);
     }
 
+    /** Many states explain the requests, but the events have only one order. A follower cannot answer a read on its own. */
+    @Test
+    void mergeChecksReadsWhileOrderIsCertain() throws IOException {
+        String election = """
+            {'event':'StartElection','node':'n1','state':{'currentTerm':1,'votedFor':'n1','role':'Candidate'}}
+            {'event':'HandleRequestVote','node':'n2','msg':{'term':1,'from':'n1','lastLogIndex':0,'lastLogTerm':0},'state':{'currentTerm':1,'votedFor':'n1'}}
+            {'event':'HandleRequestVoteResponse','node':'n1','msg':{'term':1,'from':'n2','voteGranted':true},'state':{'role':'Leader','log':{'from':1,'entries':[{'term':1,'value':''}]}}}
+            """;
+        List<TraceEvent> events = new ArrayList<>(AnyRaftTest.events(election));
+        String propose = """
+            {'event':'Propose','node':'n1','value':'x','state':{'log':{'from':%d,'entries':[{'term':1,'value':'x'}]}}}
+            """;
+        for (int index = 2; index <= 8; index++) {
+            events.addAll(AnyRaftTest.events(propose.formatted(index)));
+        }
+        events.addAll(AnyRaftTest.events("""
+            {'event':'HandleAppendEntries','node':'n2','state':{'log':{'from':1,'entries':[{'term':1,'value':''},{'term':1,'value':'x'},{'term':1,'value':'x'},{'term':1,'value':'x'}]}}}
+            {'event':'HandleAppendEntries','node':'n2'}
+            {'event':'HandleAppendEntries','node':'n2'}
+            {'event':'HandleAppendEntries','node':'n2'}
+            {'event':'StartRead','node':'n2','value':'r'}
+            {'event':'AnswerRead','node':'n2','value':'r'}
+            """));
+        Verdict.Diverged verdict = assertInstanceOf(Verdict.Diverged.class, merge(HEADER, events));
+        assertEquals(TraceAction.ANSWER_READ, verdict.divergence().event().action());
+    }
+
     /** The reader waits after the wrong event, so no later event makes the search replay it. */
     @Test
     void followedTraceStopsAtWrongEvent() throws IOException {
