@@ -208,7 +208,7 @@ final class RunOracle {
         return term > 0 && reports > 1;
     }
 
-    /** Whether a deposed leader has kept its role for one step, in a term that another server certainly leads. */
+    /** Whether a server leads for one step only, as a deposed leader may, in a term that another certainly leads. */
     private boolean hasLaggingRole(State state) {
         return !certainlyLeads(state.id(), state.term())
                 && run.servers.stream().anyMatch(server -> certainlyLeads(server, state.term()));
