@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,7 +92,7 @@ final class OptionInputs {
             case "variant" ->
                 edit(SpecFiles.extract().root(), "Raft.tla", "IF a > b THEN a ELSE b", "IF b > a THEN b ELSE a");
             case "unelectable" -> edit(SpecFiles.extract().root(), "Raft.tla", "/\\ upToDate", "/\\ FALSE");
-            case "core" -> edit(SpecFiles.extractCore(), "Quorum.java", "2 * count >", "4 * count >");
+            case "core" -> edit(CoreSources.extractCore(), "Quorum.java", "2 * count >", "4 * count >");
             case "tlc" ->
                 List.of(Files.copy(tlcJar(), directory.resolve("other-tlc.jar")).toString());
             case "free" -> List.of(String.valueOf(FreePorts.members(1).get(0).peerPort()));

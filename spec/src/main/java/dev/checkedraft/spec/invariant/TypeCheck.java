@@ -235,7 +235,8 @@ final class TypeCheck {
         } else if (node instanceof OpApplNode application) {
             return application(application, scope);
         }
-        return rejectUnlessInSpec(tree.text(node) + " is not supported: see the formula language in docs/INVARIANTS.md");
+        return rejectUnlessInSpec(
+                tree.text(node) + " is not supported: see the formula language in docs/INVARIANTS.md");
     }
 
     private Type string(StringNode node) {

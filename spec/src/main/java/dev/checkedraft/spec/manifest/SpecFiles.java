@@ -24,8 +24,6 @@ import java.util.stream.Stream;
  */
 public final class SpecFiles {
     private static final String RESOURCES = "dev/checkedraft/spec/tla";
-    private static final String CORE = "dev/checkedraft/spec/core";
-    private static final String KERNEL = "dev/checkedraft/spec/kernel";
 
     private static final List<String> FOLDERS = List.of("models", "mutants", "proof");
 
@@ -57,14 +55,14 @@ public final class SpecFiles {
      * @throws IOException if the files are missing or cannot be copied
      */
     public static void extractTo(Path directory) throws IOException {
-        extract(RESOURCES, directory);
+        extract(SpecFiles.class, RESOURCES, directory);
         in(directory).flatten("spec");
     }
 
     /** Extracts the packaged proof modules to a temporary directory, and returns their files. */
     public static List<Path> extractProofModules() throws IOException {
         Path directory = Cleanup.temporaryDirectory("spec");
-        extract(RESOURCES + "/proof", directory.resolve("proof"));
+        extract(SpecFiles.class, RESOURCES + "/proof", directory.resolve("proof"));
         return in(directory).proofModules();
     }
 
@@ -73,22 +71,9 @@ public final class SpecFiles {
         return SpecFiles.class.getResource("/" + RESOURCES + "/proof/" + module + ".tla") != null;
     }
 
-    /** Extracts the packaged sources of the Java core to a temporary directory, and returns that. */
-    public static Path extractCore() throws IOException {
-        Path directory = Cleanup.temporaryDirectory("core");
-        extract(CORE, directory);
-        return directory;
-    }
-
-    /** Like {@link #extractCore}, for the server's safety kernel. */
-    public static Path extractKernel() throws IOException {
-        Path directory = Cleanup.temporaryDirectory("kernel");
-        extract(KERNEL, directory);
-        return directory;
-    }
-
-    private static void extract(String resources, Path directory) throws IOException {
-        Path home = codeSource(SpecFiles.class);
+    /** Copies a folder of resources from the jar or directory of a class. */
+    public static void extract(Class<?> owner, String resources, Path directory) throws IOException {
+        Path home = codeSource(owner);
         if (Files.isDirectory(home)) {
             copyTree(home.resolve(resources), directory);
         } else {

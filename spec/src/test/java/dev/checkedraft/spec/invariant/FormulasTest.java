@@ -81,8 +81,7 @@ class FormulasTest {
         String added = "Always(A) == [][A]_vars\nINSTANCE Frozen WITH x <- role, y <- currentTerm\n";
         Files.writeString(properties, Files.readString(properties).replaceFirst("(?m)^====", added + "===="));
 
-        Formulas formulas =
-                Formulas.parse(edited, "Passed == Always(log' = log)\nRenamed == Stays", "mine.tla", false);
+        Formulas formulas = Formulas.parse(edited, "Passed == Always(log' = log)\nRenamed == Stays", "mine.tla", false);
         assertEquals(Set.of("log"), formulas.formula("Passed").reads());
         assertEquals(Set.of("role"), formulas.formula("Renamed").reads());
         assertEquals(Set.of("currentTerm"), formulas.formula("Renamed").subscript());

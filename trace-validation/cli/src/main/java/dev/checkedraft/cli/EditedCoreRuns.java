@@ -13,7 +13,7 @@ import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.RunPart;
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Folders;
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
 import dev.checkedraft.spec.proof.code.Javac;
 import dev.checkedraft.text.PrintableText;
 import java.io.File;
@@ -96,7 +96,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
     /** The core's public classes that the user's copy lacks. The simulator would silently use the built-in ones instead. */
     private static List<String> missingClasses(Path classes) throws IOException {
         List<String> missing = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(SpecFiles.extractCore())) {
+        try (Stream<Path> files = Files.walk(CoreSources.extractCore())) {
             for (Path source : files.filter(file -> file.toString().endsWith(".java"))
                     .sorted()
                     .toList()) {

@@ -1,5 +1,7 @@
 package dev.checkedraft.spec.proof.code;
 
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
@@ -11,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Lists and checksums the core's source files. Unlike the rest of the package, this class works without javac. */
+/** Extracts, lists and checksums the core's source files. Unlike the rest of the package, this class works without javac. */
 public final class CoreSources {
     public static final String NO_JAVAC = "the proof of the Java core needs javac: run raft with a JDK, not a JRE";
 
@@ -19,6 +21,22 @@ public final class CoreSources {
 
     public static boolean hasJavac() {
         return ModuleLayer.boot().findModule("jdk.compiler").isPresent();
+    }
+
+    /** Extracts the packaged sources of the Java core to a temporary directory, and returns that. */
+    public static Path extractCore() throws IOException {
+        return extract("core");
+    }
+
+    /** Like {@link #extractCore}, for the server's safety kernel. */
+    public static Path extractKernel() throws IOException {
+        return extract("kernel");
+    }
+
+    private static Path extract(String name) throws IOException {
+        Path directory = Cleanup.temporaryDirectory(name);
+        SpecFiles.extract(CoreSources.class, "dev/checkedraft/spec/" + name, directory);
+        return directory;
     }
 
     /** SHA-256, in hexadecimal. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
 import dev.checkedraft.spec.proof.lean.LeanClaim;
 import dev.checkedraft.spec.proof.lean.LeanProject;
 import java.io.IOException;
@@ -30,7 +31,7 @@ class BacktrackingPatchTest {
     @BeforeEach
     void applyPatch() throws IOException, InterruptedException {
         spec = SpecFiles.extract().root();
-        core = SpecFiles.extractCore();
+        core = CoreSources.extractCore();
         apply("spec/lean/", spec.resolve("lean"));
         apply("impl/core/src/main/java/dev/checkedraft/core/", core);
         assertTrue(
@@ -63,7 +64,7 @@ class BacktrackingPatchTest {
 
     @Test
     void theServerIsStillProved() throws IOException, InterruptedException {
-        Translation java = CoreClaim.translate(core, SpecFiles.extractKernel());
+        Translation java = CoreClaim.translate(core, CoreSources.extractKernel());
         assertReviewed(java, Checksums.Scope.CORE);
         Map<String, String> printed = ServerClaim.addKernel(java);
         assertReviewed(java, Checksums.Scope.KERNEL);

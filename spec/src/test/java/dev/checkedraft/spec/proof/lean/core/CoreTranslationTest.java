@@ -9,7 +9,7 @@ import com.sun.source.tree.NewClassTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.util.TreePath;
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
 import dev.checkedraft.spec.proof.lean.core.Checksums.Scope;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class CoreTranslationTest {
 
     @BeforeAll
     static void translate() throws IOException {
-        real = Translated.from(SpecFiles.extractCore(), SpecFiles.extractKernel());
+        real = Translated.from(CoreSources.extractCore(), CoreSources.extractKernel());
     }
 
     @ParameterizedTest
@@ -55,10 +55,10 @@ class CoreTranslationTest {
 
     @Test
     void aNewPublicMethodIsAPolicyCallAndNeedsAReviewLikeAMutableList() throws IOException {
-        Path kernel = SpecFiles.extractKernel();
+        Path kernel = CoreSources.extractKernel();
         new SourceEdit("Outbox.java", "void complete(", "public void complete(").apply(kernel);
         // A copy and a mutable list are the same value in Lean.
-        Path core = SpecFiles.extractCore();
+        Path core = CoreSources.extractCore();
         new SourceEdit("Voters.java", "return List.of(sorted);", "return new ArrayList<>(List.of(sorted));")
                 .apply(core);
         Translated edited = Translated.from(core, kernel);
@@ -80,7 +80,8 @@ class CoreTranslationTest {
 
     @Test
     void commentsImportsAndLayoutDoNotMatter() throws IOException {
-        Translated rewritten = Translated.from(rewrite(SpecFiles.extractCore()), rewrite(SpecFiles.extractKernel()));
+        Translated rewritten =
+                Translated.from(rewrite(CoreSources.extractCore()), rewrite(CoreSources.extractKernel()));
         assertEquals(real.files, rewritten.files);
         assertEquals(real.checksums, rewritten.checksums);
     }

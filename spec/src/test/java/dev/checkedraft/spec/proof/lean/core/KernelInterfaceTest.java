@@ -3,7 +3,7 @@ package dev.checkedraft.spec.proof.lean.core;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,8 +65,8 @@ class KernelInterfaceTest {
 
     @BeforeAll
     static void edit() throws IOException {
-        Path core = SpecFiles.extractCore();
-        Path kernel = SpecFiles.extractKernel();
+        Path core = CoreSources.extractCore();
+        Path kernel = CoreSources.extractKernel();
         GUARD_EDIT.apply(core);
         for (SourceEdit edit : EDITS) {
             edit.apply(kernel);

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.proof.lean.core;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ record UnsafeCore(String what, Outcome outcome, String where, List<SourceEdit> e
     }
 
     Translation translate() throws IOException {
-        Path folder = SpecFiles.extractCore();
+        Path folder = CoreSources.extractCore();
         for (SourceEdit edit : edits) {
             edit.apply(folder);
         }

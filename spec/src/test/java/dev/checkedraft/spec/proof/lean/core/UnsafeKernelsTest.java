@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.code.CoreSources;
 import dev.checkedraft.spec.proof.lean.LeanProject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,12 +34,12 @@ class UnsafeKernelsTest {
      */
     record UnsafeKernel(String what, SourceEdit edit, SourceEdit guard, String method, String violation) {
         Translation translate() throws IOException {
-            Path kernel = SpecFiles.extractKernel();
+            Path kernel = CoreSources.extractKernel();
             edit.apply(kernel);
             if (guard != null) {
                 guard.apply(kernel);
             }
-            Translation java = CoreClaim.translate(SpecFiles.extractCore(), kernel);
+            Translation java = CoreClaim.translate(CoreSources.extractCore(), kernel);
             ServerClaim.addKernel(java);
             return java;
         }
@@ -58,7 +59,7 @@ class UnsafeKernelsTest {
     static void openProject() throws IOException, InterruptedException {
         spec = SpecFiles.extract().root();
         project = SharedProject.open(new ServerClaim(), spec);
-        original = CoreClaim.translate(SpecFiles.extractCore(), SpecFiles.extractKernel());
+        original = CoreClaim.translate(CoreSources.extractCore(), CoreSources.extractKernel());
         policyCalls = ServerClaim.addKernel(original).get("Printed/PolicyCall.lean");
         build("ServerProof.Script");
     }
