@@ -3,12 +3,14 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import util.ToolIO;
 
 /** A proof module cannot exclude a behaviour of its spec. Each test edits a small true theorem into a false one. */
 class FalseTheoremsTest extends SmallTheorem {
@@ -252,12 +254,18 @@ class FalseTheoremsTest extends SmallTheorem {
         assertRejected("Count", "Count.tla:1: expected the module's header");
     }
 
-    /** SANY also searches the working directory, which contains Raft.tla. */
+    /** SANY also searches its working directory. */
     @Test
     void aModuleOutsideTheSpecFolderIsRejected() throws Exception {
         module("Count", "EXTENDS Raft");
         module("CountInduction", "EXTENDS Count");
-        assertRejected("Count", "Raft.tla is not in " + folder);
+        String before = ToolIO.getUserDir();
+        ToolIO.setUserDir(SpecCopy.ORIGINAL.root().toString());
+        try {
+            assertRejected("Count", "Raft.tla is not in " + folder);
+        } finally {
+            ToolIO.setUserDir(before);
+        }
     }
 
     @Test
