@@ -207,7 +207,7 @@ final class StepEvents {
                 && step.effects().stream().noneMatch(effect -> effect instanceof Sent sent && sent.description != null);
     }
 
-    /** Traces a sent message. A delayed response from an earlier term gets its own event, unless it is a retry. */
+    /** Traces a sent message. A delayed response from another term gets its own event, unless it is a retry. */
     private void traceSend(Step step, ReportedMessage message) {
         boolean isNew = !message.isResponse() || !tracedResponses.contains(message);
         ReportedMessage input = step.input();
@@ -220,10 +220,14 @@ final class StepEvents {
         boolean isForOtherInput =
                 message.term() != ReportedState.of(step.after()).currentTerm()
                         || (input != null && !step.isAnsweredBy(message));
+        // A response has a later term than its sender only if the sender's term has gone back.
+        boolean isOfOtherTerm = message.term() < tracedTerm()
+                || message.term()
+                        > Math.max(tracedTerm(), ReportedState.of(step.after()).currentTerm());
         if (!isNew && isForOtherInput && !specChecker.isStrict()) {
             // Omit a resent response, which would be mistaken for the response to this step's input.
             return;
-        } else if (message.isResponse() && isNew && message.term() < tracedTerm() && !step.isAnsweredBy(message)) {
+        } else if (message.isResponse() && isNew && isOfOtherTerm && !step.isAnsweredBy(message)) {
             TraceAction handler =
                     message.isOfElection() ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
             specChecker.accept(new TraceEvent(
