@@ -91,6 +91,19 @@ final class ErringRecording {
         return new Input(recording.header(start), lines, Damage.NONE, isSplit);
     }
 
+    /** A trace whose header also says that the initial logs, which must list their entries, are on disk. */
+    static Input withStoredLogs(Input trace) {
+        Map<Object, Object> initial = new LinkedHashMap<>();
+        ((Map<?, ?>) trace.header().get("initial")).forEach((server, fields) -> {
+            Map<Object, Object> state = new LinkedHashMap<>((Map<?, ?>) fields);
+            state.put("stored", ((List<?>) ((Map<?, ?>) state.get("log")).get("entries")).size());
+            initial.put(server, state);
+        });
+        Map<String, Object> header = new LinkedHashMap<>(trace.header());
+        header.put("initial", initial);
+        return new Input(header, trace.lines(), Damage.NONE, false);
+    }
+
     /** A trace whose lines are sorted by clocks that are up to 40 steps apart. */
     static Input skewed(Input trace, List<String> servers, Random random) {
         Map<Object, Integer> offsets = new HashMap<>();

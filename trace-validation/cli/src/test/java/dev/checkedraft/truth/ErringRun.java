@@ -270,6 +270,10 @@ final class ErringRun {
         return effects.keySet().stream().allMatch(mistake -> mistake.handler().equals(handler));
     }
 
+    boolean errsIn(String handler) {
+        return effects.keySet().stream().anyMatch(mistake -> mistake.handler().equals(handler));
+    }
+
     private boolean isDue(Mistake mistake, String server, String event) {
         return mistake.handler().equals(event)
                 && mistake.servers().contains(server)

@@ -66,7 +66,11 @@ final class GradeCheck {
                 return run.plot + (checkConform() ? " passes" : oracle.isBad() ? " is bad" : " is in doubt");
             }
             case RESTARTS_ALL -> {
-                check(ErringRecording.trace(run, Set.of(Omission.BEGINNING), false), !oracle.harm.isEmpty(), false);
+                Input late = ErringRecording.trace(run, Set.of(Omission.BEGINNING), false);
+                check(ErringRecording.withStoredLogs(late), !oracle.harm.isEmpty(), false);
+                // Without "stored", a crash may lose an initial entry that no commit index in the trace covers.
+                Set<String> shown = run.errsIn("Restart") ? oracle.harmToCommitsFrom(run.calmSteps) : oracle.harm;
+                check(late, !shown.isEmpty(), false);
                 // The short form hides a wrong value or term inside a log, but no wrong vote.
                 Set<Omission> shortForm = Set.of(Omission.BEGINNING, Omission.ENTRIES);
                 boolean showsHarm = !oracle.harm.isEmpty() && run.errsOnlyIn("HandleRequestVote");

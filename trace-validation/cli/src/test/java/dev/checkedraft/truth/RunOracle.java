@@ -292,30 +292,44 @@ final class RunOracle {
     }
 
     private void checkCommits() {
-        Map<Committed, Integer> committedIn = new LinkedHashMap<>();
-        for (int now = 0; now < run.steps.size(); now++) {
-            State state = run.steps.get(now).after();
-            for (int index = 1; index <= Math.min(state.commit(), state.log().size()); index++) {
-                Entry entry = state.log().get(index - 1);
-                if (committedIn.putIfAbsent(new Committed(index, entry), state.term()) == null
-                        && !isChosen(index, (int) entry.term(), now)) {
-                    broken.add("commit without a quorum that keeps the entry");
-                }
-            }
-        }
-        if (committedIn.keySet().stream().map(Committed::index).distinct().count() < committedIn.size()) {
-            harm.add("different entries committed");
-        }
-        committedIn.forEach((committed, term) -> {
-            long latest = Math.max(term, committed.entry.term());
-            if (leaders.keySet().stream()
-                    .anyMatch(later -> later > latest && !has(leaders.get(later).log, committed))) {
-                harm.add("leader lacks a committed entry");
-            }
-            if (run.states.values().stream().noneMatch(state -> has(state.log(), committed))) {
-                harm.add("committed entry on no server");
+        firstCommits(0).forEach((committed, now) -> {
+            if (!isChosen(committed.index, (int) committed.entry.term(), now)) {
+                broken.add("commit without a quorum that keeps the entry");
             }
         });
+        harm.addAll(harmToCommitsFrom(0));
+    }
+
+    /** For each entry that a commit index covers in the steps from {@code start} on, the first such step. */
+    private Map<Committed, Integer> firstCommits(int start) {
+        Map<Committed, Integer> first = new LinkedHashMap<>();
+        for (int now = start; now < run.steps.size(); now++) {
+            State state = run.steps.get(now).after();
+            for (int index = 1; index <= Math.min(state.commit(), state.log().size()); index++) {
+                first.putIfAbsent(new Committed(index, state.log().get(index - 1)), now);
+            }
+        }
+        return first;
+    }
+
+    /** How the run loses or changes the entries that a commit index covers in the steps from {@code start} on. */
+    Set<String> harmToCommitsFrom(int start) {
+        Set<String> found = new TreeSet<>();
+        Map<Committed, Integer> commits = firstCommits(start);
+        if (commits.keySet().stream().map(Committed::index).distinct().count() < commits.size()) {
+            found.add("different entries committed");
+        }
+        commits.forEach((committed, now) -> {
+            long latest = Math.max(run.steps.get(now).after().term(), committed.entry.term());
+            if (leaders.keySet().stream()
+                    .anyMatch(later -> later > latest && !has(leaders.get(later).log, committed))) {
+                found.add("leader lacks a committed entry");
+            }
+            if (run.states.values().stream().noneMatch(state -> has(state.log(), committed))) {
+                found.add("committed entry on no server");
+            }
+        });
+        return found;
     }
 
     private static boolean has(List<Entry> log, Committed committed) {

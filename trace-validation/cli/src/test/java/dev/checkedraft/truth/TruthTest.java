@@ -136,7 +136,7 @@ class TruthTest {
     /** A server loses an entry, and then sends the acknowledgement that it had held back. */
     @Example
     void lateAcknowledgementOfALostEntryDoesNotPass() throws IOException {
-        for (long seed : List.of(-4739398250811682218L, 1485588896563828633L)) {
+        for (long seed : List.of(-4739398250811682218L, 1485588896563828633L, -7733642184270791710L)) {
             GradeCheck check = new GradeCheck(ErringRun.withSeed(seed, Plot.PLAIN), new Random(seed));
             assertEquals(GradeCheck.BREAKS_A_RULE, check.checkAllForms());
         }
@@ -155,6 +155,13 @@ class TruthTest {
         ErringRun run = ErringRun.withSeed(-5451351218728333140L, Plot.PLAIN);
         assertFalse(new RunOracle(run).isBad());
         new GradeCheck(run, new Random(1)).checkAllForms();
+    }
+
+    /** A restart loses entries that were committed before the trace begins. Only "stored" can show that it must not. */
+    @Example
+    void lossOfStoredInitialEntriesDoesNotPass() throws IOException {
+        ErringRun run = ErringRun.withSeed(5001287263041875623L, Plot.RESTARTS_ALL);
+        assertEquals(Plot.RESTARTS_ALL + " is bad", new GradeCheck(run, new Random(1)).checkPlot());
     }
 
     @Example
