@@ -42,9 +42,11 @@ public final class TlcConversion {
         } else if (value instanceof TlaValue.Tuple tuple) {
             return new TupleValue(of(tuple.elements()));
         } else if (value instanceof TlaValue.Struct struct) {
-            UniqueString[] names = struct.fields().keySet().stream()
-                    .map(UniqueString::uniqueStringOf)
-                    .toArray(UniqueString[]::new);
+            UniqueString[] names = new UniqueString[struct.fields().size()];
+            int k = 0;
+            for (String name : struct.fields().keySet()) {
+                names[k++] = UniqueString.uniqueStringOf(name);
+            }
             return new RecordValue(names, of(struct.fields().values()), false).normalize();
         } else if (value instanceof TlaValue.Function function) {
             return new FcnRcdValue(

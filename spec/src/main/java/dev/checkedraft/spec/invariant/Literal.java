@@ -2,6 +2,7 @@ package dev.checkedraft.spec.invariant;
 
 import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.spec.result.TlaValue;
+import java.util.regex.Pattern;
 
 /**
  * A string literal in a formula that names a server or an entry's value, as a trace writes it. TLC gets it as a model
@@ -10,10 +11,11 @@ import dev.checkedraft.spec.result.TlaValue;
 public record Literal(Place place, String string, boolean isServer) {
     public static final TlaValue NIL = new TlaValue.Atom("Nil");
     public static final TlaValue NO_OP = new TlaValue.Atom("NoOp");
+    private static final Pattern PLAIN_NAME = Pattern.compile("[\\w.:-]+");
 
     /** The model value for the server with this name. */
     public static TlaValue server(String name) {
-        boolean isPlain = name.matches("[\\w.:-]+") && !name.equals(NIL.toString());
+        boolean isPlain = PLAIN_NAME.matcher(name).matches() && !name.equals(NIL.toString());
         return isPlain ? new TlaValue.Atom(name) : quoted(name);
     }
 
