@@ -68,6 +68,14 @@ WalkArguments(name, i, j) ==
 \* The model lets a leader send its own no-op or membership entry before the fsync, for which RaftServer waits.
 WalkSkipsFence(i, index) == \E k \in (saved[i] + 1)..Len(log[i]) : k <= index /\ log[i][k].value \notin Value
 
+\* The model lets a server take a snapshot before its latest, or install one whose last entry it has. RaftServer ignores both.
+\* `step` is a record of the names that the action's disjunct of Next binds.
+WalkIgnoresSnapshot(action, step) ==
+    IF action = "Compact" THEN step.index < compacted[step.i]
+    ELSE LET own  == log[step.m.to]
+             last == Len(step.m.entries)
+         IN step.installs /\ last <= Len(own) /\ own[last].term = step.m.entries[last].term
+
 ----------------------------------------------------------------------------
 \* Scripts are sequences of moves that belong together. A walk skips the moves that are disabled.
 

@@ -115,12 +115,31 @@ final class Walk {
                 && skips.value();
     }
 
+    /** Whether in step k, a server takes or installs a snapshot that RaftServer would ignore. */
+    boolean usesIgnoredSnapshot(int k) {
+        Step step = steps.get(k);
+        return Set.of("Compact", "Follow").contains(step.action())
+                && after(k).value(
+                                        "WalkIgnoresSnapshot",
+                                        new TlaValue.Str(step.action()),
+                                        new TlaValue.Struct(step.witnesses()))
+                        instanceof TlaValue.Bool ignores
+                && ignores.value();
+    }
+
+    /** The number of steps that RaftServer is known not to take. */
+    long stepsOnlyOfModel() {
+        return IntStream.range(0, steps.size())
+                .filter(k -> skipsFence(k) || usesIgnoredSnapshot(k))
+                .count();
+    }
+
     /**
      * A score for shrinking; lower is better. It prefers walks that RaftServer could follow, then fewer steps, then default
      * arguments.
      */
     long cost() {
-        return 1000 * IntStream.range(0, steps.size()).filter(this::skipsFence).count()
+        return 1000 * stepsOnlyOfModel()
                 + 10L * steps.size()
                 + moves.stream().filter(move -> move.seed() != 0).count();
     }

@@ -55,6 +55,8 @@ final class WalkShrinker {
             Move move = walk.moves.get(k);
             if (walk.skipsFence(k)) {
                 replace(k, k, List.of(new Move("Save", move.server(), move.peer(), 0)));
+            } else if (walk.usesIgnoredSnapshot(k) && move.name().equals("Follow snapshot")) {
+                replace(k, k + 1, List.of(new Move("Follow", move.server(), move.peer(), 0)));
             } else if (move.seed() != 0) {
                 replace(k, k + 1, List.of(new Move(move.name(), move.server(), move.peer(), 0)));
             }

@@ -52,7 +52,9 @@ final class WalkText {
         List<TlaValue> servers = walk.start.servers();
         List<String> lines = new ArrayList<>(
                 List.of(
-                        "This is a behavior of the model, which allows more than RaftServer does: it has no PreVote or election timers.",
+                        walk.stepsOnlyOfModel() > 0
+                                ? "RaftServer cannot produce this behavior of the model: see the notes in parentheses. The formula may still hold for RaftServer."
+                                : "This is a behavior of the model, which allows more than RaftServer does: for example, it has no PreVote, timers or flow control.",
                         "The initial voters are "
                                 + new TlaValue.Set(new LinkedHashSet<>(servers.subList(0, walk.start.voters())))
                                 + ". An entry is value@term, `saved` is the last fsynced index, and `chosen` is the committed log."));
@@ -90,6 +92,8 @@ final class WalkText {
         }
         if (walk.skipsFence(k)) {
             lines.add("        (RaftServer would fsync its no-op or membership entry first)");
+        } else if (walk.usesIgnoredSnapshot(k)) {
+            lines.add("        (RaftServer would ignore this snapshot, since it already has that index)");
         }
     }
 

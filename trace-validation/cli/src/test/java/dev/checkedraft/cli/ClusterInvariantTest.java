@@ -44,6 +44,16 @@ class ClusterInvariantTest {
     }
 
     @Test
+    void aCounterexampleSaysIfTheServerCannotProduceIt() {
+        CommandRun run = raft("invariant", "\\A i \\in Server : start'[i] = start[i] => compacted'[i] >= compacted[i]");
+        assertAnswer(1, "RaftServer cannot produce", run);
+        assertAnswer(1, "would ignore this snapshot", run);
+        CommandRun real = raft("invariant", "\\A i \\in Server : compacted[i] = 0");
+        assertAnswer(1, "takes a snapshot", real);
+        assertFalse(real.out().contains("cannot produce"), real.out());
+    }
+
+    @Test
     void boundingNatRefutesNoTrueFormula() {
         CommandRun run = raft("invariant", "--runs=1", """
                 Small == \\A n \\in Nat : n # invoked + 100
