@@ -55,7 +55,7 @@ final class InvariantCommand implements Callable<Integer> {
             names = "--runs",
             paramLabel = "N",
             description =
-                    "search N random runs of the core for a violation; default: 30 seconds per formula, or 4,000 walks of Cluster.tla")
+                    "search N random runs of the core for a violation; default: about 15 seconds' worth per formula, or 4,000 walks of Cluster.tla")
     private @Nullable Integer runs;
 
     @Option(names = "--save", paramLabel = "FILE", description = "write the schedule of the first violation to FILE")

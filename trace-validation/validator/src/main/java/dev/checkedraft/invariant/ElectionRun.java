@@ -1,8 +1,10 @@
 package dev.checkedraft.invariant;
 
+import dev.checkedraft.core.Message;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.schedule.Cluster;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
@@ -12,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * A random run in which leaders change quickly, and each replicates part of its log to only some servers. Refuting a
@@ -31,8 +34,17 @@ final class ElectionRun {
     /** The probability that a candidate asks the current leaders last, so that they may miss the election and keep leading. */
     private final double leadersLastProbability;
 
-    /** The probability that a leader replicates to a given follower in one iteration. */
-    private final double replicationProbability;
+    /** The probability that a node turns last to those with the oldest terms, so that they may miss several terms. */
+    private final double laggardsLastProbability;
+
+    /** The probability that an election is left undecided: its votes are still on their way when the next one starts. */
+    private final double undecidedProbability;
+
+    /** The probability that a leader appends one more entry before it replicates. */
+    private final double proposalProbability;
+
+    /** The probability that a response is delayed, so that it may arrive after its sender has moved on. */
+    private final double delayProbability;
 
     ElectionRun(Cluster cluster, long seed) {
         this.cluster = cluster;
@@ -40,15 +52,21 @@ final class ElectionRun {
         this.nodes = cluster.setup().nodes();
         this.candidateCount = rng.oneOf(2, 2, 3, nodes);
         this.leadersLastProbability = rng.oneOf(0.0, 0.7, 1.0);
-        this.replicationProbability = rng.oneOf(0.3, 0.5, 0.7);
+        this.laggardsLastProbability = rng.oneOf(0.0, 0.7, 1.0);
+        this.undecidedProbability = rng.oneOf(0.0, 0.0, 0.0, 0.2, 0.6);
+        this.proposalProbability = rng.oneOf(0.1, 0.3, 0.6);
+        this.delayProbability = rng.oneOf(0.05, 0.15, 0.5);
     }
 
-    /** A cluster of 3 to 9 servers. With membership changes ({@code isOfMembers}), a random number of them are initial voters. */
-    static Setup setup(long seed, boolean isOfMembers) {
-        Rng rng = new Rng(seed);
-        int nodes = rng.oneOf(3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 7, NodeIds.MOST);
+    /** A random cluster size from 3 to 9. Most of the deep counterexamples need five servers. */
+    static int size(long seed) {
+        return new Rng(seed).oneOf(3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 5, 5, 5, 7, 7, NodeIds.MOST);
+    }
+
+    /** A cluster of this size. With membership changes ({@code isOfMembers}), a random number of its servers are initial voters. */
+    static Setup setup(long seed, int nodes, boolean isOfMembers) {
         Setup setup = Setup.of(nodes, seed);
-        return isOfMembers ? setup.voting(1 + rng.below(nodes)) : setup;
+        return isOfMembers ? setup.voting(1 + new Rng(-seed).below(nodes)) : setup;
     }
 
     void run() {
@@ -64,7 +82,8 @@ final class ElectionRun {
             if (rng.chance(0.2)) {
                 lead(1 + rng.below(nodes));
             }
-            if (rng.chance(0.2)) {
+            // Late messages mostly arrive at the end, when they no longer keep servers from falling behind.
+            while (rng.chance(elections == 1 ? 0.9 : 0.3)) {
                 deliverOld();
             }
             if (rng.chance(0.1)) {
@@ -84,17 +103,29 @@ final class ElectionRun {
         if (rng.chance(leadersLastProbability)) {
             voters.sort(Comparator.comparing(cluster::leads));
         }
-        long latest = voters.stream().mapToLong(cluster::currentTerm).max().orElse(0);
-        long timeouts = rng.chance(0.85) ? Math.max(1, latest + 1 - cluster.currentTerm(candidate)) : 1;
-        for (long k = 0; k < timeouts; k++) {
+        long latest = latestTerm();
+        boolean isOpen =
+                voters.stream().noneMatch(voter -> cluster.leads(voter) && cluster.currentTerm(voter) == latest);
+        long term = rng.chance(isOpen ? 0.5 : 0.15) ? latest : latest + 1;
+        for (long k = Math.max(1, term - cluster.currentTerm(candidate)); k > 0; k--) {
             cluster.step(new Decision.Timeout(candidate));
         }
-        for (int voter : voters) {
+        boolean isUndecided = rng.chance(undecidedProbability);
+        for (int voter : isUndecided ? voters.subList(0, rng.below(nodes)) : voters) {
             if (!cluster.leads(candidate) && rng.chance(0.95)) {
                 deliverLast(candidate, voter, MessageKind.REQUEST_VOTE);
-                deliverLast(voter, candidate, MessageKind.REQUEST_VOTE_RESPONSE);
+                if (!isUndecided || rng.chance(0.3)) {
+                    deliverLast(voter, candidate, MessageKind.REQUEST_VOTE_RESPONSE);
+                }
             }
         }
+    }
+
+    private long latestTerm() {
+        return IntStream.rangeClosed(1, nodes)
+                .mapToLong(cluster::currentTerm)
+                .max()
+                .orElse(0);
     }
 
     /** Lets a node append entries and replicate them a few times, as long as it is the leader. */
@@ -103,11 +134,14 @@ final class ElectionRun {
         for (int round = rng.below(changesVoters ? 4 : 3); round > 0 && cluster.leads(leader); round--) {
             if (changesVoters && rng.chance(0.6)) {
                 changeVoters(leader);
-            } else if (rng.chance(0.3)) {
+            }
+            while (rng.chance(proposalProbability)) {
                 cluster.step(new Decision.Propose(leader, "v" + (1 + rng.below(2))));
             }
-            for (int follower : others(leader)) {
-                if (cluster.leads(leader) && rng.chance(replicationProbability)) {
+            // Independent choices for each follower would make "only one" and "all but one" rare.
+            List<Integer> followers = others(leader);
+            for (int follower : followers.subList(0, rng.oneOf(1, nodes - 2, 1 + rng.below(nodes - 1)))) {
+                if (cluster.leads(leader)) {
                     replicate(leader, follower);
                 }
             }
@@ -123,7 +157,7 @@ final class ElectionRun {
         cluster.step(new Decision.Send(
                 leader, follower, after, to - after, rng.chance(0.8) ? commit : rng.below(commit + 1)));
         deliverLast(leader, follower, MessageKind.APPEND_ENTRIES);
-        if (rng.chance(0.85)) {
+        if (!rng.chance(delayProbability)) {
             deliverLast(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
         }
     }
@@ -144,12 +178,36 @@ final class ElectionRun {
         }
     }
 
-    /** Delivers one of the last three messages of a random kind on a random link, possibly as a duplicate. */
+    /**
+     * Delivers a message late or again, and possibly the reply. A receiver ignores most old messages, so this usually picks
+     * one from a term that the receiver has not left yet.
+     */
     private void deliverOld() {
-        int from = 1 + rng.below(nodes);
-        int to = others(from).get(0);
-        MessageKind kind = rng.oneOf(MessageKind.values());
-        cluster.step(new Decision.Deliver(new MessageRef(from, to, kind, -1 - rng.below(3))));
+        List<Envelope<?>> sent = cluster.links().remembered();
+        if (rng.chance(0.85)) {
+            sent.removeIf(packet -> term(packet) < cluster.currentTerm(packet.to()));
+        }
+        if (rng.chance(0.5)) {
+            long latest = latestTerm();
+            sent.removeIf(packet -> packet.isDelivered() || term(packet) == latest);
+        }
+        if (rng.chance(0.5)) {
+            sent.removeIf(packet -> packet.kind() != MessageKind.APPEND_ENTRIES);
+        }
+        if (sent.isEmpty()) {
+            return;
+        }
+        Envelope<?> packet = sent.get(rng.below(sent.size()));
+        cluster.step(new Decision.Deliver(packet.ref()));
+        if (packet.kind() == MessageKind.REQUEST_VOTE && rng.chance(0.7)) {
+            deliverLast(packet.to(), packet.from(), MessageKind.REQUEST_VOTE_RESPONSE);
+        } else if (packet.kind() == MessageKind.APPEND_ENTRIES && rng.chance(0.7)) {
+            deliverLast(packet.to(), packet.from(), MessageKind.APPEND_ENTRIES_RESPONSE);
+        }
+    }
+
+    private static long term(Envelope<?> packet) {
+        return ((Message) packet.message()).term();
     }
 
     private void deliverLast(int from, int to, MessageKind kind) {
@@ -159,13 +217,16 @@ final class ElectionRun {
         }
     }
 
-    /** The other nodes, shuffled. */
+    /** The other nodes, shuffled, and possibly with the oldest terms last. */
     private List<Integer> others(int node) {
         List<Integer> others = new ArrayList<>();
         for (int other = 1; other <= nodes; other++) {
             if (other != node) {
                 others.add(rng.below(others.size() + 1), other);
             }
+        }
+        if (rng.chance(laggardsLastProbability)) {
+            others.sort(Comparator.comparingLong(other -> -cluster.currentTerm(other)));
         }
         return others;
     }

@@ -105,7 +105,7 @@ public final class Invariant {
     }
 
     void mustHold(RunSearch.Outcome outcome) {
-        outcome.failing().values().forEach(this::fail);
+        outcome.failing().values().forEach(run -> fail(runs.shrink(run)));
         outcome.omitted().forEach((name, why) -> {
             throw new NoVerdictError(name + " cannot be checked after each step: " + why);
         });

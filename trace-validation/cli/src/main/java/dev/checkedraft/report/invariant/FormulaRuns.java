@@ -6,8 +6,6 @@ import dev.checkedraft.invariant.RunSearch.FailingRun;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.text.Plurals;
-import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,13 +19,17 @@ final class FormulaRuns {
     /** The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. */
     private static final int FIRST_RUNS = 200;
 
-    /** After the first runs, one in this many has all fault types. The rest are election runs, which refute more. */
-    private static final int FAULT_RUN_INTERVAL = 8;
+    /** The work, as {@link RunSearch.Outcome} counts it, that takes about a second. Unlike time, it is the same on any machine. */
+    private static final long SECOND = 12_000_000;
 
-    /** The CPU time for the first and the remaining runs, unless their number is given. */
-    private static final Duration FIRST_TIME = Duration.ofSeconds(3);
+    /** The total work by the end of each stage, unless the number of runs is given. */
+    private static final long FIRST_WORK = 2 * SECOND;
 
-    private static final Duration REMAINING_TIME = Duration.ofSeconds(27);
+    private static final long MORE_WORK = 4 * SECOND;
+    private static final long ALL_WORK = 15 * SECOND;
+
+    /** After the first runs, one part in this many of the work goes to runs with all fault types. Election runs refute more. */
+    private static final int FAULT_RUN_SHARE = 6;
 
     private final RunSearch core;
     private final String name;
@@ -38,7 +40,12 @@ final class FormulaRuns {
     /** The formula's premises that were true in some state of the first runs. An unmet one may make it vacuous. */
     private final Set<Place> met = new HashSet<>();
 
+    /** The runs have the seeds that follow this one. */
+    private final long seed;
+
     private int made = 0;
+    private long work = 0;
+    private long faultRunWork = 0;
 
     /** The number of runs in which the formula was skipped in some state, because a variable that it reads was unknown. */
     private int incomplete = 0;
@@ -49,26 +56,37 @@ final class FormulaRuns {
     /** Whether the formula has failed in a run that an edited spec may not allow. No more runs are made then. */
     private boolean failsOnlyInCore;
 
-    /** Prepares the runs. {@code given} is their number; null for as many as the CPU time budget allows. */
+    /** Prepares the runs. {@code given} is their number; null for as many as the budget allows. */
     FormulaRuns(
             RunSearch core,
             String name,
+            long seed,
             @Nullable Integer given,
             Predicate<FailingRun> isRunOfSpec,
             ProgressLine line) {
         this.isRunOfSpec = isRunOfSpec;
         this.core = core;
         this.name = name;
+        this.seed = seed;
         this.given = given;
         this.line = line;
     }
 
     void runFirst() {
-        run(FIRST_RUNS, FIRST_TIME);
+        run(FIRST_RUNS, FIRST_WORK, 2);
+    }
+
+    /** Makes the runs that take less time than the prover's retries. */
+    void runMore() {
+        run(Integer.MAX_VALUE, MORE_WORK, FAULT_RUN_SHARE);
     }
 
     void runRemaining() {
-        run(Integer.MAX_VALUE, REMAINING_TIME);
+        run(Integer.MAX_VALUE, ALL_WORK, FAULT_RUN_SHARE);
+    }
+
+    int made() {
+        return made;
     }
 
     /** The run after which the formula is false or undefined; null if there is none. */
@@ -77,30 +95,49 @@ final class FormulaRuns {
         return failing;
     }
 
-    private void run(int maxRuns, Duration time) {
-        long end = cpuTime() + time.toNanos();
+    private void run(int maxRuns, long maxWork, int faultRunShare) {
         while (failing == null
                 && !failsOnlyInCore
                 && made < maxRuns
-                && (given == null ? cpuTime() < end : made < given)) {
+                && (given == null ? work < maxWork : made < given)) {
             line.show("%s: %,d random runs", name, made);
-            boolean isFirst = ++made <= FIRST_RUNS;
-            Set<Place> premises = isFirst ? met : null;
-            RunSearch.Outcome outcome = made % (isFirst ? 2 : FAULT_RUN_INTERVAL) == 1
-                    ? core.randomRun(made, List.of(name), premises)
-                    : core.electionRun(made, List.of(name), premises);
+            Set<Place> premises = ++made <= FIRST_RUNS ? met : null;
+            boolean hasFaults = faultRunWork * faultRunShare <= work;
+            RunSearch.Outcome outcome = hasFaults
+                    ? core.randomRun(seed + made, List.of(name), premises)
+                    : core.electionRun(seed + made, List.of(name), premises);
+            work += outcome.work();
+            faultRunWork += hasFaults ? outcome.work() : 0;
             extent = extent.max(outcome.extent());
             incomplete += outcome.omitted().size();
             FailingRun found = outcome.failing().get(name);
-            failsOnlyInCore = found != null && !isRunOfSpec.test(found);
-            failing = failsOnlyInCore ? null : found;
+            if (found != null) {
+                FailingRun shrunk = core.shrink(withFewerServers(found));
+                failsOnlyInCore = !isRunOfSpec.test(shrunk);
+                failing = failsOnlyInCore ? null : shrunk;
+            }
         }
     }
 
-    /** This thread's CPU time. Unlike a wall-time budget, a CPU budget allows as many runs on a busy machine. */
-    private static long cpuTime() {
-        long time = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        return time < 0 ? System.nanoTime() : time;
+    /**
+     * Searches smaller clusters for the same failure. Shrinking can rarely remove a server from a deep counterexample, because
+     * each of its quorums would need other members. The effort for each size grows with that for the first failure.
+     */
+    private FailingRun withFewerServers(FailingRun found) {
+        for (int servers = 3; servers < found.schedule().setup().nodes(); servers++) {
+            // Five servers suffice for almost any failure, so they are worth a longer search.
+            long left = servers == 5 ? 2 * SECOND : SECOND / 10 + work / 10;
+            for (long next = seed + made + 1; left > 0; next++) {
+                RunSearch.Outcome outcome = core.electionRun(next, servers, List.of(name), null);
+                FailingRun smaller = outcome.failing().get(name);
+                if (smaller != null
+                        && smaller.failure().isFalse() == found.failure().isFalse()) {
+                    return smaller;
+                }
+                left -= outcome.work();
+            }
+        }
+        return found;
     }
 
     /** The report lines about the runs: how many the formula held in, and how large they were. */
