@@ -8,7 +8,12 @@ FactsInit == ProofInit
 FactsNext == ProofNext
 
 THEOREM ProofSpec =>
-    [](/\ SentToOthers /\ SentInOwnTerm /\ NoMatchWithItself /\ CandidateCountsItself /\ LeaderEndsInItsTerm
-       /\ VoteIsOfReachedTerm /\ SuccessGoesToLeader /\ SuccessIsKept /\ TermLogsHaveNoOps /\ LogsHaveNoOps
-       /\ CommitIsKept /\ SentCommitIsKept /\ CommittedOnMajority /\ LackedIsUnacknowledged)
+    /\ [](/\ SentToOthers /\ SentInOwnTerm /\ NoMatchWithItself /\ CandidateCountsItself /\ LeaderEndsInItsTerm
+          /\ VoteIsOfReachedTerm /\ SuccessGoesToLeader /\ SuccessIsKept /\ TermLogsHaveNoOps /\ LogsHaveNoOps
+          /\ CommitIsKept /\ SentCommitIsKept /\ CommittedOnMajority /\ LackedIsUnacknowledged
+          /\ EntryHasLeader /\ LogsAreSorted /\ CandidateIsAboveItsLog /\ SentEntriesAreCreated /\ AskedEntryIsCreated
+          /\ AskerVotedForItself /\ SenderKeepsCommit /\ SentCommitIsKnown /\ OwnCommitIsKnown /\ ElectedKeepsVoters
+          /\ SentCommitOnMajority /\ OwnCommitIsMatched /\ ChosenIsHeld /\ UpToDateHasChosen /\ ElectableHasChosen
+          /\ ElectableHasCommitted)
+    /\ CommittedCopyIsKept /\ OwnCommitIsKept /\ LeaderLogGrows /\ WinnerHasCommitted /\ CommittedStaysOnMajority
 =============================================================================

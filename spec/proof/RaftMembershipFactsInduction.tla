@@ -35,8 +35,11 @@ ChangesOverlap == \A i \in Server : \A k \in DOMAIN log[i] :
 VoterSetsAreNotEmpty == \A i \in Server : Config(log[i]) # {} /\ \A voters \in Config(log[i]) : voters # {}
 
 THEOREM ProofSpec =>
-    [](/\ Facts!SentToOthers /\ Facts!SentInOwnTerm /\ Facts!NoMatchWithItself /\ Facts!CandidateCountsItself
-       /\ Facts!LeaderEndsInItsTerm /\ Facts!VoteIsOfReachedTerm /\ Facts!AppendFromLeader /\ Facts!SuccessGoesToLeader
-       /\ Facts!SuccessIsKept /\ Facts!TermLogsHaveNoOps /\ Facts!LogsHaveNoOps /\ Facts!CommitIsKept
-       /\ Facts!SentCommitIsKept /\ LeaderStoresAll /\ LeaderVotedForItself /\ ChangesOverlap /\ VoterSetsAreNotEmpty)
+    /\ [](/\ Facts!SentToOthers /\ Facts!SentInOwnTerm /\ Facts!NoMatchWithItself /\ Facts!CandidateCountsItself
+          /\ Facts!LeaderEndsInItsTerm /\ Facts!VoteIsOfReachedTerm /\ Facts!AppendFromLeader /\ Facts!SuccessGoesToLeader
+          /\ Facts!SuccessIsKept /\ Facts!TermLogsHaveNoOps /\ Facts!LogsHaveNoOps /\ Facts!CommitIsKept
+          /\ Facts!SentCommitIsKept /\ LeaderStoresAll /\ LeaderVotedForItself /\ ChangesOverlap /\ VoterSetsAreNotEmpty
+          /\ Facts!EntryHasLeader /\ Facts!LogsAreSorted /\ Facts!SentEntriesAreCreated /\ Facts!AskedEntryIsCreated
+          /\ Facts!AskerVotedForItself /\ Facts!SenderKeepsCommit /\ Facts!SentCommitIsKnown /\ Facts!OwnCommitIsKnown)
+    /\ Facts!CommittedCopyIsKept /\ Facts!OwnCommitIsKept /\ Facts!LeaderLogGrows /\ Facts!WinnerHasCommitted
 =============================================================================

@@ -190,6 +190,13 @@ final class Claims {
      * too many facts overwhelm the solver.
      */
     boolean offers(String fact) {
+        return offers(fact, plan.retry());
+    }
+
+    boolean offers(String fact, long retry) {
+        if (plan.retryOf(fact) > 0) {
+            return plan.retryOf(fact) <= retry;
+        }
         return plan.offered().isEmpty() || plan.offered().contains(stateOf(fact)) || unplanned.contains(stateOf(fact));
     }
 
@@ -395,6 +402,18 @@ final class Claims {
                 && !provedForRelation.containsKey(name);
     }
 
+    /**
+     * The reserved step lemmas in {@code definedAfter} that the base has proved well-defined and true for a relation that all
+     * of these steps take. For example, one shows that {@code log'[i][k]} is defined if k is committed.
+     */
+    List<String> reservedFor(List<ActionPath> steps) {
+        return plan.definedAfter().stream()
+                .filter(use -> plan.retryOf(use) > 0 && provedForRelation.containsKey(use))
+                .filter(use ->
+                        steps.stream().allMatch(step -> step.passed.contains(provedForRelation.getOrDefault(use, ""))))
+                .toList();
+    }
+
     private List<String> withoutInheritedStepClaims(List<String> uses) {
         return uses.stream()
                 .filter(use -> !inheritedClaims.containsKey(use) || !isStep(use) || isInheritedForAllSteps(use))
@@ -449,6 +468,15 @@ final class Claims {
                 throw new IOException(file + ": \"offered\" lists " + fact + ", which is not a claim");
             }
         }
+        List<String> basic = new ArrayList<>(Lists.join(plan.kinds(), defined));
+        basic.addAll(plan.definedAfter());
+        plan.refinements().forEach(refinement -> basic.addAll(refinement.uses()));
+        for (List<String> group : plan.reserved()) {
+            if (group.stream().anyMatch(fact -> find(fact) == null)
+                    || basic.stream().anyMatch(fact -> plan.retryOf(fact) > plan.retry())) {
+                throw new IOException(file + ": \"reserved\" may only list claims that nothing but other claims uses");
+            }
+        }
         for (String kind : plan.kinds()) {
             Claim claim = find(kind);
             if (claim == null || claim.sort() != Sort.INVARIANT) {
@@ -467,6 +495,10 @@ final class Claims {
                     // A consequence must hold in every state, even in one that has no successor.
                     throw new IOException(file + ": " + claim.name() + " is a state predicate, but uses " + use
                             + ", which is an action formula");
+                }
+                if (plan.retryOf(use) > Math.max(plan.retryOf(claim.name()), plan.retry())) {
+                    // After an edit, a lemma is checked only when a retry needs it.
+                    throw new IOException(file + ": " + claim.name() + " uses " + use + ", which is reserved");
                 }
                 boolean early = (!ofStep && claim.sort() != Sort.CONSEQUENCE) || proved.contains(name);
                 if (!known || !early) {

@@ -425,8 +425,10 @@ final class Obligations {
                 .filter(name -> spec.tree.knows(name) && Nodes.uses(spec.tree.definition(name), List.of("Cardinality")))
                 .toList();
         List<String> ofStates = uses.stream().filter(use -> !known.isStep(use)).toList();
-        List<String> facts = Lists.join(
-                ofStates, uses.stream().filter(known::isInheritedForAllSteps).toList());
+        List<String> inherited =
+                uses.stream().filter(known::isInheritedForAllSteps).toList();
+        List<String> facts =
+                Lists.join(ofStates, ofSteps ? Lists.join(inherited, known.reservedFor(steps)) : inherited);
         for (Claim claim : plan.claims()) {
             if (chosen.test(DEFINED) || chosen.test(claim.name())) {
                 boolean isPrerequisite = !ofSteps && order.isPrerequisite(claim.name());

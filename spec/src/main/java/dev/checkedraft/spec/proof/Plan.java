@@ -39,6 +39,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param definedAfter further claims for the well-definedness of formulas about the state after a step
  * @param total the named operators that are proved well-defined once, for all arguments, instead of at each use
  * @param offered the claims that {@link PlanSearch} may use, besides those that it is to prove; all if empty
+ * @param reserved groups of lemmas that the search may use only in a retry. Every offered fact can make the solver miss a
+ *     proof, so new lemmas go into a new last group, where they cannot affect the attempts that succeed without them
+ * @param retry 0 for the usual search; n for a more thorough one that may use the first n groups of {@code reserved}
  * @param refinements the specs that this spec refines; at most one
  * @param claims the claims, ordered so that each uses only earlier claims, apart from the induction hypothesis
  */
@@ -62,6 +65,8 @@ record Plan(
         List<String> definedAfter,
         Set<String> total,
         List<String> offered,
+        List<List<String>> reserved,
+        long retry,
         List<Refinement> refinements,
         List<Claim> claims) {
 
@@ -107,6 +112,8 @@ record Plan(
                 Lists.join(base.definedAfter, definedAfter),
                 union(base.total, total),
                 Lists.join(base.offered, offered),
+                Lists.join(base.reserved, reserved),
+                retry,
                 refinements,
                 claims);
     }
@@ -141,8 +148,20 @@ record Plan(
                 definedAfter,
                 total,
                 offered,
+                reserved,
+                retry,
                 otherRefinements,
                 otherClaims);
+    }
+
+    /** The number of the first retry that may use a fact; 0 if the fact is not reserved. */
+    int retryOf(String fact) {
+        for (int k = 0; k < reserved.size(); k++) {
+            if (reserved.get(k).contains(Claims.stateOf(fact))) {
+                return k + 1;
+            }
+        }
+        return 0;
     }
 
     private static Set<String> union(Set<String> a, Set<String> b) {

@@ -100,8 +100,8 @@ final class Trials {
      */
     List<String> withoutClosed(List<String> facts) {
         return facts.stream()
-                .filter(fact ->
-                        !Nodes.uses(spec.tree.definition(fact), known.plan().closed()))
+                .filter(fact -> !Nodes.uses(
+                        spec.tree.definition(Claims.stateOf(fact)), known.plan().closed()))
                 .toList();
     }
 

@@ -11,10 +11,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Finds which of an obligation's facts its proof needs, from the solver's unsatisfiable core. */
 final class UsedFacts {
     /**
-     * A prover with a low effort limit. A proof that needs no hints is cheap, while a failing attempt with all facts
+     * A low effort limit. A proof that needs no hints is cheap, while a failing attempt with all facts
      * assumed often uses up its whole limit.
      */
-    private static final Prover EASY = new Prover(1, Prover.LIMIT / 16, 0);
+    static final int LIMIT = Prover.LIMIT / 16;
+
+    private static final Prover EASY = new Prover(1, LIMIT, 0);
 
     private static final String ASSERT = "(assert ";
     private static final String ORIGIN = ") ; ";
@@ -37,6 +39,10 @@ final class UsedFacts {
 
     /** The facts in {@code obligation.uses()} that are in the unsatisfiable core; null if the solver finds no proof. */
     static @Nullable Set<String> of(Obligation obligation) {
+        return of(obligation, LIMIT);
+    }
+
+    static @Nullable Set<String> of(Obligation obligation, int limit) {
         StringBuilder text = new StringBuilder();
         Set<String> facts = new LinkedHashSet<>();
         for (String line : Prover.commands(obligation.text()).split("\n", -1)) {
@@ -54,12 +60,13 @@ final class UsedFacts {
         // Use a fresh context. Z3's search depends on a context's history, so sharing one would let other claims change
         // the result.
         try (RepeatableContext context = new RepeatableContext()) {
-            return core(text.toString(), facts, context);
+            return core(text.toString(), facts, context, limit);
         }
     }
 
-    private static @Nullable Set<String> core(String commands, Set<String> facts, RepeatableContext context) {
-        Solver solver = EASY.solver(context, EASY.limit());
+    private static @Nullable Set<String> core(
+            String commands, Set<String> facts, RepeatableContext context, int limit) {
+        Solver solver = EASY.solver(context, limit);
         solver.add(context.parse(commands));
         BoolExpr[] assumed =
                 facts.stream().map(fact -> context.mkBoolConst(USE + fact)).toArray(BoolExpr[]::new);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
@@ -14,6 +15,8 @@ import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -166,6 +169,44 @@ class FormulaProofTest {
             assertTrue(proof.isProved(name), name);
         }
         assertFalse(proof.isProved("Wrong"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Raft", "RaftMembership"})
+    void onlyARetryUsesTheReservedLemmas(String spec) throws IOException, InterruptedException {
+        Formulas formulas = Formulas.parse(SPEC, "EXTENDS " + spec + """
+
+                Announced == \\A m \\in messages : m.type = "AppendEntries" => m.leaderCommit <= Len(log[m.from])
+                Unguarded == \\A i \\in Server : \\A k \\in 1..commitIndex[i] : log'[i][k] = log[i][k]
+                Undefined == \\A i \\in Server : \\A k \\in DOMAIN log[i] : log'[i][k] = log'[i][k]
+                """, "mine.tla", false);
+        List<String> announced = List.of("Announced");
+        assertFalse(FormulaProof.of(formulas, announced).isProved("Announced"));
+        assertTrue(FormulaProof.of(formulas, announced, 1).isProved("Announced"));
+        assertTrue(FormulaProof.of(formulas, List.of("Unguarded"), 1).isProved("Unguarded"));
+        assertFalse(FormulaProof.of(formulas, List.of("Undefined"), 1).isProved("Undefined"));
+    }
+
+    @Test
+    void aFalseReservedLemmaStopsOnlyTheRetry() throws IOException, InterruptedException {
+        Formulas formulas = Formulas.parse(SPEC, "TRUE", "mine.tla", false);
+        Path facts = formulas.files().find("RaftFacts.tla");
+        Files.writeString(
+                facts, Files.readString(facts).replace("Len(log[a]) <= Len(log'[a])", "Len(log[a]) = Len(log'[a])"));
+        assertNull(FormulaProof.gapInBase(formulas, 0));
+        assertTrue(String.valueOf(FormulaProof.gapInBase(formulas, 1)).contains("LeaderLogGrows"));
+    }
+
+    /** The first attempt would rely on a lemma that has not been checked. */
+    @ParameterizedTest
+    @ValueSource(strings = {"SentToOthers", "TypeOK"})
+    void aLemmaThatOtherProofsNeedCannotBeReserved(String lemma) throws IOException {
+        Formulas formulas = Formulas.parse(SPEC, "TRUE", "mine.tla", false);
+        Path plan = formulas.files().find("RaftFactsInduction.json");
+        Files.writeString(plan, Files.readString(plan).replaceFirst("\"EntryHasLeader\"", "\"" + lemma + "\""));
+        String message = assertThrows(IOException.class, () -> FormulaProof.gapInBase(formulas, 0))
+                .getMessage();
+        assertTrue(message.contains("reserved"), message);
     }
 
     /** Each is false, or has no value, in every state. */

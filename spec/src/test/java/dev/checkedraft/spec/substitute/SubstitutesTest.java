@@ -81,7 +81,10 @@ class SubstitutesTest {
     private static void proveAndRecord(Substitute proof, String fingerprint) throws IOException, InterruptedException {
         String module = proof.name().replace(PROOF, "");
         SpecFiles files = SpecFiles.in(Path.of(".")).copy();
-        assertNull(FormulaProof.gapInBase(Formulas.parse(files, "EXTENDS " + module + " A == TRUE", "formula", false)));
+        Formulas formulas = Formulas.parse(files, "EXTENDS " + module + " A == TRUE", "formula", false);
+        for (int retry = 0; retry <= FormulaProof.retries(formulas); retry++) {
+            assertNull(FormulaProof.gapInBase(formulas, retry));
+        }
         Path file = FOLDER.resolve(Substitute.FILE);
         Files.writeString(file, Files.readString(file).replace(proof.valid().get(0), fingerprint));
     }

@@ -92,6 +92,15 @@ class InvariantCommandTest {
         assertFalse(run.out().contains("probably"), run.out());
     }
 
+    /** No small state breaks this formula. */
+    @Test
+    @Tag("prover")
+    void neitherAdvisesAnInvariantOnlyWithACounterexampleToInduction() {
+        CommandRun run = raft("invariant", "\\A i \\in Server : currentTerm[i] < 1000", "--runs=10");
+        assertAnswer(3, "search further with --runs", run);
+        assertFalse(run.out().contains("an invariant") || run.out().contains("supporting"), run.out());
+    }
+
     @Test
     @Tag("prover")
     void tlcRefutesAPropertyOfSteps() {

@@ -57,9 +57,9 @@ public final class ClusterSearch {
     public List<FormulaAnswer> answers() throws IOException, InterruptedException {
         // Rechecking the proof of an edited spec takes longer than all walks, so in that case do all walks first.
         walk(isEdited ? walkCount : Math.min(FIRST_WALKS, walkCount));
-        answers.proveEachAlone(this::premisesNeverMet);
+        answers.proveEachAlone(0, this::premisesNeverMet);
         walk(walkCount);
-        answers.proveTogether(this::premisesNeverMet);
+        answers.proveTogether(0, this::premisesNeverMet);
         for (String name : answers.unanswered()) {
             List<String> details = new ArrayList<>(summary(name));
             FormulaProof proof = answers.stuck(name);
@@ -140,8 +140,8 @@ public final class ClusterSearch {
         if (!facts.isEmpty()) {
             lines.add("These proved invariants are not sufficient: " + String.join(", ", facts) + ".");
         }
-        lines.add("If these actions cannot violate it, add a supporting invariant to the same file. If they"
-                + " can, raise --runs.");
+        lines.add("It may be false: raise --runs to search further. If it is true, try its conjuncts as separate"
+                + " formulas, to find the one that is stuck.");
         return lines;
     }
 }

@@ -59,7 +59,13 @@ final class FormulaAdvice {
         }
         List<String> lines = new ArrayList<>(List.of("The solver found no counterexample to induction with"));
         finding.without().forEach(size -> lines.add("  " + size));
-        lines.add("A larger counterexample may exist, or the solver may need a hint.");
         return lines;
+    }
+
+    /** The advice if neither a run nor a counterexample to induction shows whether the formula is true, or what a proof lacks. */
+    static String whatToTry(boolean canRunCore, int runs) {
+        String search = canRunCore ? "--runs " + 10L * Math.max(runs, 1000) : "`raft check hunt`";
+        return "It may be false: search further with " + search + ". If it is true, the solver is stuck: try its"
+                + " conjuncts as separate formulas, and avoid counting (docs/INVARIANTS.md#neither).";
     }
 }

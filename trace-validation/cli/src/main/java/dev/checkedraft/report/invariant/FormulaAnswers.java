@@ -28,7 +28,10 @@ final class FormulaAnswers {
     /** For each formula, the proof attempt to report on: the first joint attempt or, without one, its attempt alone. */
     private final Map<String, FormulaProof> attempts = new HashMap<>();
 
-    /** Why nothing can be proved; null if the prover can be used. */
+    /** The last retry whose facts are known to be proved; -1 if there is none. */
+    private int lastRetry = -1;
+
+    /** Why the retry after that one cannot be made; null if it has not been tried. */
     private @Nullable String noProof;
 
     FormulaAnswers(Formulas formulas, boolean isEdited, ProgressLine line, Consumer<FormulaAnswer> listener) {
@@ -69,7 +72,7 @@ final class FormulaAnswers {
                 .toList();
     }
 
-    private boolean isWrong(String name) {
+    boolean isWrong(String name) {
         FormulaAnswer answer = answers.get(name);
         return answer != null && answer.exit() != ExitCode.OK;
     }
@@ -79,37 +82,45 @@ final class FormulaAnswers {
         return name + ": " + words + " (" + formulas.spec() + ".tla)";
     }
 
-    Map<String, FormulaProof> attempts() {
-        return Map.copyOf(attempts);
-    }
-
-    /** Tries to prove each unanswered formula on its own. {@code notes} gives extra lines for the result of a proved formula. */
-    void proveEachAlone(Function<String, List<String>> notes) throws IOException, InterruptedException {
-        if (unanswered().isEmpty()) {
-            return;
+    /**
+     * Tries to prove each unanswered formula on its own, and returns the attempts.
+     *
+     * @param retry 0 at first, and then the numbers of the {@link FormulaProof#retries} in order
+     * @param notes gives extra lines for the result of a proved formula
+     */
+    Map<String, FormulaProof> proveEachAlone(int retry, Function<String, List<String>> notes)
+            throws IOException, InterruptedException {
+        Map<String, FormulaProof> alone = new HashMap<>();
+        if (unanswered().isEmpty() || retry > lastRetry + 1) {
+            return alone;
         }
         line.show("proving");
-        noProof = Prover.missing();
-        if (noProof == null && isEdited) {
-            noProof = FormulaProof.gapInBase(formulas);
+        String gap = Prover.missing();
+        if (gap == null && isEdited) {
+            gap = FormulaProof.gapInBase(formulas, retry);
         }
-        if (noProof == null) {
-            for (String name : unanswered()) {
-                attempts.put(name, prove(List.of(name), notes));
-            }
+        if (gap != null) {
+            noProof = gap;
+            return alone;
         }
+        lastRetry = retry;
+        for (String name : unanswered()) {
+            alone.put(name, prove(List.of(name), retry, notes));
+        }
+        attempts.putAll(alone);
+        return alone;
     }
 
     /**
      * Tries to prove the formulas together, so that each proof may use the other formulas. The prover may needlessly
      * rely on a formula that stays unproved, so the attempt is repeated without the formulas whose own proof failed.
      */
-    void proveTogether(Function<String, List<String>> notes) throws IOException, InterruptedException {
+    void proveTogether(int retry, Function<String, List<String>> notes) throws IOException, InterruptedException {
         List<String> names =
                 formulas.names().stream().filter(name -> !isWrong(name)).toList();
         Map<String, FormulaProof> first = new HashMap<>();
-        while (noProof == null && formulas.names().size() > 1 && !Collections.disjoint(names, unanswered())) {
-            FormulaProof proof = prove(names, notes);
+        while (retry <= lastRetry && formulas.names().size() > 1 && !Collections.disjoint(names, unanswered())) {
+            FormulaProof proof = prove(names, retry, notes);
             names.forEach(name -> first.putIfAbsent(name, proof));
             List<String> rest = names.stream()
                     .filter(name -> answers.containsKey(name) || onlyAwaitsOthers(name, proof))
@@ -125,10 +136,10 @@ final class FormulaAnswers {
                 && proof.open(name).isEmpty();
     }
 
-    private FormulaProof prove(List<String> names, Function<String, List<String>> notes)
+    private FormulaProof prove(List<String> names, int retry, Function<String, List<String>> notes)
             throws IOException, InterruptedException {
         line.show("proving %s", names.size() == 1 ? names.get(0) : "the formulas together");
-        FormulaProof proof = FormulaProof.of(formulas, names);
+        FormulaProof proof = FormulaProof.of(formulas, names, retry);
         for (String name : names) {
             if (proof.isProved(name) && !answers.containsKey(name)) {
                 List<String> uses = proof.uses(name);
