@@ -20,7 +20,7 @@ final class FormulaRuns {
     private static final int FIRST_RUNS = 200;
 
     /** The work, as {@link RunSearch.Outcome} counts it, that takes about a second. Unlike time, it is the same on any machine. */
-    private static final long SECOND = 12_000_000;
+    private static final long SECOND = 16_000_000;
 
     /** The total work by the end of each stage, unless the number of runs is given. */
     private static final long FIRST_WORK = 2 * SECOND;
@@ -112,7 +112,7 @@ final class FormulaRuns {
             incomplete += outcome.omitted().size();
             FailingRun found = outcome.failing().get(name);
             if (found != null) {
-                FailingRun shrunk = core.shrink(withFewerServers(found));
+                FailingRun shrunk = core.shrink(smallest(found));
                 failsOnlyInCore = !isRunOfSpec.test(shrunk);
                 failing = failsOnlyInCore ? null : shrunk;
             }
@@ -120,24 +120,32 @@ final class FormulaRuns {
     }
 
     /**
-     * Searches smaller clusters for the same failure. Shrinking can rarely remove a server from a deep counterexample, because
-     * each of its quorums would need other members. The effort for each size grows with that for the first failure.
+     * Searches for the same failure with fewer servers, and then with fewer steps. Shrinking alone often gets stuck: a quorum
+     * needs another member if a server is removed, and a message needs other indexes if an entry is.
      */
-    private FailingRun withFewerServers(FailingRun found) {
-        for (int servers = 3; servers < found.schedule().setup().nodes(); servers++) {
+    private FailingRun smallest(FailingRun found) {
+        int most = found.schedule().setup().nodes();
+        FailingRun best = null;
+        for (int servers = 3; servers <= most && best == null; servers++) {
+            best = servers == most ? found : null;
+            long brief = SECOND / 16 + work / 10;
             // Five servers suffice for almost any failure, so they are worth a longer search.
-            long left = servers == 5 ? 2 * SECOND : SECOND / 10 + work / 10;
+            long left = servers == 5 && best == null ? 2 * SECOND : brief;
             for (long next = seed + made + 1; left > 0; next++) {
                 RunSearch.Outcome outcome = core.electionRun(next, servers, List.of(name), null);
-                FailingRun smaller = outcome.failing().get(name);
-                if (smaller != null
-                        && smaller.failure().isFalse() == found.failure().isFalse()) {
-                    return smaller;
-                }
+                FailingRun other = outcome.failing().get(name);
                 left -= outcome.work();
+                if (other != null
+                        && other.failure().isFalse() == found.failure().isFalse()) {
+                    best = best == null
+                                    || other.schedule().size() < best.schedule().size()
+                            ? other
+                            : best;
+                    left = Math.min(left, brief);
+                }
             }
         }
-        return found;
+        return best == null ? found : best;
     }
 
     /** The report lines about the runs: how many the formula held in, and how large they were. */

@@ -79,6 +79,7 @@ class NaturalFormulasTest {
         Formulas formulas = parse(Files.readString(file));
         RunSearch core = new RunSearch(formulas);
         List<Integer> made = new ArrayList<>();
+        List<Integer> steps = new ArrayList<>();
         for (int k = 1; k <= 5; k++) {
             FormulaRuns runs = runs(core, formulas.names().get(0), k * SEED_DISTANCE);
             runs.runFirst();
@@ -88,8 +89,9 @@ class NaturalFormulasTest {
                     runs.failing().schedule().setup().nodes() <= 5,
                     runs.failing().schedule()::text);
             made.add(runs.made());
+            steps.add(runs.failing().schedule().size());
         }
-        System.out.println(file.getFileName() + " is refuted in run " + made);
+        System.out.println(file.getFileName() + " is refuted in run " + made + ", with steps " + steps);
     }
 
     /** Work is counted, not measured, so the second search makes as many runs although the JVM is now warm. */
