@@ -96,8 +96,9 @@ class NaturalFormulasTest {
 
     /** Work is counted, not measured, so the second search makes as many runs although the JVM is now warm. */
     @Test
+    @Tag("long") // uses up the first stage twice
     void budgetIsTheSameEachTimeAndSmallerForACostlyFormula() throws IOException {
-        RunSearch core = new RunSearch(parse("Costly == \\A a, b, c \\in messages : a.term + b.term + c.term > 0"));
+        RunSearch core = new RunSearch(parse("Costly == \\A a, b \\in messages, k \\in 1..4 : a.term + b.term > 0"));
         FormulaRuns first = runs(core, "Costly", 0);
         FormulaRuns second = runs(core, "Costly", 0);
         first.runFirst();
