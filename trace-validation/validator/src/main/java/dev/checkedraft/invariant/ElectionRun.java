@@ -207,7 +207,7 @@ final class ElectionRun {
     }
 
     private static long term(Envelope<?> packet) {
-        return ((Message) packet.message()).term();
+        return packet.message() instanceof Message message ? message.term() : 0;
     }
 
     private void deliverLast(int from, int to, MessageKind kind) {
