@@ -496,7 +496,7 @@ final class Claims {
                     throw new IOException(file + ": " + claim.name() + " is a state predicate, but uses " + use
                             + ", which is an action formula");
                 }
-                if (plan.retryOf(use) > Math.max(plan.retryOf(claim.name()), plan.retry())) {
+                if (!mayUse(claim.name(), use)) {
                     // After an edit, a lemma is checked only when a retry needs it.
                     throw new IOException(file + ": " + claim.name() + " uses " + use + ", which is reserved");
                 }
@@ -529,5 +529,10 @@ final class Claims {
                 }
             }
         }
+    }
+
+    /** Whether a fact is not reserved for a later retry than the claim. */
+    boolean mayUse(String claim, String fact) {
+        return plan.retryOf(fact) <= Math.max(plan.retryOf(claim), plan.retry());
     }
 }

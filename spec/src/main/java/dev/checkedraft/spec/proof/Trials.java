@@ -80,7 +80,7 @@ final class Trials {
     List<String> factsBefore(String name, @Nullable Sort sort) {
         return (sort == Sort.CONSEQUENCE ? earlier(name) : known.all())
                 .stream()
-                        .filter(claim -> claim.sort() != Sort.STEP)
+                        .filter(claim -> claim.sort() != Sort.STEP && known.mayUse(name, claim.name()))
                         .map(Claim::name)
                         .toList();
     }
@@ -91,6 +91,7 @@ final class Trials {
      */
     List<String> factsOfStep(String name) {
         return earlier(name).stream()
+                .filter(claim -> known.mayUse(name, claim.name()))
                 .map(claim -> claim.name() + (claim.sort() == Sort.STEP ? "" : "'"))
                 .toList();
     }

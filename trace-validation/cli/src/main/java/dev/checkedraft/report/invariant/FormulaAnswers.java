@@ -182,6 +182,9 @@ final class FormulaAnswers {
             details.add("Its proof depends on " + String.join(" and ", proof.awaits(name))
                     + ", which must be proved first.");
         }
+        if (proof != null && noProof != null) {
+            details.add("No retry with more lemmas was made: " + noProof);
+        }
         return new FormulaAnswer(ExitCode.UNDECIDED, verdict(name, "neither proved nor refuted"), details);
     }
 }

@@ -152,7 +152,7 @@ final class FormulaRuns {
     List<String> summary() {
         List<String> lines = new ArrayList<>();
         if (failsOnlyInCore) {
-            lines.add("It fails in a run of the core, but the edited spec is not known to allow that run.");
+            lines.add("It fails in a run of the core, but the spec is not known to allow that run.");
         } else if (made > incomplete) {
             lines.add(String.format(
                     Locale.ROOT,
