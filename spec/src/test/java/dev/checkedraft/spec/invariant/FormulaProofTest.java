@@ -30,7 +30,7 @@ class FormulaProofTest {
 
     private static FormulaProof prove(String text) throws IOException, InterruptedException {
         Formulas formulas = Formulas.parse(SPEC, text, "mine.tla", false);
-        return FormulaProof.of(formulas, formulas.names());
+        return FormulaProof.of(formulas, formulas.names(), 0);
     }
 
     /** True, but not inductive without {@link #ANSWERED}. */
@@ -57,7 +57,7 @@ class FormulaProofTest {
                 Long == \\A i \\in Server : commitIndex[i] > 0 => IsMajority({j \\in Server : Len(log[j]) >= commitIndex[i]})
                 Known == \\A i \\in Server : commitIndex[i] > 0 => IsMajority({j \\in Server : commitIndex[j] >= commitIndex[i]})
                 """, "mine.tla", false);
-        FormulaProof proof = FormulaProof.of(formulas, formulas.names());
+        FormulaProof proof = FormulaProof.of(formulas, formulas.names(), 0);
         assertEquals(
                 List.of("Same", "Long"),
                 formulas.names().stream().filter(proof::isProved).toList());
@@ -181,20 +181,39 @@ class FormulaProofTest {
                 Undefined == \\A i \\in Server : \\A k \\in DOMAIN log[i] : log'[i][k] = log'[i][k]
                 """, "mine.tla", false);
         List<String> announced = List.of("Announced");
-        assertFalse(FormulaProof.of(formulas, announced).isProved("Announced"));
+        assertFalse(FormulaProof.of(formulas, announced, 0).isProved("Announced"));
         assertTrue(FormulaProof.of(formulas, announced, 1).isProved("Announced"));
         assertTrue(FormulaProof.of(formulas, List.of("Unguarded"), 1).isProved("Unguarded"));
         assertFalse(FormulaProof.of(formulas, List.of("Undefined"), 1).isProved("Undefined"));
     }
 
     @Test
-    void aFalseReservedLemmaStopsOnlyTheRetry() throws IOException, InterruptedException {
-        Formulas formulas = Formulas.parse(SPEC, "TRUE", "mine.tla", false);
+    void aFalseOrUndefinedReservedLemmaStopsOnlyTheRetry() throws IOException, InterruptedException {
+        String undefined = "log[a][0] = log[a][0]";
+        String falsehood = "Len(log[a]) = Len(log'[a])";
+        String claim = "Len(log[a]) <= Len(log'[a])";
+        assertNull(FormulaProof.gapInBase(withEditedFacts("TRUE", claim, undefined + " /\\ " + falsehood), 0));
+        String gap = String.valueOf(FormulaProof.gapInBase(withEditedFacts("TRUE", claim, falsehood), 1));
+        assertTrue(gap.contains("fails at LeaderLogGrows"), gap);
+        gap = String.valueOf(FormulaProof.gapInBase(withEditedFacts("TRUE", claim, undefined), 1));
+        assertTrue(gap.contains("fails at DEFINED where LeaderLogGrows"), gap);
+    }
+
+    /** No state satisfies the edited lemma, so a search that assumed it would find no counterexample. */
+    @Test
+    void aCounterexampleToTheFirstAttemptAssumesNoReservedLemma() throws IOException, InterruptedException {
+        Formulas formulas = withEditedFacts(COUNTED, "EntryHasLeader == ", "EntryHasLeader == Server = {} /\\ ");
+        assertNotNull(FormulaProof.of(formulas, formulas.names(), 0)
+                .counterexample("Formula")
+                .counterexample());
+    }
+
+    private static Formulas withEditedFacts(String text, String original, String edited) throws IOException {
+        Formulas formulas = Formulas.parse(SPEC, text, "mine.tla", false);
         Path facts = formulas.files().find("RaftFacts.tla");
-        Files.writeString(
-                facts, Files.readString(facts).replace("Len(log[a]) <= Len(log'[a])", "Len(log[a]) = Len(log'[a])"));
-        assertNull(FormulaProof.gapInBase(formulas, 0));
-        assertTrue(String.valueOf(FormulaProof.gapInBase(formulas, 1)).contains("LeaderLogGrows"));
+        assertTrue(Files.readString(facts).contains(original), original);
+        Files.writeString(facts, Files.readString(facts).replace(original, edited));
+        return formulas;
     }
 
     /** The first attempt would rely on a lemma that has not been checked. */

@@ -84,7 +84,7 @@ class GeneratedInvariantsTest {
         for (int from = 0; from < FORMULAS; from += TOGETHER) {
             List<String> some = chosen.subList(from, Math.min(FORMULAS, from + TOGETHER));
             Formulas formulas = parse(some);
-            FormulaProof proof = FormulaProof.of(formulas, formulas.names());
+            FormulaProof proof = FormulaProof.of(formulas, formulas.names(), 0);
             for (int k = 0; k < some.size(); k++) {
                 if (proof.isProved(name(k))) {
                     assertFalse(

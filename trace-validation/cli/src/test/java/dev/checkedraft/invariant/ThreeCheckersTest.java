@@ -72,7 +72,7 @@ class ThreeCheckersTest {
         List<String> tried = new ArrayList<>(having(Truth.NO_VALUE));
         tried.addAll(having(Truth.TRUE));
         having(Truth.FALSE).stream().limit(FORMULAS / 20).forEach(tried::add);
-        FormulaProof proof = FormulaProof.of(formulas, tried);
+        FormulaProof proof = FormulaProof.of(formulas, tried, 0);
         List<String> proved = tried.stream().filter(proof::isProved).toList();
         proved.forEach(name -> assertEquals(Truth.TRUE, truths.get(name), "proved: " + text(name)));
         String counts = "seed " + SEED + ": " + refused + " refused, "

@@ -58,9 +58,10 @@ final class ElectionRun {
         this.delayProbability = rng.oneOf(0.05, 0.15, 0.5);
     }
 
-    /** A random cluster size from 3 to 9. Most of the deep counterexamples need five servers. */
+    /** A random cluster size from 3 to 9. Most deep counterexamples need five servers, and more only make a run slower. */
     static int size(long seed) {
-        return new Rng(seed).oneOf(3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 5, 5, 5, 7, 7, NodeIds.MOST);
+        Rng rng = new Rng(seed);
+        return rng.chance(0.6) ? 5 : rng.oneOf(3, 3, 3, 3, 3, 3, 4, 7, 7, NodeIds.MOST);
     }
 
     /** A cluster of this size. With membership changes ({@code isOfMembers}), a random number of its servers are initial voters. */

@@ -48,11 +48,6 @@ final class ReportedHistory {
         return sources;
     }
 
-    /** Whether all history variables are known. */
-    boolean isComplete() {
-        return unknown.isEmpty();
-    }
-
     /** The reason why the first unknown history variable among these is unknown; null if there is none. */
     @Nullable
     String whyUnknown(Set<String> variables) {

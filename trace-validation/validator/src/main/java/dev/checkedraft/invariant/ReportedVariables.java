@@ -118,11 +118,6 @@ final class ReportedVariables {
         }
     }
 
-    /** Whether all variables have always been known. */
-    boolean isComplete() {
-        return unknown.isEmpty();
-    }
-
     /** Why one of these variables is unknown; null if all are known. */
     @Nullable
     String whyUnknown(Set<String> variables) {

@@ -63,8 +63,8 @@ final class FormulaAdvice {
     }
 
     /** The advice if neither a run nor a counterexample to induction shows whether the formula is true, or what a proof lacks. */
-    static String whatToTry(boolean canRunCore, int runs) {
-        String search = canRunCore ? "--runs " + 10L * Math.max(runs, 1000) : "`raft check hunt`";
+    static String whatToTry(boolean canMoreRunsHelp, int runs) {
+        String search = canMoreRunsHelp ? "--runs " + 10L * Math.max(runs, 1000) : "`raft check hunt`";
         return "It may be false: search further with " + search + ". If it is true, the solver is stuck: try its"
                 + " conjuncts as separate formulas, and avoid counting (docs/INVARIANTS.md#neither).";
     }

@@ -16,7 +16,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Tests one formula on random runs of the core. Each formula has its own budget, so a slow one does not starve the others. */
 final class FormulaRuns {
-    /** The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. */
+    /**
+     * The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. Only
+     * these runs evaluate the formula after every step.
+     */
     private static final int FIRST_RUNS = 200;
 
     /** The work, as {@link RunSearch.Outcome} counts it, that takes about a second. Unlike time, it is the same on any machine. */
@@ -32,6 +35,7 @@ final class FormulaRuns {
     private static final int FAULT_RUN_SHARE = 6;
 
     private final RunSearch core;
+    private final RunSearch sampling;
     private final String name;
     private final @Nullable Integer given;
     private final Predicate<FailingRun> isRunOfSpec;
@@ -53,7 +57,6 @@ final class FormulaRuns {
     private Extent extent = Extent.NONE;
     private @Nullable FailingRun failing = null;
 
-    /** Whether the formula has failed in a run that an edited spec may not allow. No more runs are made then. */
     private boolean failsOnlyInCore;
 
     /** Prepares the runs. {@code given} is their number; null for as many as the budget allows. */
@@ -66,6 +69,7 @@ final class FormulaRuns {
             ProgressLine line) {
         this.isRunOfSpec = isRunOfSpec;
         this.core = core;
+        this.sampling = core.sampling();
         this.name = name;
         this.seed = seed;
         this.given = given;
@@ -85,6 +89,11 @@ final class FormulaRuns {
         run(Integer.MAX_VALUE, ALL_WORK, FAULT_RUN_SHARE);
     }
 
+    /** Whether the runs have stopped at a failure that the spec is not known to allow, so that more would not help. */
+    boolean failsOnlyInCore() {
+        return failsOnlyInCore;
+    }
+
     int made() {
         return made;
     }
@@ -101,11 +110,13 @@ final class FormulaRuns {
                 && made < maxRuns
                 && (given == null ? work < maxWork : made < given)) {
             line.show("%s: %,d random runs", name, made);
-            Set<Place> premises = ++made <= FIRST_RUNS ? met : null;
+            boolean isFirst = ++made <= FIRST_RUNS;
+            RunSearch search = isFirst ? core : sampling;
+            Set<Place> premises = isFirst ? met : null;
             boolean hasFaults = faultRunWork * faultRunShare <= work;
             RunSearch.Outcome outcome = hasFaults
-                    ? core.randomRun(seed + made, List.of(name), premises)
-                    : core.electionRun(seed + made, List.of(name), premises);
+                    ? search.randomRun(seed + made, List.of(name), premises)
+                    : search.electionRun(seed + made, List.of(name), premises);
             work += outcome.work();
             faultRunWork += hasFaults ? outcome.work() : 0;
             extent = extent.max(outcome.extent());
@@ -132,7 +143,7 @@ final class FormulaRuns {
             // Five servers suffice for almost any failure, so they are worth a longer search.
             long left = servers == 5 && best == null ? 2 * SECOND : brief;
             for (long next = seed + made + 1; left > 0; next++) {
-                RunSearch.Outcome outcome = core.electionRun(next, servers, List.of(name), null);
+                RunSearch.Outcome outcome = sampling.electionRun(next, servers, List.of(name), null);
                 FailingRun other = outcome.failing().get(name);
                 left -= outcome.work();
                 if (other != null
@@ -148,7 +159,7 @@ final class FormulaRuns {
         return best == null ? found : best;
     }
 
-    /** The report lines about the runs: how many the formula held in, and how large they were. */
+    /** The report lines about the runs: how many there were, and how large they were. */
     List<String> summary() {
         List<String> lines = new ArrayList<>();
         if (failsOnlyInCore) {
@@ -156,7 +167,7 @@ final class FormulaRuns {
         } else if (made > incomplete) {
             lines.add(String.format(
                     Locale.ROOT,
-                    "It holds after each step of %,d random runs of the core, with up to %d servers, %d terms and %d entries.",
+                    "No violation was found in %,d random runs of the core, with up to %d servers, %d terms and %d entries.",
                     made - incomplete,
                     extent.servers(),
                     extent.terms(),

@@ -71,6 +71,28 @@ class NaturalFormulasTest {
         assertAnswers(ExitCode.FAILED, file);
     }
 
+    /** A third of the budget suffices, so a small change to the runs does not lose a refutation. */
+    @ParameterizedTest
+    @MethodSource("falseFormulas")
+    @Tag("long") // searches
+    void refutationLeavesHeadroomInTheBudget(Path file) throws IOException {
+        Formulas formulas = parse(Files.readString(file));
+        FormulaRuns runs = runs(new RunSearch(formulas), formulas.names().get(0), 0);
+        runs.runFirst();
+        runs.runMore();
+        assertNotNull(runs.failing(), runs.summary()::toString);
+    }
+
+    @Test
+    void runsStopAtAFailureThatTheSpecMayNotAllow() throws IOException {
+        RunSearch core = new RunSearch(parse("Idle == \\A i \\in Server : currentTerm[i] = 0"));
+        FormulaRuns runs = new FormulaRuns(core, "Idle", 0, null, run -> false, new ProgressLine());
+        runs.runRemaining();
+        assertNull(runs.failing());
+        assertTrue(runs.failsOnlyInCore());
+        assertEquals(1, runs.made());
+    }
+
     /** Five servers suffice for each of these formulas. */
     @ParameterizedTest
     @MethodSource("falseFormulas")
