@@ -15,6 +15,7 @@ import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.ProofVerdict;
+import dev.checkedraft.spec.proof.Situation;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
@@ -36,8 +37,8 @@ class SummaryTest {
 
     private final Summary summary = new Summary();
 
-    private static ProofVerdict proved(String claim, String action, ProofVerdict.Result result) {
-        Obligation obligation = new Obligation(claim, action, List.of(), 1, 1, List.of(), "goal of " + claim, "");
+    private static ProofVerdict proved(String claim, Situation situation, ProofVerdict.Result result) {
+        Obligation obligation = new Obligation(claim, situation, List.of(), 1, List.of(), "goal of " + claim, "");
         return new ProofVerdict(obligation, result, 0.25, 1000, "");
     }
 
@@ -50,9 +51,9 @@ class SummaryTest {
                 "Raft",
                 "a line",
                 List.of(
-                        proved("TypeOK", "Init", ProofVerdict.Result.PROVED),
-                        proved("OneLeader", "Restart", result),
-                        proved("OneLeader", "", ProofVerdict.Result.PROVED)));
+                        proved("TypeOK", new Situation.InitialState(), ProofVerdict.Result.PROVED),
+                        proved("OneLeader", new Situation.Step("Restart", 1), result),
+                        proved("OneLeader", new Situation.AnyState(), ProofVerdict.Result.PROVED)));
         Bounds bounds = new Bounds(2, 1, 1, 0);
         Exploration found = new Explorer(bounds).run(Long.MAX_VALUE, (a, b) -> {});
         summary.explored(bounds, found);

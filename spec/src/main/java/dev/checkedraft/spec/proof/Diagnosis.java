@@ -78,7 +78,8 @@ public final class Diagnosis {
         ProvedFacts proved = new ProvedFacts(trials, open.get(0), verdicts, failedElsewhere);
         String name = open.get(0).claim();
         String action = open.get(0).action();
-        Predicate<Obligation> isOpen = one -> open.stream().anyMatch(other -> other.step() == one.step());
+        Predicate<Obligation> isOpen =
+                one -> open.stream().anyMatch(other -> other.situation().equals(one.situation()));
         Claim claim = trials.known.find(name);
         Refinement refinement = refinement(name);
         if (claim == null) {

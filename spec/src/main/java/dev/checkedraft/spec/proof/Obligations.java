@@ -5,6 +5,7 @@ import dev.checkedraft.spec.proof.Plan.Help;
 import dev.checkedraft.spec.proof.Plan.Match;
 import dev.checkedraft.spec.proof.Plan.Refinement;
 import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.Situation.Step;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.NormalForm;
 import dev.checkedraft.spec.proof.smt.Query;
@@ -50,210 +51,231 @@ final class Obligations {
     /** The built-in claims, which the prover adds to every plan. */
     static final Set<String> BUILT_IN_CLAIMS = Set.of(DEFINED, TYPES, IMPOSSIBLE, CASE, Obligation.CONSISTENT);
 
-    /**
-     * What a group of obligations is about: a claim and a path, with components as in {@link Obligation}, and the
-     * translator for their formulas.
-     */
-    private record Place(
-            String claim, String action, List<String> way, int step, List<String> uses, Translator translator) {
-        static Place initial(String claim, Translator translator) {
-            return new Place(claim, "Init", List.of(), -1, List.of(), translator);
+    private static final Situation INITIAL_STATE = new Situation.InitialState();
+    private static final Situation ANY_STATE = new Situation.AnyState();
+
+    /** What a group of obligations is about, with components as in {@link Obligation}, and the translator for their formulas. */
+    private record Target(
+            String claim, Situation situation, List<String> qualifiers, List<String> uses, Translator translator) {
+        static Target inInitialState(String claim, Translator translator) {
+            return new Target(claim, INITIAL_STATE, List.of(), List.of(), translator);
         }
 
-        static Place inState(String claim, Translator translator, List<String> uses) {
-            return new Place(claim, "", List.of(), -1, uses, translator);
+        static Target inAnyState(String claim, Translator translator, List<String> uses) {
+            return new Target(claim, ANY_STATE, List.of(), uses, translator);
         }
 
-        static Place of(String claim, ActionPath step, int number, List<String> uses) {
-            return new Place(claim, step.action(), step.conditions, number, uses, step.translator);
+        static Target inStep(String claim, ActionPath path, Step step, List<String> uses) {
+            return new Target(claim, step, path.conditions, uses, path.translator);
         }
 
-        /** A copy with one more label in {@code way}, such as the variable whose type is being checked. */
-        Place with(String condition) {
-            return new Place(claim, action, Lists.join(way, List.of(condition)), step, uses, translator);
+        /** A copy with one more qualifier, such as the variable whose type is being checked. */
+        Target qualified(String qualifier) {
+            return new Target(claim, situation, Lists.join(qualifiers, List.of(qualifier)), uses, translator);
         }
     }
 
-    /** The maximum number of conjuncts that {@link #showTogether} puts into one obligation. */
+    /** The obligations that are numbered consecutively, by their {@link Obligation#part}. */
+    private record Series(String claim, Situation situation) {}
+
+    /**
+     * What a plan gives the solver for some goals: terms to instantiate quantifiers with, and a case split. The expressions
+     * in {@code hints} and {@code cases} can refer to {@code names}, and to a goal's Skolem constants.
+     */
+    private record Guidance(List<String> hints, List<String> cases, Map<String, Translation> names) {
+        static final Guidance NONE = new Guidance(List.of(), List.of(), Map.of());
+    }
+
+    /** The two kinds of a claim's parts, which are proved well-defined separately. */
+    private enum ClaimParts {
+        OF_ONE_STATE,
+        OF_TWO_STATES
+    }
+
+    /** The maximum number of conjuncts that {@link #addConjunctsTogether} puts into one obligation. */
     private static final int CONJUNCTS_PER_OBLIGATION = 8;
 
-    private final Claims known;
+    /** The plan's own claims, and those that it inherits. */
+    private final Claims allClaims;
+
     private final Plan plan;
     private final PlanExpressions expressions;
     private final TranslatedSpec spec;
     private final Theory theory;
-    private final List<ActionPath> steps;
-    private final Predicate<String> chosen;
-    /** The plan's claims that {@link #chosen} selects. */
-    private final List<Claim> claims;
+    private final List<ActionPath> paths;
+    private final Predicate<String> isChosen;
+    /** The plan's claims that {@link #isChosen} selects. */
+    private final List<Claim> chosenClaims;
 
-    private final List<Refinement> refinements;
+    private final List<Refinement> chosenRefinements;
     /** Whether to generate each obligation's SMT-LIB text, which takes most of the time. */
     private final boolean withText;
 
-    private final List<Obligation> all = new ArrayList<>();
-    /** The number of obligations so far for each claim and path. */
-    private final Map<List<Object>, Integer> parts = new HashMap<>();
+    private final List<Obligation> generated = new ArrayList<>();
+    /** The number of obligations so far in each series. */
+    private final Map<Series, Integer> seriesLengths = new HashMap<>();
 
     Obligations(
-            Claims known,
+            Claims allClaims,
             PlanExpressions expressions,
             TranslatedSpec spec,
             Theory theory,
-            List<ActionPath> steps,
-            Predicate<String> chosen,
+            List<ActionPath> paths,
+            Predicate<String> isChosen,
             boolean withText) {
-        this.known = known;
-        this.plan = known.plan();
+        this.allClaims = allClaims;
+        this.plan = allClaims.plan();
         this.expressions = expressions;
         this.spec = spec;
         this.theory = theory;
-        this.steps = steps;
-        this.chosen = chosen;
-        this.claims =
-                plan.claims().stream().filter(one -> chosen.test(one.name())).toList();
-        this.refinements = plan.refinements().stream()
-                .filter(one -> chosen.test(one.name()))
+        this.paths = paths;
+        this.isChosen = isChosen;
+        this.chosenClaims =
+                plan.claims().stream().filter(one -> isChosen.test(one.name())).toList();
+        this.chosenRefinements = plan.refinements().stream()
+                .filter(one -> isChosen.test(one.name()))
                 .toList();
         this.withText = withText;
     }
 
-    /**
-     * All obligations for the selected actions. "Init" selects those for the initial state, and "" those that involve
-     * no step.
-     */
-    List<Obligation> all(Predicate<String> actions) {
-        if (actions.test("Init")) {
-            init();
-            assumptionsAreDefined();
-            substitutesAreDefined();
+    /** All obligations for the selected situations. */
+    List<Obligation> all(Predicate<Situation> isSelected) {
+        if (isSelected.test(INITIAL_STATE)) {
+            addInitialState();
+            addAssumptionsAreDefined();
+            addSubstitutesAreDefined();
         }
-        if (actions.test("")) {
-            consequences();
-            defined(false, spec.state(), plan.defined());
-            defined(true, spec.states(), known.definedInStep());
+        if (isSelected.test(ANY_STATE)) {
+            addConsequences();
+            addClaimsAreDefined(ClaimParts.OF_ONE_STATE, spec.state(), plan.defined());
+            addClaimsAreDefined(ClaimParts.OF_TWO_STATES, spec.states(), allClaims.definedInStep());
         }
-        for (int k = 0; k < steps.size(); k++) {
-            ActionPath step = steps.get(k);
+        for (int k = 0; k < paths.size(); k++) {
+            ActionPath path = paths.get(k);
+            Step step = new Step(path.action(), k);
             try {
-                if (actions.test(step.action())) {
-                    ofStep(step, k);
+                if (isSelected.test(step)) {
+                    addAllOfStep(path, step);
                 }
             } catch (UntranslatableException e) {
-                throw e.in(step.action());
+                throw e.in(path.action());
             }
         }
-        return all;
+        return generated;
     }
 
     /**
-     * The obligations of the chosen claims and refinements for the selected actions. Unlike {@link #all(Predicate)}, it
+     * The obligations of the chosen claims and refinements for the selected situations. Unlike {@link #all(Predicate)}, it
      * omits the initial state and the built-in claims.
      */
-    List<Obligation> ofClaims(Predicate<String> actions) {
-        if (actions.test("")) {
-            consequences();
+    List<Obligation> ofClaims(Predicate<Situation> isSelected) {
+        if (isSelected.test(ANY_STATE)) {
+            addConsequences();
         }
-        for (int k = 0; k < steps.size(); k++) {
-            ActionPath step = steps.get(k);
-            if (actions.test(step.action()) && isPossible(step)) {
-                step(step, k);
-                for (Refinement refinement : refinements) {
-                    refined(refinement, step, k);
+        for (int k = 0; k < paths.size(); k++) {
+            ActionPath path = paths.get(k);
+            Step step = new Step(path.action(), k);
+            if (isSelected.test(step) && isPossible(path)) {
+                addClaimsOfStep(path, step);
+                for (Refinement refinement : chosenRefinements) {
+                    addRefinement(refinement, path, step);
                 }
             }
         }
-        return all;
+        return generated;
     }
 
-    private boolean isPossible(ActionPath step) {
-        return !plan.impossible().contains(step.toString()) && !step.isUndefined();
+    private boolean isPossible(ActionPath path) {
+        return !plan.impossible().contains(path.toString()) && !path.isUndefined();
     }
 
-    private void ofStep(ActionPath step, int number) {
-        if (known.sharesSteps()) {
-            known.check(step, spec.tree);
-            if (isPossible(step)) {
-                step(step, number);
+    private void addAllOfStep(ActionPath path, Step step) {
+        if (allClaims.sharesSteps()) {
+            allClaims.check(path, spec.tree);
+            if (isPossible(path)) {
+                addClaimsOfStep(path, step);
             }
             return;
         }
-        Place defined = Place.of(DEFINED, step, number, known.forGuards());
-        if (chosen.test(DEFINED)) {
-            guardsAreDefined(step, defined);
+        Target target = Target.inStep(DEFINED, path, step, allClaims.forGuards());
+        if (isChosen.test(DEFINED)) {
+            addGuardsAreDefined(path, target);
         }
-        if (plan.impossible().contains(step.toString())) {
-            impossible(IMPOSSIBLE, step, number);
-        } else if (!step.isUndefined()) {
-            known.check(step, spec.tree);
-            consistent(step, number);
-            types(step, Place.of(TYPES, step, number, plan.defined()));
-            if (chosen.test(DEFINED)) {
-                restIsDefined(step, defined, known.forEffects());
+        if (plan.impossible().contains(path.toString())) {
+            addIsImpossible(IMPOSSIBLE, path, step);
+        } else if (!path.isUndefined()) {
+            allClaims.check(path, spec.tree);
+            addStepIsConsistent(path, step);
+            addTypes(path, Target.inStep(TYPES, path, step, plan.defined()));
+            if (isChosen.test(DEFINED)) {
+                addRestIsDefined(path, target, allClaims.forEffects());
             }
-            step(step, number);
-            for (Refinement refinement : refinements) {
-                refined(refinement, step, number);
+            addClaimsOfStep(path, step);
+            for (Refinement refinement : chosenRefinements) {
+                addRefinement(refinement, path, step);
             }
-        } else if (chosen.test(CASE) && !step.isKnownImpossible()) {
-            impossible(CASE, step, number);
+        } else if (isChosen.test(CASE) && !path.isKnownImpossible()) {
+            addIsImpossible(CASE, path, step);
         }
     }
 
     // -------------------------------------------------------------------------------------- claims about one state
 
-    private void initIsDefined() {
+    private void addBuiltInClaimsOfInit() {
         for (ActionPath first : spec.initial(plan.init())) {
-            Place defined = Place.initial(DEFINED, first.translator);
-            guardsAreDefined(first, defined);
+            Target target = Target.inInitialState(DEFINED, first.translator);
+            addGuardsAreDefined(first, target);
             if (first.isUndefined()) {
-                add(
-                        Place.initial(CASE, first.translator),
+                addObligation(
+                        Target.inInitialState(CASE, first.translator),
                         "false",
                         onlyEquationsOf(List.of()).andThen(query -> first.guardsBefore.forEach(query::add)));
                 continue;
             }
-            types(first, Place.initial(TYPES, first.translator));
-            restIsDefined(first, defined, List.of());
-            consistent(first, Place.initial(Obligation.CONSISTENT, first.translator));
+            addTypes(first, Target.inInitialState(TYPES, first.translator));
+            addRestIsDefined(first, target, List.of());
+            addIsConsistent(first, Target.inInitialState(Obligation.CONSISTENT, first.translator));
         }
     }
 
-    private void init() {
-        if (!known.sharesSteps()) {
-            initIsDefined();
+    private void addInitialState() {
+        if (!allClaims.sharesSteps()) {
+            addBuiltInClaimsOfInit();
         }
         Translator state = spec.state();
         Term init = definition(state, plan.init(), Moment.BEFORE);
-        for (String inherited : known.initial()) {
+        for (String inherited : allClaims.initial()) {
             Term other = definition(state, inherited, Moment.BEFORE);
-            show(Place.initial(inherited, state), other, query -> query.add(init));
+            addEachConjunct(Target.inInitialState(inherited, state), other, query -> query.add(init));
         }
-        for (Claim claim : claims) {
+        for (Claim claim : chosenClaims) {
             if (claim.sort() != Sort.CONSEQUENCE) {
                 Term first = claim.sort() == Sort.STEP
                         ? temporal(claim.name()).initially(state)
                         : formula(state, claim.name(), Moment.BEFORE);
-                show(Place.initial(claim.name(), state), first, query -> query.add(init));
+                addEachConjunct(Target.inInitialState(claim.name(), state), first, query -> query.add(init));
             }
         }
-        for (Refinement refinement : refinements) {
-            Place at = Place.initial(refinement.name(), state);
+        for (Refinement refinement : chosenRefinements) {
+            Target target = Target.inInitialState(refinement.name(), state);
             Term other = definition(state, refinement.init(), Moment.BEFORE);
-            show(at, other, query -> query.add(init));
-            for (String assumption : known.assumptions()) {
-                show(at, spec.assumption(assumption, state), query -> assume(query, state, refinement.assumptions()));
+            addEachConjunct(target, other, query -> query.add(init));
+            for (String assumption : allClaims.assumptions()) {
+                addEachConjunct(
+                        target,
+                        spec.assumption(assumption, state),
+                        query -> assume(query, state, refinement.assumptions()));
             }
         }
     }
 
-    private void consequences() {
+    private void addConsequences() {
         Translator state = spec.state();
-        for (Claim claim : claims) {
+        for (Claim claim : chosenClaims) {
             if (claim.sort() == Sort.CONSEQUENCE) {
-                Help help = claim.helpFor("");
-                Place at = Place.inState(claim.name(), state, help.uses());
-                showClaim(claim, help, at, Moment.BEFORE, List.of(), Map.of());
+                Help help = claim.helpFor(ANY_STATE.name());
+                Target target = Target.inAnyState(claim.name(), state, help.uses());
+                addClaim(claim, help, target, Moment.BEFORE, List.of(), Map.of());
             }
         }
     }
@@ -263,7 +285,7 @@ final class Obligations {
     }
 
     private Term formula(Translator translator, String claim, Moment moment) {
-        return known.isStep(claim) ? temporal(claim).always(translator) : definition(translator, claim, moment);
+        return allClaims.isStep(claim) ? temporal(claim).always(translator) : definition(translator, claim, moment);
     }
 
     private Term definition(Translator translator, String name, Moment moment) {
@@ -277,11 +299,11 @@ final class Obligations {
      * variable is defined on its whole argument type. Assigning a function with another domain would contradict that,
      * and make every claim provable.
      */
-    private void types(ActionPath step, Place at) {
-        Consumer<Query> assumed = assuming(step.translator, step.guardsBefore, at.uses);
-        step.typeConditions.forEach((variable, condition) -> {
-            List<String> earlier = step.order.subList(0, step.order.indexOf(variable));
-            show(at.with(variable + "'"), condition, assumed.andThen(onlyEquationsOf(earlier)));
+    private void addTypes(ActionPath path, Target target) {
+        Consumer<Query> assumed = assuming(path.translator, path.guardsBefore, target.uses);
+        path.typeConditions.forEach((variable, condition) -> {
+            List<String> earlier = path.order.subList(0, path.order.indexOf(variable));
+            addEachConjunct(target.qualified(variable + "'"), condition, assumed.andThen(onlyEquationsOf(earlier)));
         });
     }
 
@@ -299,48 +321,49 @@ final class Obligations {
      * Adds the vacuity check for a path: its guards and all facts that its proofs use must not be contradictory, or
      * every claim would be provable for the path.
      */
-    private void consistent(ActionPath step, int number) {
+    private void addStepIsConsistent(ActionPath path, Step step) {
         Set<String> uses = new LinkedHashSet<>();
         for (Claim claim : plan.claims()) {
             if (claim.sort() != Sort.CONSEQUENCE) {
-                uses.addAll(known.of(step, claim.helpFor(step.action())).uses());
+                uses.addAll(allClaims.of(path, claim.helpFor(path.action())).uses());
             }
         }
-        consistent(step, Place.of(Obligation.CONSISTENT, step, number, List.copyOf(uses)));
+        addIsConsistent(path, Target.inStep(Obligation.CONSISTENT, path, step, List.copyOf(uses)));
     }
 
-    private void consistent(ActionPath step, Place at) {
-        Consumer<Query> samples = query -> spec.samples(step.translator).forEach(query::hint);
-        add(at, "", assuming(step.translator, step.guards, at.uses).andThen(samples));
+    private void addIsConsistent(ActionPath path, Target target) {
+        Consumer<Query> samples = query -> spec.samples(path.translator).forEach(query::hint);
+        addObligation(
+                target, "", assuming(path.translator, path.guards, target.uses).andThen(samples));
     }
 
     /** Adds the obligation that no step takes this path. */
-    private void impossible(String claim, ActionPath step, int number) {
-        add(Place.of(claim, step, number, plan.unreachable()), "false", query -> {
+    private void addIsImpossible(String claim, ActionPath path, Step step) {
+        addObligation(Target.inStep(claim, path, step, plan.unreachable()), "false", query -> {
             onlyEquationsOf(List.of()).accept(query);
-            step.guardsBefore.forEach(query::add);
-            assuming(step.translator, List.of(), plan.unreachable()).accept(query);
+            path.guardsBefore.forEach(query::add);
+            assuming(path.translator, List.of(), plan.unreachable()).accept(query);
         });
     }
 
-    private void step(ActionPath step, int number) {
+    private void addClaimsOfStep(ActionPath path, Step step) {
         // Looking for untouched invariants pays off only if most variables are UNCHANGED, including the history
         // variables.
-        boolean skipsUntouched = step.isKnown() || !plan.history().isEmpty();
-        for (Claim claim : claims) {
-            Help help = known.of(step, claim.helpFor(step.action()));
+        boolean skipsUntouched = path.isKnown() || !plan.history().isEmpty();
+        for (Claim claim : chosenClaims) {
+            Help help = allClaims.of(path, claim.helpFor(path.action()));
             boolean isAssumed = skipsUntouched && help.uses().contains(claim.name());
-            if (claim.sort() != Sort.CONSEQUENCE && !(isAssumed && isUntouched(claim, step.translator))) {
-                Place at = Place.of(claim.name(), step, number, help.uses());
+            if (claim.sort() != Sort.CONSEQUENCE && !(isAssumed && isUntouched(claim, path.translator))) {
+                Target target = Target.inStep(claim.name(), path, step, help.uses());
                 Moment moment = claim.sort() == Sort.STEP ? Moment.BEFORE : Moment.AFTER;
-                showClaim(claim, help, at, moment, step.guards, step.names());
+                addClaim(claim, help, target, moment, path.guards, path.names());
             }
         }
     }
 
-    private void showClaim(
-            Claim claim, Help help, Place at, Moment moment, List<Term> guards, Map<String, Translation> names) {
-        Translator translator = at.translator;
+    private void addClaim(
+            Claim claim, Help help, Target target, Moment moment, List<Term> guards, Map<String, Translation> names) {
+        Translator translator = target.translator;
         Term whole = formula(translator, claim.name(), moment);
         for (Map.Entry<String, String> witness : claim.witnesses().entrySet()) {
             whole = NormalForm.witnessed(
@@ -351,7 +374,7 @@ final class Obligations {
             plan.closed().stream().filter(name -> !claim.opens().contains(name)).forEach(query::hide);
         });
         try {
-            show(at, NormalForm.goals(whole), assumed, help.hints(), help.cases(), names);
+            addGoals(target, NormalForm.goals(whole), assumed, new Guidance(help.hints(), help.cases(), names));
         } catch (UntranslatableException e) {
             throw e.at(Nodes.place(spec.tree.definition(claim.name())));
         }
@@ -370,17 +393,17 @@ final class Obligations {
     /**
      * Adds the obligations that a step refines the other spec, using the action and the witnesses that the plan gives.
      */
-    private void refined(Refinement refinement, ActionPath step, int number) {
-        Translator translator = step.translator;
+    private void addRefinement(Refinement refinement, ActionPath path, Step step) {
+        Translator translator = path.translator;
         Match match = refinement.steps().stream()
-                .filter(one -> one.action().equals(step.action()))
+                .filter(one -> one.action().equals(path.action()))
                 .findFirst()
-                .orElseThrow(() -> unmatched(refinement, step));
-        Map<String, Translation> names = new HashMap<>(step.names());
+                .orElseThrow(() -> unmatched(refinement, path));
+        Map<String, Translation> names = new HashMap<>(path.names());
         match.witnesses()
                 .forEach((name, expression) ->
-                        names.put(name, expressions.meaning(expression, translator, step.names())));
-        Term taken = new StepRefinement(spec.tree, translator, match.is(), names, refinement.next(), step.passed)
+                        names.put(name, expressions.meaning(expression, translator, path.names())));
+        Term taken = new StepRefinement(spec.tree, translator, match.is(), names, refinement.next(), path.passed)
                 .of(spec.tree.definition(refinement.next()).getBody(), Environment.of(Moment.BEFORE));
         for (String name : match.witnesses().keySet()) {
             if (names.get(name) instanceof Translation.Scalar witness) {
@@ -389,34 +412,35 @@ final class Obligations {
         }
         Consumer<Query> assumed = query -> {
             assume(query, translator, refinement.assumptions());
-            assuming(translator, step.guards, refinement.uses()).accept(query);
+            assuming(translator, path.guards, refinement.uses()).accept(query);
             translator.symbols.recordsAreTheirFields().forEach(query::add);
             plan.closed().forEach(query::hide);
         };
-        Place at = Place.of(refinement.name(), step, number, refinement.uses());
-        show(at, NormalForm.goals(taken), assumed, match.hints(), match.cases(), step.names());
+        Target target = Target.inStep(refinement.name(), path, step, refinement.uses());
+        addGoals(target, NormalForm.goals(taken), assumed, new Guidance(match.hints(), match.cases(), path.names()));
     }
 
-    private UntranslatableException unmatched(Refinement refinement, ActionPath step) {
+    private UntranslatableException unmatched(Refinement refinement, ActionPath path) {
         List<String> unused =
                 new ArrayList<>(refinement.steps().stream().map(Match::action).toList());
-        steps.forEach(one -> unused.remove(one.action()));
-        return new UntranslatableException(refinement.name() + " has no mapping for " + step.action() + ": in " + known
-                + ", give one of its \"steps\" the \"action\" \"" + step.action() + "\""
-                + (unused.isEmpty() ? "" : "; the spec has no action named " + String.join(" or ", unused)));
+        paths.forEach(one -> unused.remove(one.action()));
+        return new UntranslatableException(
+                refinement.name() + " has no mapping for " + path.action() + ": in " + allClaims
+                        + ", give one of its \"steps\" the \"action\" \"" + path.action() + "\""
+                        + (unused.isEmpty() ? "" : "; the spec has no action named " + String.join(" or ", unused)));
     }
 
     // ------------------------------------------------------------------------------------------------ definedness
 
     /**
-     * Adds the obligations that the claims are well-defined, assuming {@code uses}: the parts about one state or, if
-     * {@code ofSteps}, the parts about two states.
+     * Adds the obligations that these parts of the claims are well-defined, assuming {@code uses}.
      *
      * <p>A step claim is assumed here only after its own well-definedness obligations. It is proved in each path's own
      * translation, which may give an undefined expression a different value than this translation does. For state
      * claims, see {@link DefinednessOrder}.
      */
-    private void defined(boolean ofSteps, Translator translator, List<String> uses) {
+    private void addClaimsAreDefined(ClaimParts parts, Translator translator, List<String> uses) {
+        boolean ofSteps = parts == ClaimParts.OF_TWO_STATES;
         Definedness definedness = new Definedness(translator, plan.total());
         DefinednessOrder order = new DefinednessOrder(plan);
         // Keep the quorum operators closed, or the solver would instantiate the cardinality axioms for every triple of
@@ -424,18 +448,19 @@ final class Obligations {
         List<String> counting = plan.closed().stream()
                 .filter(name -> spec.tree.knows(name) && Nodes.uses(spec.tree.definition(name), List.of("Cardinality")))
                 .toList();
-        List<String> ofStates = uses.stream().filter(use -> !known.isStep(use)).toList();
+        List<String> ofStates =
+                uses.stream().filter(use -> !allClaims.isStep(use)).toList();
         List<String> inherited =
-                uses.stream().filter(known::isInheritedForAllSteps).toList();
+                uses.stream().filter(allClaims::isInheritedForAllSteps).toList();
         List<String> facts =
-                Lists.join(ofStates, ofSteps ? Lists.join(inherited, known.reservedFor(steps)) : inherited);
+                Lists.join(ofStates, ofSteps ? Lists.join(inherited, allClaims.reservedFor(paths)) : inherited);
         for (Claim claim : plan.claims()) {
-            if (chosen.test(DEFINED) || chosen.test(claim.name())) {
+            if (isChosen.test(DEFINED) || isChosen.test(claim.name())) {
                 boolean isPrerequisite = !ofSteps && order.isPrerequisite(claim.name());
                 List<String> assumed = isPrerequisite ? order.before(claim.name(), facts) : facts;
                 // The proof that an operator is total assumes all facts, so a prerequisite must not rely on it.
                 Definedness conditions = isPrerequisite ? new Definedness(translator, Set.of()) : definedness;
-                Place at = Place.inState(DEFINED, translator, assumed).with(claim.name());
+                Target target = Target.inAnyState(DEFINED, translator, assumed).qualified(claim.name());
                 // A step claim's initial condition must be well-defined even in a state that has no successor.
                 TemporalFormula formula = temporal(claim.name());
                 List<TemporalFormula.Part> conjuncts = ofSteps ? formula.always() : formula.initial();
@@ -445,27 +470,29 @@ final class Obligations {
                 Consumer<Query> hiding = query -> counting.stream()
                         .filter(name -> !claim.opens().contains(name))
                         .forEach(query::hide);
-                showTogether(
-                        at, defined, assuming(translator, List.of(), assumed).andThen(hiding));
+                addConjunctsTogether(
+                        target,
+                        defined,
+                        assuming(translator, List.of(), assumed).andThen(hiding));
             }
             if (claim.sort() == Sort.STEP && uses.contains(claim.name())) {
                 facts = Lists.join(facts, List.of(claim.name()));
             }
         }
         definedness.ofTotal().forEach((operator, defined) -> {
-            Place at = Place.inState(DEFINED, translator, ofStates).with(operator);
-            showTogether(at, List.of(defined), assuming(translator, List.of(), ofStates));
+            Target target = Target.inAnyState(DEFINED, translator, ofStates).qualified(operator);
+            addConjunctsTogether(target, List.of(defined), assuming(translator, List.of(), ofStates));
         });
     }
 
     /** Adds the obligations that each assumption is well-defined if those before it hold. */
-    private void assumptionsAreDefined() {
+    private void addAssumptionsAreDefined() {
         Translator state = spec.state();
-        List<String> names = chosen.test(DEFINED) ? known.assumed() : List.of();
+        List<String> names = isChosen.test(DEFINED) ? allClaims.assumed() : List.of();
         for (int k = 0; k < names.size(); k++) {
-            Place at = Place.initial(DEFINED, state).with(names.get(k));
+            Target target = Target.inInitialState(DEFINED, state).qualified(names.get(k));
             for (Term goal : NormalForm.goals(spec.assumptionIsDefined(names.get(k), state))) {
-                add(at, goal.toString(), names.subList(0, k), query -> query.addNegation(goal));
+                addObligation(target, goal.toString(), names.subList(0, k), query -> query.addNegation(goal));
             }
         }
     }
@@ -474,24 +501,24 @@ final class Obligations {
      * Adds the obligations that the expressions which an inherited INSTANCE substitutes are well-defined in every
      * state, since the inherited claims are about their values.
      */
-    private void substitutesAreDefined() {
+    private void addSubstitutesAreDefined() {
         Translator state = spec.state();
         Definedness definedness = new Definedness(state, Set.of());
-        List<Term> defined = known.substitutes(spec.tree).stream()
+        List<Term> defined = allClaims.substitutes(spec.tree).stream()
                 .map(value -> definedness.ofWhole(value, Environment.of(Moment.BEFORE)))
                 .toList();
-        showTogether(Place.initial(DEFINED, state).with("INSTANCE"), defined, query -> {});
+        addConjunctsTogether(Target.inInitialState(DEFINED, state).qualified("INSTANCE"), defined, query -> {});
     }
 
     /**
      * Adds the obligations that a path's guards on the current state are well-defined. Even an impossible path needs
      * them, because an undefined guard may be why the path seems impossible.
      */
-    private void guardsAreDefined(ActionPath step, Place at) {
-        showTogether(
-                at,
-                List.of(step.guardsAreDefined()),
-                assuming(step.translator, List.of(), at.uses).andThen(onlyEquationsOf(List.of())));
+    private void addGuardsAreDefined(ActionPath path, Target target) {
+        addConjunctsTogether(
+                target,
+                List.of(path.guardsAreDefined()),
+                assuming(path.translator, List.of(), target.uses).andThen(onlyEquationsOf(List.of())));
     }
 
     /**
@@ -499,9 +526,13 @@ final class Obligations {
      * stage assumes only what earlier stages have proved well-defined. Otherwise a guard could exclude the very case in
      * which it is undefined.
      */
-    private void restIsDefined(ActionPath step, Place at, List<String> factsOfStep) {
-        showTogether(at, List.of(step.laterGuardsAreDefined()), assuming(step.translator, step.guardsBefore, at.uses));
-        showTogether(at, List.of(step.effectsAreDefined()), assuming(step.translator, step.guards, factsOfStep));
+    private void addRestIsDefined(ActionPath path, Target target, List<String> factsOfStep) {
+        addConjunctsTogether(
+                target,
+                List.of(path.laterGuardsAreDefined()),
+                assuming(path.translator, path.guardsBefore, target.uses));
+        addConjunctsTogether(
+                target, List.of(path.effectsAreDefined()), assuming(path.translator, path.guards, factsOfStep));
     }
 
     // -------------------------------------------------------------------------------------------------- assumptions
@@ -536,22 +567,20 @@ final class Obligations {
     // --------------------------------------------------------------------------------------------------- collecting
 
     /** Adds an obligation, whose query has the assumptions on constants and what {@code formulas} adds. */
-    private void add(Place at, String goal, Consumer<Query> formulas) {
-        add(at, goal, plan.assumptions(), formulas);
+    private void addObligation(Target target, String goal, Consumer<Query> formulas) {
+        addObligation(target, goal, plan.assumptions(), formulas);
     }
 
-    private void add(Place at, String goal, List<String> assumptions, Consumer<Query> formulas) {
+    private void addObligation(Target target, String goal, List<String> assumptions, Consumer<Query> formulas) {
         String text = "";
         if (withText) {
-            Query query = new Query(at.translator.symbols, theory);
-            assume(query, at.translator, assumptions);
+            Query query = new Query(target.translator.symbols, theory);
+            assume(query, target.translator, assumptions);
             formulas.accept(query);
             text = query.text(spec.kinds);
         }
-        List<Object> step = List.of(at.claim, at.action, at.step);
-        int part = parts.getOrDefault(step, 0) + 1;
-        parts.put(step, part);
-        all.add(new Obligation(at.claim, at.action, at.way, at.step, part, at.uses, goal, text));
+        int part = seriesLengths.merge(new Series(target.claim, target.situation), 1, Integer::sum);
+        generated.add(new Obligation(target.claim, target.situation, target.qualifiers, part, target.uses, goal, text));
     }
 
     /**
@@ -559,46 +588,38 @@ final class Obligations {
      *
      * @param assumed adds the assumptions to a query
      */
-    private void show(Place at, Term formula, Consumer<Query> assumed) {
-        show(at, NormalForm.goals(formula), assumed, List.of(), List.of(), Map.of());
+    private void addEachConjunct(Target target, Term formula, Consumer<Query> assumed) {
+        addGoals(target, NormalForm.goals(formula), assumed, Guidance.NONE);
     }
 
     /**
      * Adds obligations for these formulas, with several conjuncts in each. It is meant for goals so easy that parsing
      * the query costs more than solving it.
      */
-    private void showTogether(Place at, List<Term> formulas, Consumer<Query> assumed) {
+    private void addConjunctsTogether(Target target, List<Term> formulas, Consumer<Query> assumed) {
         List<Term> goals = NormalForm.goals(Term.and(formulas));
         for (int from = 0; from < goals.size(); from += CONJUNCTS_PER_OBLIGATION) {
             Term some = Term.and(goals.subList(from, Math.min(from + CONJUNCTS_PER_OBLIGATION, goals.size())));
-            show(at, List.of(some), assumed, List.of(), List.of(), Map.of());
+            addGoals(target, List.of(some), assumed, Guidance.NONE);
         }
     }
 
-    /**
-     * Adds an obligation for each goal in each case of a case split. The expressions in {@code hints} and {@code cases}
-     * can refer to {@code names}, and to the goal's Skolem constants.
-     */
-    private void show(
-            Place at,
-            List<Term> goals,
-            Consumer<Query> assumed,
-            List<String> hints,
-            List<String> cases,
-            Map<String, Translation> names) {
-        Translator translator = at.translator;
+    /** Adds an obligation for each goal in each case of the case split, and one for when no case applies. */
+    private void addGoals(Target target, List<Term> goals, Consumer<Query> assumed, Guidance guidance) {
+        Translator translator = target.translator;
+        List<String> cases = guidance.cases;
         for (Term goal : goals) {
             List<Term> earlier = new ArrayList<>();
             for (int k = 0; k <= cases.size(); k++) {
                 String thisCase = k < cases.size() ? cases.get(k) : null;
-                add(at, withText ? goal.toString() : "", query -> {
+                addObligation(target, withText ? goal.toString() : "", query -> {
                     assumed.accept(query);
                     Map<String, Translation> constants = new HashMap<>();
                     query.addNegation(goal)
                             .forEach((name, term) -> constants.put(
                                     name, new Translation.Scalar(term, translator.symbols.kind(term.sort()))));
-                    constants.putAll(names);
-                    hints.forEach(hint -> query.hint(expressions.term(hint, translator, constants)));
+                    constants.putAll(guidance.names);
+                    guidance.hints.forEach(hint -> query.hint(expressions.term(hint, translator, constants)));
                     earlier.forEach(query::add);
                     if (thisCase != null) {
                         Term condition = expressions.term(thisCase, translator, constants);

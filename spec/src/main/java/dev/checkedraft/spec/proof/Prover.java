@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -167,9 +167,9 @@ public record Prover(
      */
     public List<ProofVerdict> proveEachStepUntilLimit(List<Obligation> obligations, Consumer<ProofVerdict> seen)
             throws InterruptedException {
-        Map<Integer, List<Obligation>> steps = new TreeMap<>();
-        obligations.forEach(one ->
-                steps.computeIfAbsent(one.step(), number -> new ArrayList<>()).add(one));
+        Map<Situation, List<Obligation>> steps = new LinkedHashMap<>();
+        obligations.forEach(one -> steps.computeIfAbsent(one.situation(), step -> new ArrayList<>())
+                .add(one));
         Object lock = new Object();
         return inThreads(steps.values(), step -> {
             List<ProofVerdict> verdicts = proveUntilLimit(step);

@@ -59,7 +59,7 @@ final class Trials {
 
     private List<Obligation> of(Claims trial, String name, Predicate<String> actions, int servers) {
         return new Obligations(trial, expressions, spec, spec.theory(servers), steps, name::equals, true)
-                .ofClaims(actions);
+                .ofClaims(situation -> actions.test(situation.name()));
     }
 
     /**

@@ -112,15 +112,17 @@ class PlanTest {
     @Tag("proof") // each path through each action
     void falseIsProvedOfNoStep(String plan) throws Exception {
         Proof proof = Proof.read(SPEC.root(), plan);
-        Set<Integer> steps =
+        Set<Situation> steps =
                 proof.listed(proof.claims()::contains, action -> !action.isEmpty() && !action.equals("Init")).stream()
                         .filter(obligation -> !obligation.claim().equals("IMPOSSIBLE"))
-                        .map(Obligation::step)
+                        .map(Obligation::situation)
                         .collect(Collectors.toSet());
         List<ProofVerdict> verdicts = ofFalse(plan, "NeverDone"::equals, action -> !action.equals("Init"));
         assertEquals(
                 steps,
-                verdicts.stream().map(verdict -> verdict.obligation().step()).collect(Collectors.toSet()));
+                verdicts.stream()
+                        .map(verdict -> verdict.obligation().situation())
+                        .collect(Collectors.toSet()));
     }
 
     /** A claim about steps is held to be well-defined only if it is: what is known of two states contradicts nothing. */
@@ -142,7 +144,7 @@ class PlanTest {
         Path spec = with(
                 plan, "Lie == \\A i \\in Server : log'[i][Len(log'[i]) + 1].term > 0", claim("Lie", "step", List.of()));
         List<Obligation> some = Proof.read(spec, plan).obligations("DEFINED"::equals, ""::equals).stream()
-                .filter(one -> one.way().contains("Lie"))
+                .filter(one -> one.qualifiers().contains("Lie"))
                 .toList();
         assertEquals(Set.of("DEFINED"), Proving.lost(Proving.prove(some)));
     }

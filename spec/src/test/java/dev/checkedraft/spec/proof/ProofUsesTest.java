@@ -182,13 +182,6 @@ class ProofUsesTest {
                 .filter(line -> !line.endsWith(" ; " + use))
                 .collect(Collectors.joining("\n", "", "\n"));
         return new Obligation(
-                whole.claim(),
-                whole.action(),
-                whole.way(),
-                whole.step(),
-                whole.part(),
-                whole.uses(),
-                whole.goal(),
-                text);
+                whole.claim(), whole.situation(), whole.qualifiers(), whole.part(), whole.uses(), whole.goal(), text);
     }
 }

@@ -98,7 +98,8 @@ class ProverTest {
 
     private static List<Boolean> proved(List<String> texts) throws InterruptedException {
         List<Obligation> group = IntStream.range(0, texts.size())
-                .mapToObj(k -> new Obligation("Claim", "Action", List.of(), 0, k + 1, List.of(), "", texts.get(k)))
+                .mapToObj(k -> new Obligation(
+                        "Claim", new Situation.Step("Action", 0), List.of(), k + 1, List.of(), "", texts.get(k)))
                 .toList();
         return Proving.prove(group).stream().map(ProofVerdict::isProved).toList();
     }

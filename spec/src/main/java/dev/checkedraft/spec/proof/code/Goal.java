@@ -17,12 +17,12 @@ public record Goal(Obligation obligation, List<String> details, List<String> not
 
     /** The goal's source position and description, such as {@code Raft.java:120: no overflow of LONG}. */
     String what() {
-        return obligation.way().get(1);
+        return obligation.qualifiers().get(1);
     }
 
     /** The heading for this goal's call in a report: the Java method, and the call's name in RaftCode.tla. */
     String call() {
-        return obligation.way().get(0)
+        return obligation.qualifiers().get(0)
                 + (obligation.isOfConsistency() ? "" : ", the call " + obligation.claim() + " of RaftCode.tla");
     }
 }

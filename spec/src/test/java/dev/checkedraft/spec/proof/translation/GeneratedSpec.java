@@ -282,7 +282,7 @@ final class GeneratedSpec {
             List<Obligation> found = proof.obligations(claims::contains, action -> !action.equals("Init"));
             claims.forEach(claim -> all.put(claim, new ArrayList<>()));
             for (Obligation one : found) {
-                String claim = one.claim().equals("DEFINED") ? one.way().get(0) : one.claim();
+                String claim = one.claim().equals("DEFINED") ? one.qualifiers().get(0) : one.claim();
                 if (claims.contains(claim)) {
                     all.get(claim).add(one);
                 }

@@ -133,8 +133,8 @@ public final class ClusterSearch {
         List<String> lines = new ArrayList<>(List.of(
                 "The inductive step could not be proved for these actions. All others preserve" + " the formula."));
         for (Obligation open : proof.openSteps(name)) {
-            lines.add(
-                    "  " + open.action() + (open.way().isEmpty() ? "" : ", where " + String.join(" and ", open.way())));
+            lines.add("  " + open.action()
+                    + (open.qualifiers().isEmpty() ? "" : ", where " + String.join(" and ", open.qualifiers())));
         }
         List<String> facts = proof.relatedFacts(name);
         if (!facts.isEmpty()) {

@@ -4,6 +4,7 @@ import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.invariant.ProverObstacle;
 import dev.checkedraft.spec.proof.Diagnosis;
 import dev.checkedraft.spec.proof.Obligation;
+import dev.checkedraft.spec.proof.Situation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,7 +48,7 @@ final class FormulaAdvice {
             return "The formula may be undefined in some states. Before log[i][k], test k \\in DOMAIN log[i];"
                     + " before a message field, test its type.";
         }
-        return obligation.action().equals("Init")
+        return obligation.situation() instanceof Situation.InitialState
                 ? "Could not prove that it holds in the initial state of every cluster."
                 : "Not proved: " + obligation + ".";
     }

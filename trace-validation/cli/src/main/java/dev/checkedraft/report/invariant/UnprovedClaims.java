@@ -6,6 +6,7 @@ import dev.checkedraft.spec.proof.InductionFailure;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofVerdict;
+import dev.checkedraft.spec.proof.Situation;
 import dev.checkedraft.spec.walk.ClusterCheck;
 import dev.checkedraft.spec.walk.Violation;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class UnprovedClaims {
             List<String> lines = new ArrayList<>(diagnosis.text(first.claim()));
             if (first.isOfConsistency() || SPEC_ADVICE.containsKey(first.claim())) {
                 lines.add(SPEC_ADVICE.getOrDefault(first.claim(), group.get(0).reason()));
-            } else if (first.action().equals("Init")) {
+            } else if (first.situation() instanceof Situation.InitialState) {
                 lines.add("Could not prove that it holds in the initial state.");
             } else if (diagnosed++ < MAX_DIAGNOSED) {
                 Diagnosis.Finding finding = diagnosis.of(
