@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Formulas of the kind that users ask about are decided with the default budget. A model wrote them, with their answers. */
 class NaturalFormulasTest {
-    private static final Path FOLDER = Path.of("src/test/resources/formulas");
+    private static final Path FOLDER = Path.of("cli/src/test/resources/formulas");
 
     /** Far enough apart that two searches share no run. */
     private static final long SEED_DISTANCE = 1_000_000;
