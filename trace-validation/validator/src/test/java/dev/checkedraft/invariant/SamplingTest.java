@@ -59,6 +59,12 @@ class SamplingTest {
     }
 
     @Test
+    void samplingChecksTheStepsOfASubscriptThatTheActionDoesNotRead() throws IOException {
+        RunSearch search = search("F == [][\\A i \\in Server : currentTerm[i] = 0]_log");
+        assertEquals(Set.of("F"), election(search.sampling()).failing().keySet());
+    }
+
+    @Test
     void aLastingViolationIsFoundAndTracedToItsFirstStep() throws IOException {
         RunSearch.FailingRun run = election(
                         search(COSTLY + "currentTerm[i] = 0").sampling())

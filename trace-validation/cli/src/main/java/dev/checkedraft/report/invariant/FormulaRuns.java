@@ -18,7 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class FormulaRuns {
     /**
      * The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. Only
-     * these runs evaluate the formula after every step.
+     * these runs evaluate the formula after every step, and only until they have used {@link #FIRST_WORK}.
      */
     private static final int FIRST_RUNS = 200;
 
@@ -48,6 +48,10 @@ final class FormulaRuns {
     private final long seed;
 
     private int made = 0;
+
+    /** The number of runs that evaluated the formula after every step. */
+    private int madeInFull = 0;
+
     private long work = 0;
     private long faultRunWork = 0;
 
@@ -110,7 +114,8 @@ final class FormulaRuns {
                 && made < maxRuns
                 && (given == null ? work < maxWork : made < given)) {
             line.show("%s: %,d random runs", name, made);
-            boolean isFirst = ++made <= FIRST_RUNS;
+            boolean isFirst = ++made <= FIRST_RUNS && work < FIRST_WORK;
+            madeInFull += isFirst ? 1 : 0;
             RunSearch search = isFirst ? core : sampling;
             Set<Place> premises = isFirst ? met : null;
             boolean hasFaults = faultRunWork * faultRunShare <= work;
@@ -181,7 +186,7 @@ final class FormulaRuns {
         if (made == 0 || failing != null || failsOnlyInCore) {
             return List.of();
         }
-        String where = " in " + Plurals.of(Math.min(made, FIRST_RUNS), "random runs");
+        String where = " in " + Plurals.of(madeInFull, "random runs");
         return core.premisesBesides(name, met).stream()
                 .map(premise -> "but " + premise + where + ": the formula may be vacuously true")
                 .toList();

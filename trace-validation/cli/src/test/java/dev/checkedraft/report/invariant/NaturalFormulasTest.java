@@ -128,5 +128,9 @@ class NaturalFormulasTest {
         assertNull(first.failing());
         assertEquals(first.made(), second.made());
         assertTrue(first.made() < 200, first.summary()::toString);
+
+        // The same work again goes much further, since the runs are now sampled.
+        second.runMore();
+        assertTrue(second.made() > 5 * first.made(), second.summary()::toString);
     }
 }
