@@ -141,6 +141,11 @@ public final class MergingReplay {
         replay.frontier().forEach(state -> sources.candidates(values, where, state, 0));
     }
 
+    /** Whether reads are still checked. That ends with the first {@link #mark} or {@link #split}, or with a divergence. */
+    public boolean checksReads() {
+        return parts.safety.checksReads();
+    }
+
     /** Marks the current state. Safety is not checked from here on, because what follows is only one of several orders. */
     public Mark mark() {
         return mark(replay.frontier());

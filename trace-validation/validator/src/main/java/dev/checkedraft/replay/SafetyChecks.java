@@ -85,6 +85,10 @@ final class SafetyChecks {
         reads = new ReadSafety(spec, header, true);
     }
 
+    boolean checksReads() {
+        return reads != null;
+    }
+
     void end() {
         endSteps();
         reads = null;

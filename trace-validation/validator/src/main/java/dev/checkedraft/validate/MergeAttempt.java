@@ -119,6 +119,10 @@ final class MergeAttempt {
         return merging.replay();
     }
 
+    boolean checksReads() {
+        return merging.checksReads();
+    }
+
     /** The order that got furthest. Call this only once some order has failed. */
     DeadEnd furthest() {
         if (furthest == null) {
@@ -153,21 +157,25 @@ final class MergeAttempt {
     Progress step(boolean mayContinue, boolean yieldsToWitness) {
         Choice choice = choose(mayContinue);
         if (choice != null) {
-            // Reads are checked until the order is in doubt, and never by the witness search, so it must not start
-            // earlier.
-            if (yieldsToWitness && choice.hasRivals && callsForWitness(choice.event)) {
+            storeAlternative(choice); // This ends the checks of reads if the order is in doubt.
+            if (yieldsToWitness && callsForWitness(choice) && !hasReadsToCheck()) {
                 return Progress.VAGUE;
             }
-            storeAlternative(choice);
             return replayNext(choice.trace, choice.event);
         }
         List<LocatedEvent> heads = mayContinue ? List.of() : queues.heads();
         return heads.isEmpty() ? Progress.WAITS : handleNoneReady(heads);
     }
 
-    private boolean callsForWitness(LocatedEvent next) {
-        PackedMessage handled = next.values().handled;
-        return (handled != null && handled.isVague()) || replay().untried().callsForWitness();
+    private boolean callsForWitness(Choice next) {
+        PackedMessage handled = next.event.values().handled;
+        return (next.hasRivals && handled != null && handled.isVague())
+                || replay().untried().callsForWitness();
+    }
+
+    /** Whether the traces are known to have reads, and this attempt still checks them. The witness search never does. */
+    private boolean hasReadsToCheck() {
+        return queues.firstRead() != null && checksReads();
     }
 
     // -------------------------------------------------------------------------------------------------- the next event

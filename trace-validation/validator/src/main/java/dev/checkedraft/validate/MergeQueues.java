@@ -41,6 +41,7 @@ final class MergeQueues {
     private IntConsumer onSettled = trace -> {};
     private Consumer<LocatedEvent> onAdded = event -> {};
     private int lastTrace;
+    private @Nullable TraceLocation firstRead;
 
     MergeQueues(int traces) {
         for (int k = 0; k < traces; k++) {
@@ -54,7 +55,16 @@ final class MergeQueues {
 
     void add(int trace, LocatedEvent event) {
         waiting.get(trace).addLast(event);
+        if (firstRead == null && event.values().event.action().isRead()) {
+            firstRead = event.where();
+        }
         onAdded.accept(event);
+    }
+
+    /** The location of the first added event that belongs to a read; null if there is none so far. */
+    @Nullable
+    TraceLocation firstRead() {
+        return firstRead;
     }
 
     /** Gives each waiting event to a listener, and then each event that is added. */

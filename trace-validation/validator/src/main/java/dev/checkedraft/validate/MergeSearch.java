@@ -42,6 +42,9 @@ final class MergeSearch {
     /** Takes the events in place of {@link #attempt} if they do not identify their messages; otherwise null. */
     private @Nullable WitnessSearch search;
 
+    /** Whether {@link #search} has replaced an attempt that could still check reads, so that a read must end it. */
+    private boolean assumesNoReads;
+
     /** The verdict of a witness search that has failed, which stands unless an exhaustive search gets further. */
     private @Nullable Verdict unwitnessed;
 
@@ -60,6 +63,10 @@ final class MergeSearch {
      */
     boolean step(boolean mayContinue) {
         if (search != null) {
+            TraceLocation read = queues.firstRead();
+            if (assumesNoReads && read != null) {
+                return abandonWitness(read);
+            }
             return !mayContinue && seekWitness(search);
         }
         boolean mayYield = unwitnessed == null && queues.settled() == 0 && maySeekWitness;
@@ -71,12 +78,44 @@ final class MergeSearch {
         } else if (progress == MergeAttempt.Progress.FAILED) {
             afterFailure(attempt.furthest().verdict());
         } else if (progress == MergeAttempt.Progress.VAGUE) {
-            queues.undo(0);
-            MergingReplay merging = restart(false);
-            merging.mark(); // The witness is only one of several orders.
-            search = new WitnessSearch(queues, new WitnessReplay(merging.replay()), validator.options());
+            assumesNoReads = attempt.checksReads();
+            startWitnessSearch();
+        }
+        if (mayYield && progress != MergeAttempt.Progress.WAITS && isTooVagueToDecide()) {
+            finalVerdict = null;
+            assumesNoReads = false;
+            startWitnessSearch();
         }
         return progress != MergeAttempt.Progress.WAITS && finalVerdict == null;
+    }
+
+    /** Whether the attempt has ended at a limit that a witness search may avoid. */
+    private boolean isTooVagueToDecide() {
+        return finalVerdict instanceof Verdict.Undecided open
+                && open.cause() == Cause.LIMIT
+                && attempt.replay().untried().callsForWitness();
+    }
+
+    private void startWitnessSearch() {
+        queues.undo(0);
+        MergingReplay merging = restart(false);
+        merging.mark(); // The witness is only one of several orders.
+        search = new WitnessSearch(queues, new WitnessReplay(merging.replay()), validator.options());
+    }
+
+    /** Starts an attempt that checks this read. If the first events are no longer known, the verdict is undecided. */
+    private boolean abandonWitness(TraceLocation read) {
+        search = null;
+        queues.stopWatching();
+        if (queues.settled() > 0) {
+            String limit = "this read cannot be checked, because much earlier events do not identify their messages:"
+                    + " report all fields of msg, or write one trace for all servers";
+            finalVerdict = attempt.replay().undecided(read, limit);
+            return false;
+        }
+        queues.undo(0);
+        restart(false);
+        return true;
     }
 
     /** Rules out the witness search, which would wait for events that a quiet server may never write. */

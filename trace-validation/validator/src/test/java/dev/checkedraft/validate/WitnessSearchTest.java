@@ -50,6 +50,11 @@ class WitnessSearchTest {
     private static final ValidatorOptions OPTIONS = ValidatorOptions.DEFAULT.anyRaft();
     private static final TraceHeader HEADER = TraceStyle.NO_MESSAGES.header(TestRuns.header(3));
 
+    private static final String UNCONFIRMED_READ = """
+        {'event':'StartRead','node':'n2','value':'r'}
+        {'event':'AnswerRead','node':'n2','value':'r'}
+        """;
+
     /** A run of three servers without messages, in a new list. */
     private static List<TraceEvent> run() {
         return new ArrayList<>(TraceStyle.NO_MESSAGES.events(TestRuns.events(1, 3, 600)));
@@ -74,16 +79,17 @@ class WitnessSearchTest {
     }
 
     private static Verdict merge(TraceHeader header, List<TraceEvent> events) throws IOException {
-        return merge(header, events, "");
+        return merge(header, events, "", OPTIONS);
     }
 
     /** @param rest the text after the events of the second server */
-    private static Verdict merge(TraceHeader header, List<TraceEvent> events, String rest) throws IOException {
+    private static Verdict merge(TraceHeader header, List<TraceEvent> events, String rest, ValidatorOptions options)
+            throws IOException {
         List<TraceReader> readers = new ArrayList<>();
         for (List<TraceEvent> trace : TraceStyle.byServer(header, events)) {
             readers.add(reader(header, trace, header.servers().get(readers.size()), readers.size() == 1 ? rest : ""));
         }
-        return Merger.validate(readers, OPTIONS);
+        return Merger.validate(readers, options);
     }
 
     private static Judgement judge(List<TraceEvent> events, boolean goesOn) {
@@ -335,9 +341,8 @@ class WitnessSearchTest {
         assertNotEquals(Acceptance.Outcome.FAILED, judgement.outcome(), judgement.verdict()::toString);
     }
 
-    /** Many states explain the requests, but the events have only one order. A follower cannot answer a read on its own. */
-    @Test
-    void mergeChecksReadsWhileOrderIsCertain() throws IOException {
+    /** n1 wins an election whose events identify their messages, and fills its log to this length. */
+    private static List<TraceEvent> leaderWithLog(int length) {
         String election = """
             {'event':'StartElection','node':'n1','state':{'currentTerm':1,'votedFor':'n1','role':'Candidate'}}
             {'event':'HandleRequestVote','node':'n2','msg':{'term':1,'from':'n1','lastLogIndex':0,'lastLogTerm':0},'state':{'currentTerm':1,'votedFor':'n1'}}
@@ -347,17 +352,74 @@ class WitnessSearchTest {
         String propose = """
             {'event':'Propose','node':'n1','value':'x','state':{'log':{'from':%d,'entries':[{'term':1,'value':'x'}]}}}
             """;
-        for (int index = 2; index <= 8; index++) {
+        for (int index = 2; index <= length; index++) {
             events.addAll(AnyRaftTest.events(propose.formatted(index)));
         }
+        return events;
+    }
+
+    /** n2 gets the leader's entries one by one, from requests that are not reported. The events have only one order. */
+    private static List<TraceEvent> replicationToOneFollower(int length) {
+        List<TraceEvent> events = leaderWithLog(length);
+        String append = """
+            {'event':'HandleAppendEntries','node':'n2','state':{'log':{'from':%d,'entries':[{'term':1,'value':'%s'}]}}}
+            """;
+        events.addAll(AnyRaftTest.events(append.formatted(1, "")));
+        for (int index = 2; index <= length; index++) {
+            events.addAll(AnyRaftTest.events(append.formatted(index, "x")));
+            events.addAll(AnyRaftTest.events("{'event':'HandleAppendEntries','node':'n2'}"));
+        }
+        return events;
+    }
+
+    @Test
+    void mergeSeeksWitnessWhileOrderIsCertain() throws IOException {
+        for (int length : new int[] {20, 60}) {
+            List<TraceEvent> events = replicationToOneFollower(length);
+            assertAcceptedWithoutChoices(events, merge(HEADER, events), length + " entries");
+        }
+    }
+
+    /** The exhaustive search cannot reach the read, so the evidence must count it as unchecked. */
+    @Test
+    void mergeWithReadsSeeksWitnessAtLimit() throws IOException {
+        List<TraceEvent> events = replicationToOneFollower(20);
+        events.addAll(AnyRaftTest.events(UNCONFIRMED_READ));
+        ValidatorOptions few = new ValidatorOptions(100, OPTIONS.messages(), OPTIONS.bytes(), false);
+        Verdict verdict = merge(HEADER, events, "", few);
+        assertAcceptedWithoutChoices(events, verdict, "with a read");
+        assertEquals(new Evidence.Share(0, 1), verdict.evidence().shares().get("reads"));
+    }
+
+    /** The witness search starts before the read is known. It can give way only as long as it can undo all events. */
+    @Test
+    void mergeDoesNotAcceptWrongReadFarAhead() throws IOException {
+        assertInstanceOf(Verdict.Diverged.class, merge(HEADER, wrongReadAfter(2_100)));
+        Verdict.Undecided verdict = assertInstanceOf(Verdict.Undecided.class, merge(HEADER, wrongReadAfter(23_000)));
+        assertTrue(verdict.limit().contains("this read"), verdict.limit());
+    }
+
+    private static List<TraceEvent> wrongReadAfter(int restarts) {
+        List<TraceEvent> events = replicationToOneFollower(5);
+        List<TraceEvent> restart = AnyRaftTest.events("{'event':'Restart','node':'n2','state':{'role':'Follower'}}");
+        for (int k = 0; k < restarts; k++) {
+            events.addAll(restart);
+        }
+        events.addAll(AnyRaftTest.events(UNCONFIRMED_READ));
+        return events;
+    }
+
+    /** Many states explain the requests, but the events have only one order. A follower cannot answer a read on its own. */
+    @Test
+    void mergeChecksReadsWhileOrderIsCertain() throws IOException {
+        List<TraceEvent> events = leaderWithLog(8);
         events.addAll(AnyRaftTest.events("""
             {'event':'HandleAppendEntries','node':'n2','state':{'log':{'from':1,'entries':[{'term':1,'value':''},{'term':1,'value':'x'},{'term':1,'value':'x'},{'term':1,'value':'x'}]}}}
             {'event':'HandleAppendEntries','node':'n2'}
             {'event':'HandleAppendEntries','node':'n2'}
             {'event':'HandleAppendEntries','node':'n2'}
-            {'event':'StartRead','node':'n2','value':'r'}
-            {'event':'AnswerRead','node':'n2','value':'r'}
             """));
+        events.addAll(AnyRaftTest.events(UNCONFIRMED_READ));
         Verdict.Diverged verdict = assertInstanceOf(Verdict.Diverged.class, merge(HEADER, events));
         assertEquals(TraceAction.ANSWER_READ, verdict.divergence().event().action());
     }
@@ -423,8 +485,8 @@ class WitnessSearchTest {
                 TraceFormatException.class, () -> TraceValidator.validate(reader(HEADER, events, "t", "{"), OPTIONS));
         assertInstanceOf(
                 Verdict.Diverged.class, TraceValidator.validate(reader(HEADER, shortWrongTrace(), "t", "{"), OPTIONS));
-        assertThrows(TraceFormatException.class, () -> merge(HEADER, events, "{"));
-        assertInstanceOf(Verdict.Diverged.class, merge(HEADER, shortWrongTrace(), "{"));
+        assertThrows(TraceFormatException.class, () -> merge(HEADER, events, "{", OPTIONS));
+        assertInstanceOf(Verdict.Diverged.class, merge(HEADER, shortWrongTrace(), "{", OPTIONS));
     }
 
     @Test
