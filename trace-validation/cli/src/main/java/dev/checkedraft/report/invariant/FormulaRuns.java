@@ -18,7 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class FormulaRuns {
     /**
      * The number of runs before the proof attempt. They refute most false formulas faster than the prover would give up. Only
-     * these runs evaluate the formula after every step, and only until they have used {@link #FIRST_WORK}.
+     * these runs evaluate the formula after every step, and a costly formula gets fewer of them.
      */
     private static final int FIRST_RUNS = 200;
 
@@ -29,7 +29,7 @@ final class FormulaRuns {
     private static final long FIRST_WORK = 2 * SECOND;
 
     private static final long MORE_WORK = 4 * SECOND;
-    private static final long ALL_WORK = 15 * SECOND;
+    static final long ALL_WORK = 15 * SECOND;
 
     /** After the first runs, one part in this many of the work goes to runs with all fault types. Election runs refute more. */
     private static final int FAULT_RUN_SHARE = 6;
@@ -48,10 +48,7 @@ final class FormulaRuns {
     private final long seed;
 
     private int made = 0;
-
-    /** The number of runs that evaluated the formula after every step. */
-    private int madeInFull = 0;
-
+    private int firstRuns = 0;
     private long work = 0;
     private long faultRunWork = 0;
 
@@ -86,11 +83,16 @@ final class FormulaRuns {
 
     /** Makes the runs that take less time than the prover's retries. */
     void runMore() {
-        run(Integer.MAX_VALUE, MORE_WORK, FAULT_RUN_SHARE);
+        runUntil(MORE_WORK);
     }
 
     void runRemaining() {
-        run(Integer.MAX_VALUE, ALL_WORK, FAULT_RUN_SHARE);
+        runUntil(ALL_WORK);
+    }
+
+    /** Continues after the first runs, until the total work reaches this amount. */
+    void runUntil(long maxWork) {
+        run(Integer.MAX_VALUE, maxWork, FAULT_RUN_SHARE);
     }
 
     /** Whether the runs have stopped at a failure that the spec is not known to allow, so that more would not help. */
@@ -115,7 +117,7 @@ final class FormulaRuns {
                 && (given == null ? work < maxWork : made < given)) {
             line.show("%s: %,d random runs", name, made);
             boolean isFirst = ++made <= FIRST_RUNS && work < FIRST_WORK;
-            madeInFull += isFirst ? 1 : 0;
+            firstRuns += isFirst ? 1 : 0;
             RunSearch search = isFirst ? core : sampling;
             Set<Place> premises = isFirst ? met : null;
             boolean hasFaults = faultRunWork * faultRunShare <= work;
@@ -186,7 +188,7 @@ final class FormulaRuns {
         if (made == 0 || failing != null || failsOnlyInCore) {
             return List.of();
         }
-        String where = " in " + Plurals.of(madeInFull, "random runs");
+        String where = " in " + Plurals.of(firstRuns, "random runs");
         return core.premisesBesides(name, met).stream()
                 .map(premise -> "but " + premise + where + ": the formula may be vacuously true")
                 .toList();

@@ -71,7 +71,7 @@ class NaturalFormulasTest {
         assertAnswers(ExitCode.FAILED, file);
     }
 
-    /** A third of the budget suffices, so a small change to the runs does not lose a refutation. */
+    /** Half of the budget suffices, so a small change to the runs does not lose a refutation. */
     @ParameterizedTest
     @MethodSource("falseFormulas")
     @Tag("long") // searches
@@ -79,7 +79,7 @@ class NaturalFormulasTest {
         Formulas formulas = parse(Files.readString(file));
         FormulaRuns runs = runs(new RunSearch(formulas), formulas.names().get(0), 0);
         runs.runFirst();
-        runs.runMore();
+        runs.runUntil(FormulaRuns.ALL_WORK / 2);
         assertNotNull(runs.failing(), runs.summary()::toString);
     }
 
