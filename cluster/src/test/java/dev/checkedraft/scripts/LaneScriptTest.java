@@ -93,7 +93,7 @@ class LaneScriptTest {
                 "spec/lean/Proof/Moves.lean | lean Raft lean Cluster lean RaftCode lean RaftServer",
                 "impl/core/src/main/java/dev/checkedraft/core/Raft.java | lean RaftCode lean RaftServer",
                 PROVER + "lean/Printer.java | lean Raft lean Cluster lean RaftCode lean RaftServer",
-                PROVER + "syntax/Nodes.java | prover lean Raft lean Cluster lean RaftCode lean RaftServer",
+                "spec/src/main/java/dev/checkedraft/spec/syntax/Nodes.java | prover lean Raft lean Cluster lean RaftCode lean RaftServer",
                 "impl/core/src/main/java/dev/checkedraft/kernel/Disk.java | lean RaftServer",
                 "impl/core/src/main/java/dev/checkedraft/server/Elections.java | ''",
                 "spec/lean/Trusted/Server/Claim.lean | lean RaftServer",

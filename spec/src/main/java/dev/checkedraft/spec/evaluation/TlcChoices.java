@@ -1,9 +1,9 @@
 package dev.checkedraft.spec.evaluation;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.Subformulas;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Subformulas;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package dev.checkedraft.spec.evaluation;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.TheoremProperty;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.TheoremProperty;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.evaluation;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

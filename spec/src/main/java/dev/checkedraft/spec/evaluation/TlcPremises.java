@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.evaluation;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.SourceText.Place;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.invariant;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.invariant;
 
-import dev.checkedraft.spec.proof.syntax.ParsedModules;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.ParsedModules;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

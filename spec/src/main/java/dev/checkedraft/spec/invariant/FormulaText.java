@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.invariant;
 
-import dev.checkedraft.spec.proof.syntax.TlaText;
+import dev.checkedraft.spec.syntax.TlaText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,9 +2,9 @@ package dev.checkedraft.spec.invariant;
 
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
-import dev.checkedraft.spec.proof.syntax.TabAlignment;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.TabAlignment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.invariant;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.Subformulas;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Subformulas;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

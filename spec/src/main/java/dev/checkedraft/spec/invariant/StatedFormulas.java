@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.invariant;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
-import dev.checkedraft.spec.proof.syntax.TheoremProperty;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.TheoremProperty;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.proof;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;

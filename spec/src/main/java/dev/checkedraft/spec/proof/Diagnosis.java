@@ -6,7 +6,7 @@ import dev.checkedraft.spec.proof.Plan.Refinement;
 import dev.checkedraft.spec.proof.Plan.Sort;
 import dev.checkedraft.spec.proof.SmallStates.Question;
 import dev.checkedraft.spec.proof.smt.Lists;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

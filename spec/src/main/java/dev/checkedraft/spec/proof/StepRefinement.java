@@ -1,12 +1,12 @@
 package dev.checkedraft.spec.proof;
 
 import dev.checkedraft.spec.proof.smt.Term;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.Environment;
 import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translator;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.proof;
 
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

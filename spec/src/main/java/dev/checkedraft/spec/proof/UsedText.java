@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.proof;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.checkedraft.spec.substitute;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.Shape;
-import dev.checkedraft.spec.proof.syntax.Subformulas;
-import dev.checkedraft.spec.proof.syntax.TheoremProperty;
-import dev.checkedraft.spec.proof.syntax.UsedVariables;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Shape;
+import dev.checkedraft.spec.syntax.Subformulas;
+import dev.checkedraft.spec.syntax.TheoremProperty;
+import dev.checkedraft.spec.syntax.UsedVariables;
 import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashSet;

@@ -2,9 +2,9 @@ package dev.checkedraft.spec.substitute;
 
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
-import dev.checkedraft.spec.proof.syntax.TheoremProperty;
-import dev.checkedraft.spec.proof.syntax.TlaText;
+import dev.checkedraft.spec.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.TheoremProperty;
+import dev.checkedraft.spec.syntax.TlaText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.variant;
 
-import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;

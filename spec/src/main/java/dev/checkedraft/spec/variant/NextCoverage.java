@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.variant;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.substitute.Fingerprint;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.UsedVariables;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

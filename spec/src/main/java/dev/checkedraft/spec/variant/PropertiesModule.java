@@ -1,11 +1,11 @@
 package dev.checkedraft.spec.variant;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.result.Match;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.SyntaxErrorReader;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.checkedraft.spec.walk;
 import dev.checkedraft.spec.invariant.Formula;
 import dev.checkedraft.spec.invariant.StatedFormulas;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

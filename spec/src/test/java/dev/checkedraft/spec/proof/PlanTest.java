@@ -9,7 +9,7 @@ import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.Plan.Claim;
 import dev.checkedraft.spec.proof.Plan.Sort;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

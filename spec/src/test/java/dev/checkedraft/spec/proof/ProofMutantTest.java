@@ -9,7 +9,7 @@ import dev.checkedraft.spec.manifest.Mutant;
 import dev.checkedraft.spec.manifest.Mutants;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;

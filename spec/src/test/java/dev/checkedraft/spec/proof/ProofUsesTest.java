@@ -3,7 +3,7 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

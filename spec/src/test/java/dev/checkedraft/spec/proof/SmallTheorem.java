@@ -2,7 +2,7 @@ package dev.checkedraft.spec.proof;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.UnsafeEdits.UnsafeEdit;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

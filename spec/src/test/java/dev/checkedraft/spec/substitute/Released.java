@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.substitute;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.Shape;
-import dev.checkedraft.spec.proof.syntax.Subformulas;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Shape;
+import dev.checkedraft.spec.syntax.Subformulas;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

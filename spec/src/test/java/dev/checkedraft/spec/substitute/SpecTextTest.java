@@ -3,7 +3,7 @@ package dev.checkedraft.spec.substitute;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;

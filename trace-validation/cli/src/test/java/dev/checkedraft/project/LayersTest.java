@@ -36,7 +36,7 @@ class LayersTest {
             "spec.proof",
             "spec.proof.code",
             "spec.proof.lean",
-            "spec.proof.syntax",
+            "spec.syntax",
             "spec.proof.translation",
             "spec.run",
             "spec.substitute",

@@ -4,7 +4,7 @@ import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
 import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceAction;
 import java.util.Arrays;

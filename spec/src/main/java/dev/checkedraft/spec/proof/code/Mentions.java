@@ -1,10 +1,10 @@
 package dev.checkedraft.spec.proof.code;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.translation.Environment;
 import dev.checkedraft.spec.proof.translation.Environment.Lazy;
 import dev.checkedraft.spec.proof.translation.Environment.Moment;
 import dev.checkedraft.spec.proof.translation.Translation;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

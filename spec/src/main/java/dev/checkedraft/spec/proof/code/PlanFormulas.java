@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.proof.code;
 
 import dev.checkedraft.spec.manifest.Cleanup;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

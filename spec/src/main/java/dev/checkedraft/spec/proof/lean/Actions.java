@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.lean;
 
-import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
+import static dev.checkedraft.spec.syntax.Nodes.arguments;
 
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;

@@ -1,10 +1,10 @@
 package dev.checkedraft.spec.proof.lean;
 
-import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
+import static dev.checkedraft.spec.syntax.Nodes.arguments;
 
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package dev.checkedraft.spec.proof.lean;
 
 import static dev.checkedraft.spec.proof.lean.SymbolLookup.builtIn;
-import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
-import static dev.checkedraft.spec.proof.syntax.Nodes.unknown;
+import static dev.checkedraft.spec.syntax.Nodes.arguments;
+import static dev.checkedraft.spec.syntax.Nodes.unknown;
 
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,12 +1,12 @@
 package dev.checkedraft.spec.proof.lean;
 
-import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
-import static dev.checkedraft.spec.proof.syntax.Nodes.unknown;
+import static dev.checkedraft.spec.syntax.Nodes.arguments;
+import static dev.checkedraft.spec.syntax.Nodes.unknown;
 
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.proof.lean;
 
 import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

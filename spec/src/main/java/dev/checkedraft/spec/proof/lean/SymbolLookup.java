@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.lean;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

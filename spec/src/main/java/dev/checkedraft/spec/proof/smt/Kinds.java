@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.proof.smt;
 
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -3,6 +3,7 @@ package dev.checkedraft.spec.proof.smt;
 import dev.checkedraft.spec.proof.smt.Term.Apply;
 import dev.checkedraft.spec.proof.smt.Term.Quantified;
 import dev.checkedraft.spec.proof.smt.Term.Variable;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package dev.checkedraft.spec.proof.smt;
 import dev.checkedraft.spec.proof.smt.Term.Apply;
 import dev.checkedraft.spec.proof.smt.Term.Quantified;
 import dev.checkedraft.spec.proof.smt.Term.Variable;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

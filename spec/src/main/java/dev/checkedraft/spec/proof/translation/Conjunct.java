@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.proof.translation;
 
 import dev.checkedraft.spec.proof.smt.Term;
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.translation.Environment.Lazy;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

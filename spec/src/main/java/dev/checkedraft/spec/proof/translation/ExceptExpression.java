@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.proof.translation;
 
 import dev.checkedraft.spec.proof.smt.Kind;
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.translation.Translation.Mapping;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import tla2sany.semantic.OpApplNode;

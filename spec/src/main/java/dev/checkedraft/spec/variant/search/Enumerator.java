@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.variant.search;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.VariantReplay;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;

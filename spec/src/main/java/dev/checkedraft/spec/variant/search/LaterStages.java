@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcChoices;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.Subformulas;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Subformulas;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.variant.search;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.UsedVariables;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.UsedVariables;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.FailingPart;
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.VariantReplay;
 import dev.checkedraft.spec.variant.VariantReplay.Event;
 import dev.checkedraft.spec.variant.VariantReplay.Rejection;

@@ -2,7 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.TlcFormulas;
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.ShippedNames;
 import java.util.BitSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.variant.search;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.search.Constants.Setting;
 import java.util.ArrayList;
 import java.util.HashSet;

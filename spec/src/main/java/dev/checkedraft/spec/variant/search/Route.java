@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcConversion;
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.result.Change;
 import dev.checkedraft.spec.result.Counterexample;
 import dev.checkedraft.spec.result.ReadingOrder;
 import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.ShippedNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

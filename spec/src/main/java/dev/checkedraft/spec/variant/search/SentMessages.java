@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcFormulas;
-import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

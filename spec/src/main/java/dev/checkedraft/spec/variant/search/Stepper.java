@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.VariantText;
 import java.util.HashSet;
 import java.util.IdentityHashMap;

@@ -2,8 +2,8 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcBounds;
 import dev.checkedraft.spec.evaluation.TlcFormulas;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.TheoremProperty;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.TheoremProperty;
 import dev.checkedraft.spec.variant.ShippedNames;
 import dev.checkedraft.spec.variant.VariantText;
 import dev.checkedraft.spec.variant.WalkedSpec;

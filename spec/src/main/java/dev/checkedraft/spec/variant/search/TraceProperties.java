@@ -1,9 +1,9 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcChoices;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.UsedVariables;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.UsedVariables;
 import dev.checkedraft.spec.variant.VariantReplay.Rejection;
 import dev.checkedraft.spec.variant.VariantReplay.ServerStep;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.VariantCheck;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.lean;
 
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

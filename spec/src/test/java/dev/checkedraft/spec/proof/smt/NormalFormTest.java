@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.checkedraft.spec.proof.smt.Term.Variable;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,7 +2,7 @@ package dev.checkedraft.spec.proof.translation;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.proof.Proof;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;

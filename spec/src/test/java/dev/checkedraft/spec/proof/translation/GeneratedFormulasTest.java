@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Cleanup;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.GeneratedSpec.Judged;
 import dev.checkedraft.spec.proof.translation.GeneratedSpec.Verdict;
+import dev.checkedraft.spec.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.proof.translation;
 
 import dev.checkedraft.spec.proof.smt.Kind;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.Samples.Sample;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

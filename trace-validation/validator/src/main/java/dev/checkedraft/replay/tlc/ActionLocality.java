@@ -1,6 +1,6 @@
 package dev.checkedraft.replay.tlc;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.syntax.Nodes;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package dev.checkedraft.replay.tlc;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.syntax.TabAlignment;
-import dev.checkedraft.spec.proof.syntax.TlaText;
+import dev.checkedraft.spec.syntax.TabAlignment;
+import dev.checkedraft.spec.syntax.TlaText;
 import dev.checkedraft.text.TextInput;
 import java.io.IOException;
 import java.io.InputStream;

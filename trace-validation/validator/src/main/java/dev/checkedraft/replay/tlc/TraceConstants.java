@@ -1,8 +1,8 @@
 package dev.checkedraft.replay.tlc;
 
 import dev.checkedraft.spec.evaluation.TlcChoices;
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.UsedVariables;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.UsedVariables;
 import java.util.Collections;
 import java.util.Map;
 import tla2sany.semantic.LevelConstants;

@@ -5,9 +5,9 @@ import static dev.checkedraft.replay.tlc.TraceSpec.REPLAY;
 
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.ModelConfig;
-import dev.checkedraft.spec.proof.syntax.TlaText;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.substitute.SpecText;
+import dev.checkedraft.spec.syntax.TlaText;
 import dev.checkedraft.trace.Membership;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,7 +3,7 @@ package dev.checkedraft.replay.tlc;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.spec.proof.syntax.Subformulas;
+import dev.checkedraft.spec.syntax.Subformulas;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.HashSet;

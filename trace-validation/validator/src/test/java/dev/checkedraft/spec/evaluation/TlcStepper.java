@@ -3,8 +3,8 @@ package dev.checkedraft.spec.evaluation;
 import static dev.checkedraft.spec.evaluation.TlcPlainValues.toJava;
 import static dev.checkedraft.spec.evaluation.TlcPlainValues.toTlc;
 
-import dev.checkedraft.spec.proof.syntax.Nodes;
-import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.syntax.Nodes;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
-package dev.checkedraft.spec.proof.syntax;
+package dev.checkedraft.spec.syntax;
 
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.result.SourceText;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

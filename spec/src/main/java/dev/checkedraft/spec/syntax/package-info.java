@@ -7,4 +7,4 @@
  *
  * <p>Internal: see API.md.
  */
-package dev.checkedraft.spec.proof.syntax;
+package dev.checkedraft.spec.syntax;

@@ -1,7 +1,6 @@
-package dev.checkedraft.spec.proof.syntax;
+package dev.checkedraft.spec.syntax;
 
 import dev.checkedraft.spec.manifest.Resources;
-import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.SyntaxErrorReader;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.proof.syntax;
+package dev.checkedraft.spec.syntax;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

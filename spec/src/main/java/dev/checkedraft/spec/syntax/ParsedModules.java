@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.proof.syntax;
+package dev.checkedraft.spec.syntax;
 
 import java.io.IOException;
 import java.nio.file.Path;

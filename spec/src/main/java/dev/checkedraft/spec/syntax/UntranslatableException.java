@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.proof.smt;
+package dev.checkedraft.spec.syntax;
 
 /** Thrown for an expression of the spec that the prover does not translate exactly. */
 public final class UntranslatableException extends IllegalArgumentException {
