@@ -25,7 +25,7 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
     }
 
     /** The TLA+ text that claims this formula. {@code instance} is the prefix of the user's module, such as {@code User!}. */
-    String claim(String instance) {
+    public String claim(String instance) {
         return isOfSteps() && !isTemporal
                 ? "[][" + instance + name + "]_<<" + String.join(", ", subscript) + ">>"
                 : instance + name;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.checkedraft.spec.invariant.FormulaProof;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.invariant.FormulaProof;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

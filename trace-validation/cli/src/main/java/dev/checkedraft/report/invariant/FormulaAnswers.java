@@ -2,11 +2,11 @@ package dev.checkedraft.report.invariant;
 
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
-import dev.checkedraft.spec.invariant.FormulaProof;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.invariant.FormulaProof;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

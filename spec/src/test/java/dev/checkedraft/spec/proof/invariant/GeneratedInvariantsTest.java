@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.invariant;
+package dev.checkedraft.spec.proof.invariant;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.State;
+import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.result.TlaValue;
 import java.io.IOException;

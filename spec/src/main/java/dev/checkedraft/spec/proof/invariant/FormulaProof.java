@@ -1,6 +1,8 @@
-package dev.checkedraft.spec.invariant;
+package dev.checkedraft.spec.proof.invariant;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.checkedraft.spec.invariant.Formula;
+import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.proof.Diagnosis;
 import dev.checkedraft.spec.proof.FoundEntry;
 import dev.checkedraft.spec.proof.Obligation;
