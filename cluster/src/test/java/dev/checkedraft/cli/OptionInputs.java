@@ -83,7 +83,7 @@ final class OptionInputs {
                         Files.readString(Path.of(get("trace").get(0)))
                                 + "{\"event\":\"StartElection\",\"node\":\"n1\",\"state\":{\"currentTerm\":2,\"votedFor\":\"n2\",\"role\":\"Candidate\"}}\n");
             case "transcript" ->
-                List.of("../trace-validation/cli/src/test/resources/earlier-versions/f811af07/old-vote.transcript");
+                List.of("../tools/cli/src/test/resources/earlier-versions/f811af07/old-vote.transcript");
             case "finding" -> List.of("HandleRequestVote: votedFor");
             case "divergence" -> List.of("StartElection: votedFor, votesGranted");
             case "leaderless" -> List.of("\\A i \\in Server : role[i] # Leader");

@@ -76,7 +76,7 @@ class OptionTableTest {
     @Test
     void referencesLeadToTestsThatUseTheOption() throws IOException {
         Map<String, Path> sources = new HashMap<>();
-        for (String module : List.of("cluster", "trace-validation/cli")) {
+        for (String module : List.of("cluster", "tools/cli")) {
             try (Stream<Path> files = Files.walk(HOME.resolve(module + "/src/test/java"))) {
                 files.forEach(file -> sources.put(file.getFileName().toString(), file));
             }

@@ -212,7 +212,7 @@ class InjectedBugsTest {
         Map<String, String> sources = new HashMap<>();
         List<JsonNode> bugs = new ArrayList<>();
         for (String catalog : List.of("bugs.json", "bugs-members.json", "bugs-options.json")) {
-            Path file = Path.of("../trace-validation/cli/src/test/resources", catalog);
+            Path file = Path.of("../tools/cli/src/test/resources", catalog);
             new ObjectMapper().readTree(file.toFile()).get("bugs").forEach(bugs::add);
         }
         for (JsonNode bug : bugs) {

@@ -51,7 +51,7 @@ public final class CaseFile {
 
     /** The file {@code words/NAME.txt} of the tester's test resources. */
     public static CaseFile ofTester(String name) throws IOException {
-        return new CaseFile(Path.of("tester/src/test/resources/words", name + ".txt"));
+        return new CaseFile(Path.of("../tools/tester/src/test/resources/words", name + ".txt"));
     }
 
     public List<String> titles() {

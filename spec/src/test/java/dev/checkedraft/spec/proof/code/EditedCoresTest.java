@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** No wrong core is proved, and harmless changes are proved with the same RaftCode.tla and the same plan. */
 class EditedCoresTest {
     private static final Path EDITS = Path.of("src/test/resources/dev/checkedraft/spec/proof/code/edited-cores.json");
-    private static final Path PLANTED = Path.of("../trace-validation/cli/src/test/resources");
+    private static final Path PLANTED = Path.of("../tools/cli/src/test/resources");
 
     /** The planted bugs that are proved: two choose timeouts badly, one backs off slowly, and one repeats an entry. */
     private static final Set<String> OUTSIDE =
