@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>dev.checkedraft</groupId>
+      <artifactId>checked-raft-prover</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.checkedraft</groupId>
       <artifactId>checked-raft-validator</artifactId>
     </dependency>
     <dependency>

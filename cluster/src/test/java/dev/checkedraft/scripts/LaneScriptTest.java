@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("saved") // tests the project's CI, which a user's "mvn verify" does not need
 class LaneScriptTest {
     private static final String PROOF = "dev/checkedraft/spec/proof/";
-    private static final String PROVER = "spec/src/main/java/" + PROOF;
+    private static final String PROVER = "tools/prover/src/main/java/" + PROOF;
     private static final String COMMIT =
             "git add -A && git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m a";
 
@@ -38,7 +38,7 @@ class LaneScriptTest {
         write("bin/mvn", "#!/bin/sh\necho \"maven: seed=$RAFT_SEED $*\"");
         write("raft", "#!/bin/sh\necho \"raft: $*\"");
         // The script looks for a report that is newer than its call of Maven.
-        String report = "spec/target/surefire-reports/TEST-any.xml";
+        String report = "tools/prover/target/surefire-reports/TEST-any.xml";
         write(report, "");
         shell("touch -t 209901010000 " + report);
         // So that the script finds nothing to install.
@@ -81,10 +81,10 @@ class LaneScriptTest {
             value = {
                 PROVER + "Prover.java | prover",
                 PROVER + "translation/Translator.java | prover",
-                "spec/src/main/resources/" + PROOF + "smt/axioms.smt2 | prover",
-                "spec/src/test/java/" + PROOF + "ProofTest.java | prover",
+                "tools/prover/src/main/resources/" + PROOF + "smt/axioms.smt2 | prover",
+                "tools/prover/src/test/java/" + PROOF + "ProofTest.java | prover",
                 PROVER + "code/SymbolicMachine.java | code",
-                "spec/src/test/resources/" + PROOF + "code/edited-cores.json | code",
+                "tools/prover/src/test/resources/" + PROOF + "code/edited-cores.json | code",
                 "spec/proof/RaftCode.json | code",
                 "spec/Forwarding.tla | models,reductions,mutants",
                 "spec/Guard.tla | models,reductions,mutants lean Cluster lean RaftServer",
@@ -93,7 +93,7 @@ class LaneScriptTest {
                 "spec/lean/Proof/Moves.lean | lean Raft lean Cluster lean RaftCode lean RaftServer",
                 "impl/core/src/main/java/dev/checkedraft/core/Raft.java | lean RaftCode lean RaftServer",
                 PROVER + "lean/Printer.java | lean Raft lean Cluster lean RaftCode lean RaftServer",
-                "spec/src/main/java/dev/checkedraft/spec/syntax/Nodes.java | prover lean Raft lean Cluster lean RaftCode lean RaftServer",
+                "tools/model-checker/src/main/java/dev/checkedraft/spec/syntax/Nodes.java | prover lean Raft lean Cluster lean RaftCode lean RaftServer",
                 "impl/core/src/main/java/dev/checkedraft/kernel/Disk.java | lean RaftServer",
                 "impl/core/src/main/java/dev/checkedraft/server/Elections.java | ''",
                 "spec/lean/Trusted/Server/Claim.lean | lean RaftServer",

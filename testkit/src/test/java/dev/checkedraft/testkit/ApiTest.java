@@ -40,8 +40,8 @@ class ApiTest {
     private static final String OURS = "dev.checkedraft.";
 
     /** Internal types. Signatures that contain them are internal, too. */
-    private static final Pattern INTERNAL = Pattern.compile(
-            "\\b(tlc|explore)\\.[A-Z]|explain\\.Reason|replay\\.SpecState|validate\\.ServerView"
+    private static final Pattern INTERNAL =
+            Pattern.compile("\\b(tlc|explore)\\.[A-Z]|explain\\.Reason|replay\\.SpecState|validate\\.ServerView"
                     + "|explain\\.SentMessage|drive\\.StepRecord|ConformReport\\.Place|server\\.StepObserver"
                     + "|host\\.(disk|net|replica)\\.|spec\\.variant\\.");
 

@@ -121,7 +121,8 @@ class TracedServersTest {
                 shown.lines().filter(line -> !line.strip().equals("...")).toList()) {
             assertTrue(printed.lines().anyMatch(line::equals), line + " is not in\n" + printed);
         }
-        String source = Files.readString(Path.of("../tools/cli/src/test/java/dev/checkedraft/cli/TracedServersTest.java"));
+        String source =
+                Files.readString(Path.of("../tools/cli/src/test/java/dev/checkedraft/cli/TracedServersTest.java"));
         String code = between(source, "// The page begins.\n", "        // The page ends.");
         assertTrue(page.contains("```java\n" + code.replaceAll("(?m)^ +", "") + "```"), code);
     }

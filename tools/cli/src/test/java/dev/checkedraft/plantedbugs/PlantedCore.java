@@ -17,8 +17,8 @@ final class PlantedCore {
 
     private static final Path CORE_TESTS = Path.of("../impl/core/src/test/java/dev/checkedraft/core");
     /** The output directory of this JVM. Another one may be planting the same bug. */
-    private static final Path OUTPUT =
-            Path.of("../tools/cli/target/planted", Long.toString(ProcessHandle.current().pid()));
+    private static final Path OUTPUT = Path.of(
+            "../tools/cli/target/planted", Long.toString(ProcessHandle.current().pid()));
 
     private static final String OWN = "dev.checkedraft.";
 

@@ -98,7 +98,8 @@ class LayersTest {
     private static List<Source> sources() throws IOException {
         List<Source> sources = new ArrayList<>();
         for (String module : List.of(
-                "spec",
+                "tools/model-checker",
+                "tools/prover",
                 "impl/core",
                 "impl/simulator",
                 "trace-validation/validator",

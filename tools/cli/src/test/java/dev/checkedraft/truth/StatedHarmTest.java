@@ -138,7 +138,8 @@ class StatedHarmTest {
     void serversThatAreLeftOutMayHaveTheCommittedEntries() {
         Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, false);
         TraceReport report = new CompleteTraces(judge, Set.of("a", "e"), new PartFinder())
-                .run(List.of("../tools/cli/src/test/resources/stated/two-of-five-restart-without-committed-entries.ndjson"));
+                .run(List.of(
+                        "../tools/cli/src/test/resources/stated/two-of-five-restart-without-committed-entries.ndjson"));
         assertEquals(0, report.exit(), report.explanation());
     }
 

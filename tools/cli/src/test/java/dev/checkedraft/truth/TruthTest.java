@@ -189,7 +189,10 @@ class TruthTest {
         Path page = Files.createTempFile("truth", ".html");
         int count = 0;
         for (String folder : List.of(
-                "../tools/cli/src/test/resources", "validator/src/test/resources", "../tools/tester/src/test/resources", "rafts")) {
+                "../tools/cli/src/test/resources",
+                "validator/src/test/resources",
+                "../tools/tester/src/test/resources",
+                "rafts")) {
             try (Stream<Path> files = Files.walk(Path.of(folder))) {
                 for (Path file : files.filter(TruthTest::isTrace).sorted().toList()) {
                     WaysIn.assertAlike(file, page);

@@ -68,7 +68,8 @@ public final class PortingKit {
             this.folder = MODULE.resolve("ports").resolve(folder);
             this.port = this.folder.resolve(port);
             this.extras = this.folder.resolve(port.replace("raft", "extras"));
-            this.host = MODULE.resolve("../tools/tester/src/test/resources/ports").resolve(port.replace("raft", "host"));
+            this.host =
+                    MODULE.resolve("../tools/tester/src/test/resources/ports").resolve(port.replace("raft", "host"));
         }
 
         boolean isHere() {

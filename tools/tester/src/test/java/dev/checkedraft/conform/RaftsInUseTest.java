@@ -98,7 +98,8 @@ class RaftsInUseTest {
     @Tag("saved")
     void testSendsNoEntriesThatLeaderCompacted() throws IOException, InterruptedException {
         Path port = etcd("full");
-        Schedule saved = Schedule.load(PortingKit.MODULE.resolve("../tools/tester/src/test/resources/etcd-snapshot.schedule"));
+        Schedule saved =
+                Schedule.load(PortingKit.MODULE.resolve("../tools/tester/src/test/resources/etcd-snapshot.schedule"));
         ConformReport report =
                 new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS).replay(saved);
         String last = saved.decisions().get(saved.size() - 1).text();

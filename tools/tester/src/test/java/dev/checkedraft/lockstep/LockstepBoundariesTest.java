@@ -170,7 +170,8 @@ class LockstepBoundariesTest {
         MutantSwitch.select(MutantSwitch.NONE);
         ALL.forEach(feature -> DirectedCases.forFeature(feature, ALL)
                 .forEach(testCase -> assertNull(server.upToDifference(testCase))));
-        List<String> unreachable = Files.readAllLines(Path.of("../tools/tester/src/test/resources/unreachable-exceptions.txt"));
+        List<String> unreachable =
+                Files.readAllLines(Path.of("../tools/tester/src/test/resources/unreachable-exceptions.txt"));
         BitSet reached = MutantSwitch.reached();
         String unexpected = IntStream.range(0, sites.size())
                 .filter(site -> reached.get(site)

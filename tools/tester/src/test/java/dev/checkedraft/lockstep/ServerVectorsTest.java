@@ -19,10 +19,9 @@ import org.junit.jupiter.api.Test;
 class ServerVectorsTest {
     static final Path FOLDER = Path.of("vectors", "server");
 
-    private static final String ADVICE =
-            "if the server is meant to have changed, run mvn -q -pl tools/tester -am"
-                    + " test -Dtest=ServerVectorsTest -Dsurefire.failIfNoSpecifiedTests=false -Draft.rewrite=true, read the"
-                    + " difference, and make the same change in trace-validation/ports/rust";
+    private static final String ADVICE = "if the server is meant to have changed, run mvn -q -pl tools/tester -am"
+            + " test -Dtest=ServerVectorsTest -Dsurefire.failIfNoSpecifiedTests=false -Draft.rewrite=true, read the"
+            + " difference, and make the same change in trace-validation/ports/rust";
 
     static Path file(Feature feature) {
         return FOLDER.resolve(feature.label() + ".txt");
