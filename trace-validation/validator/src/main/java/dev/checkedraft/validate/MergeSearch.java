@@ -62,12 +62,13 @@ final class MergeSearch {
      * @return false if the verdict is final, or a trace must continue first
      */
     boolean step(boolean mayContinue) {
-        if (search != null) {
+        WitnessSearch running = search;
+        if (running != null) {
             TraceLocation read = queues.firstRead();
             if (assumesNoReads && read != null) {
                 return abandonWitness(read);
             }
-            return !mayContinue && seekWitness(search);
+            return !mayContinue && seekWitness(running);
         }
         boolean mayYield = unwitnessed == null && queues.settled() == 0 && maySeekWitness;
         MergeAttempt.Progress progress =

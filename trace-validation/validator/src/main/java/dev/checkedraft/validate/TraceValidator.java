@@ -303,11 +303,12 @@ public final class TraceValidator {
     }
 
     private void replayNext(LocatedEvent next) {
+        WitnessSearch running = search;
         if (isDecided()) {
             remaining.addLast(next);
-        } else if (search != null) {
-            search.queues.add(0, next);
-            searchUntil(search.lookahead());
+        } else if (running != null) {
+            running.queues.add(0, next);
+            searchUntil(running.lookahead());
         } else {
             replayWithRetry(next);
         }

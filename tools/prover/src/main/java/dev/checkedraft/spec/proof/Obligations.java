@@ -579,7 +579,9 @@ final class Obligations {
             formulas.accept(query);
             text = query.text(spec.kinds);
         }
-        int part = seriesLengths.merge(new Series(target.claim, target.situation), 1, Integer::sum);
+        Series series = new Series(target.claim, target.situation);
+        int part = seriesLengths.getOrDefault(series, 0) + 1;
+        seriesLengths.put(series, part);
         generated.add(new Obligation(target.claim, target.situation, target.qualifiers, part, target.uses, goal, text));
     }
 
