@@ -128,9 +128,17 @@ class NaturalFormulasTest {
         assertNull(first.failing());
         assertEquals(first.made(), second.made());
         assertTrue(first.made() < 200, first.summary()::toString);
+    }
 
-        // The same work again goes much further, since the runs are now sampled.
-        second.runMore();
-        assertTrue(second.made() > 5 * first.made(), second.summary()::toString);
+    /** Without sampling, the whole budget would give less than ten times the runs of the first stage. */
+    @Test
+    @Tag("long") // uses up the budget
+    void costlyFormulaIsSampledAfterTheFirstStage() throws IOException {
+        FormulaRuns runs =
+                runs(new RunSearch(parse("Pairs == \\A a, b \\in messages : a.term + b.term > 0")), "Pairs", 0);
+        runs.runFirst();
+        int first = runs.made();
+        runs.runRemaining();
+        assertTrue(first < 200 && runs.made() > 50 * first, first + " runs, then " + runs.made());
     }
 }
