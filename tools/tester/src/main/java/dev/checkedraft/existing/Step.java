@@ -78,6 +78,25 @@ record Step(List<Deed> effects, StateFields after, @Nullable ReportedMessage inp
     }
 
     /**
+     * The response that answers this step's input; null if there is none. If several match, it is the last in the step's
+     * own term, or else the last. The others answer earlier requests.
+     */
+    @Nullable
+    ReportedMessage answer() {
+        long term = ReportedState.of(after).currentTerm();
+        ReportedMessage answer = null;
+        for (Deed effect : effects) {
+            ReportedMessage message = effect instanceof Sent sent ? sent.description : null;
+            if (message != null
+                    && isAnsweredBy(message)
+                    && (answer == null || answer.term() != term || message.term() == term)) {
+                answer = message;
+            }
+        }
+        return answer;
+    }
+
+    /**
      * Whether this step justifies a response: its input requested all that the response grants or acknowledges, and the step
      * completed that work. A rejection is always justified.
      */

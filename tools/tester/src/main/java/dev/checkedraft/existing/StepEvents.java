@@ -217,17 +217,15 @@ final class StepEvents {
         if (message.isResponse() && !isUndated) {
             tracedResponses.add(message);
         }
-        boolean isForOtherInput =
-                message.term() != ReportedState.of(step.after()).currentTerm()
-                        || (input != null && !step.isAnsweredBy(message));
-        // A response has a later term than its sender only if the sender's term has gone back.
-        boolean isOfOtherTerm = message.term() < tracedTerm()
-                || message.term()
-                        > Math.max(tracedTerm(), ReportedState.of(step.after()).currentTerm());
+        long term = ReportedState.of(step.after()).currentTerm();
+        boolean isForOtherInput = message.term() != term || (input != null && !step.isAnsweredBy(message));
+        // Apart from the step's answer, the emitter drops a response that has the term of neither end of the step.
+        boolean isOfOtherTerm =
+                message.term() < tracedTerm() || (message.term() > tracedTerm() && message.term() != term);
         if (!isNew && isForOtherInput && !specChecker.isStrict()) {
             // Omit a resent response, which would be mistaken for the response to this step's input.
             return;
-        } else if (message.isResponse() && isNew && isOfOtherTerm && !step.isAnsweredBy(message)) {
+        } else if (message.isResponse() && isNew && isOfOtherTerm && !Objects.equals(message, step.answer())) {
             TraceAction handler =
                     message.isOfElection() ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
             specChecker.accept(new TraceEvent(
