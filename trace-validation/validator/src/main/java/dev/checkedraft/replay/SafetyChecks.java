@@ -50,6 +50,9 @@ final class SafetyChecks {
     private @Nullable Violation violation;
     private boolean hasLostDisk;
 
+    /** For merged traces, the kinds of answer that {@link #reads} can reject, and that must not pass once it has ended. */
+    private Set<TraceAction> answersToCheck = Set.of();
+
     /** The number of events that {@link #reads} has seen. It must not see those again that the witness search repeats. */
     private long eventsOfReads;
 
@@ -83,6 +86,9 @@ final class SafetyChecks {
     /** Checks reads without relying on the order of events at different servers. */
     void ignoreOrder(TraceHeader header) {
         reads = new ReadSafety(spec, header, true);
+        answersToCheck = header.omits().contains(TraceAction.CONFIRM_READ.label())
+                ? Set.of(TraceAction.LEASE_READ)
+                : Set.of(TraceAction.LEASE_READ, TraceAction.ANSWER_READ);
     }
 
     boolean checksReads() {
@@ -210,6 +216,10 @@ final class SafetyChecks {
             violation = new Violation(ReadSafety.property(values.event.action()), wrong.what());
         } else if (doubt != null) {
             doubt(new Doubt(where, doubt.why(), doubt.showsSign() ? Cause.SIGN_OF_STALE_READ : Cause.UNCHECKED_READ));
+        } else if (reads == null && answersToCheck.contains(values.event.action())) {
+            String why = "this read cannot be checked, because earlier events can be merged in several ways:"
+                    + " report all fields of msg, or write one trace for all servers";
+            doubt(new Doubt(where, why, Cause.UNCHECKED_READ));
         }
         evidence.count(values);
         evidence.safeRead(values.event.action(), steps != null && result.isDecided());

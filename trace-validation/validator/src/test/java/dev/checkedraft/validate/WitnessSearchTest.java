@@ -380,13 +380,28 @@ class WitnessSearchTest {
         }
     }
 
-    /** The exhaustive search cannot reach the read, so the evidence must count it as unchecked. */
+    /** The exhaustive search cannot reach the read, and the witness search cannot check it. */
     @Test
-    void mergeWithReadsSeeksWitnessAtLimit() throws IOException {
+    void mergeDoesNotAcceptReadOfWitness() throws IOException {
+        for (String read : List.of(UNCONFIRMED_READ, "{'event':'LeaseRead','node':'n2','value':'r'}")) {
+            List<TraceEvent> events = replicationToOneFollower(20);
+            events.addAll(AnyRaftTest.events(read));
+            ValidatorOptions few = new ValidatorOptions(100, OPTIONS.messages(), OPTIONS.bytes(), false);
+            Verdict.Undecided verdict = assertInstanceOf(Verdict.Undecided.class, merge(HEADER, events, "", few));
+            assertEquals(Cause.UNCHECKED_READ, verdict.cause());
+            assertEquals(events.size(), verdict.evidence().events());
+        }
+    }
+
+    /** Without confirmations, the rules cannot reject an answer in merged traces, so the witness hides nothing. */
+    @Test
+    void mergeAcceptsReadOfWitnessIfConfirmationsAreOmitted() throws IOException {
         List<TraceEvent> events = replicationToOneFollower(20);
-        events.addAll(AnyRaftTest.events(UNCONFIRMED_READ));
+        events.addAll(AnyRaftTest.events(UNCONFIRMED_READ.replace("n2", "n1")));
         ValidatorOptions few = new ValidatorOptions(100, OPTIONS.messages(), OPTIONS.bytes(), false);
-        Verdict verdict = merge(HEADER, events, "", few);
+        Set<String> omits = Set.of("SendAppendEntries", "ConfirmRead");
+        TraceHeader header = new TraceHeader(HEADER.servers(), HEADER.observes(), HEADER.about(), omits);
+        Verdict verdict = merge(header, events, "", few);
         assertAcceptedWithoutChoices(events, verdict, "with a read");
         assertEquals(new Evidence.Share(0, 1), verdict.evidence().shares().get("reads"));
     }
