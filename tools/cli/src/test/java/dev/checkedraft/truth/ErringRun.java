@@ -270,8 +270,12 @@ final class ErringRun {
         return effects.keySet().stream().allMatch(mistake -> mistake.handler().equals(handler));
     }
 
-    boolean errsIn(String handler) {
-        return effects.keySet().stream().anyMatch(mistake -> mistake.handler().equals(handler));
+    /** Whether a restart after the calm steps has shortened a log. */
+    boolean losesEntriesInRestart() {
+        return steps.stream()
+                .skip(calmSteps)
+                .anyMatch(step -> step.event().equals("Restart")
+                        && step.after().log().size() < step.before().log().size());
     }
 
     private boolean isDue(Mistake mistake, String server, String event) {

@@ -69,7 +69,7 @@ final class GradeCheck {
                 Input late = ErringRecording.trace(run, Set.of(Omission.BEGINNING), false);
                 check(ErringRecording.withStoredLogs(late), !oracle.harm.isEmpty(), false);
                 // Without "stored", a crash may lose an initial entry that no commit index in the trace covers.
-                Set<String> shown = run.errsIn("Restart") ? oracle.harmToCommitsFrom(run.calmSteps) : oracle.harm;
+                Set<String> shown = run.losesEntriesInRestart() ? oracle.harmToCommitsFrom(run.calmSteps) : oracle.harm;
                 check(late, !shown.isEmpty(), false);
                 // The short form hides a wrong value or term inside a log, but no wrong vote.
                 Set<Omission> shortForm = Set.of(Omission.BEGINNING, Omission.ENTRIES);
