@@ -33,6 +33,6 @@ class PortCommandTest {
                 .withWorkers(2);
         ConformReport report = new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
         assertEquals(ConformReport.Verdict.CONFORMS, report.verdict(), report.toString());
-        assertTrue(report.details().contains("not checked, since the port does not report it: nothing"));
+        assertTrue(report.details().stream().noneMatch(line -> line.contains("does not report")), report.toString());
     }
 }

@@ -391,8 +391,7 @@ record RunSummary(
         if (counts.applied == 0 && options.level() != Level.ELECTION) {
             unchecked.add("apply");
         }
-        lines.add("not checked, since the port does not report it: "
-                + (unchecked.isEmpty() ? "nothing" : String.join(", ", unchecked)));
+        addListLine(lines, "not checked, since the port does not report it: ", ", ", unchecked.stream());
     }
 
     /** Adds a line with the title and the items, unless there are no items. */
