@@ -14,6 +14,7 @@ import dev.checkedraft.trace.Quorums;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -121,22 +122,37 @@ class CompiledActionTest {
         walk.compare(Action.RESTART, walk.initial(), walk.server());
     }
 
+    /** TLC reaches the same state once for each way in which such a guard holds. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "currentTerm' = currentTerm /\\ (1 < 2 \\/ 2 < 1)",
+                "currentTerm' = currentTerm /\\ \\E k \\in 1..2 : k > 1",
+                "currentTerm' = currentTerm /\\ LET F(k) == k > 1 \\/ k < 1 IN F(2)",
+                "currentTerm' = currentTerm /\\ \\A k \\in 1..2 : k > 0 \\/ k < 5",
+                "LET ok == 1 < 2 \\/ 2 < 3 IN ok /\\ currentTerm' = currentTerm",
+                "LET G(ok) == ok IN G(1 < 2 \\/ 2 < 3) /\\ currentTerm' = currentTerm",
+                "currentTerm' = currentTerm /\\ (role[i] = \"Follower\" => 1 < 2 \\/ 2 < 3)",
+            })
+    void compilesGuardsAsBooleans(String body) {
+        Walk walk = new Walk(2, withAction(body), 1);
+        Value server = walk.server();
+        ReplayTool.Visits visits = new ReplayTool.Visits(walk.marks);
+        List<TLCState> expected =
+                walk.tool.successors(walk.definitions.get(Action.RESTART), walk.initial(), visits, server);
+        TLCState actual = walk.compiled.get(Action.RESTART).successor(walk.initial(), visits, server);
+        assertEquals(Collections.nCopies(Math.max(1, expected.size()), actual), expected, body);
+    }
+
     /** Expressions with several values, and those that no action of Raft.tla uses. */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "\\E k \\in 1..2 : currentTerm' = [currentTerm EXCEPT ![i] = k]",
                 "currentTerm' = currentTerm \\/ currentTerm' = [currentTerm EXCEPT ![i] = 1]",
-                "currentTerm' = currentTerm /\\ (1 < 2 \\/ 2 < 1)",
-                "currentTerm' = currentTerm /\\ \\E k \\in 1..2 : k > 1",
-                "currentTerm' = currentTerm /\\ LET F(k) == k > 1 \\/ k < 1 IN F(2)",
                 "currentTerm' \\in {currentTerm}",
                 "role' = role /\\ currentTerm' = [currentTerm EXCEPT ![i] = IF role' = role THEN 1 ELSE 2]",
                 "matchIndex' = [matchIndex EXCEPT ![i][i] = 4]",
-                "currentTerm' = currentTerm /\\ \\A k \\in 1..2 : k > 0 \\/ k < 5",
-                "LET ok == 1 < 2 \\/ 2 < 3 IN ok /\\ currentTerm' = currentTerm",
-                "LET G(ok) == ok IN G(1 < 2 \\/ 2 < 3) /\\ currentTerm' = currentTerm",
-                "currentTerm' = currentTerm /\\ (role[i] = \"Follower\" => 1 < 2 \\/ 2 < 3)",
                 "currentTerm' = [j \\in Server |-> IF j = i THEN 1 ELSE 0]",
                 "LET f == [n \\in Nat |-> n + 1] IN currentTerm' = [currentTerm EXCEPT ![i] = f[1]]",
                 "currentTerm' = currentTerm /\\ \\A j, k \\in Server : j = k \\/ j # k",
@@ -179,7 +195,7 @@ class CompiledActionTest {
             }
             marks = Branches.mark(tool, steps, at -> "").size();
             for (Action action : Action.OF_RAFT) {
-                Optional<CompiledAction> code = CompiledAction.of(tool, definitions.get(action), false);
+                Optional<CompiledAction> code = CompiledAction.of(tool, definitions.get(action));
                 code.ifPresent(c -> compiled.put(action, c));
             }
         }

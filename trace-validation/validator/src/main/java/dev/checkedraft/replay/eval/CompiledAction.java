@@ -48,13 +48,11 @@ public final class CompiledAction {
 
     /**
      * Compiles a definition; empty if it contains an unsupported expression, so that TLC has to evaluate it.
-     *
-     * @param allowsBooleanGuards whether to compile disjunctions and quantifiers in its guards as plain booleans. If
-     *     false, they are unsupported, since TLC would treat them as a choice between steps
+     * Disjunctions and quantifiers in its guards are compiled as plain booleans.
      */
-    public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean allowsBooleanGuards) {
+    public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition) {
         try {
-            return Optional.of(new Compiler(tool, allowsBooleanGuards, false).action(definition));
+            return Optional.of(new Compiler(tool, false).action(definition));
         } catch (NotCompiled e) {
             return Optional.empty();
         }
@@ -63,7 +61,7 @@ public final class CompiledAction {
     /** Compiles the definition of the initial state; empty if it contains an unsupported expression. */
     public static Optional<CompiledAction> ofInitial(ReplayTool tool, OpDefNode definition) {
         try {
-            return Optional.of(new Compiler(tool, false, true).action(definition));
+            return Optional.of(new Compiler(tool, true).action(definition));
         } catch (NotCompiled e) {
             return Optional.empty();
         }

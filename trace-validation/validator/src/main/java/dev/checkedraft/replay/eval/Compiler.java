@@ -71,12 +71,9 @@ final class Compiler {
     private @Nullable ExpressionTree at;
 
     /**
-     * Whether to accept disjunctions, quantifiers and LET names as conjuncts of the action. They are then compiled as
-     * plain booleans, and not as a choice between steps.
+     * Whether this is the initial state, where {@code x = e} assigns x. Only an action may have disjunctions,
+     * quantifiers and LET names as conjuncts. They are compiled as plain booleans, and not as a choice between steps.
      */
-    private final boolean allowsBooleanGuards;
-
-    /** Whether this is the initial state, where {@code x = e} assigns x. */
     private final boolean isInitial;
 
     /**
@@ -86,9 +83,8 @@ final class Compiler {
 
     private int slots;
 
-    Compiler(ReplayTool tool, boolean allowsBooleanGuards, boolean isInitial) {
+    Compiler(ReplayTool tool, boolean isInitial) {
         this.tool = tool;
-        this.allowsBooleanGuards = allowsBooleanGuards;
         this.isInitial = isInitial;
     }
 
@@ -226,7 +222,7 @@ final class Compiler {
         SymbolNode operator = node.getOperator();
         ExpressionTree code = scope.get(operator);
         if (code != null) {
-            if (position == Position.CONJUNCT && !allowsBooleanGuards) {
+            if (position == Position.CONJUNCT && isInitial) {
                 throw unsupported(node);
             }
             return code;
@@ -302,7 +298,7 @@ final class Compiler {
     private ExpressionTree builtIn(int opcode, OpApplNode node, Position position) {
         ExprOrOpArgNode[] args = node.getArgs();
         if (position == Position.CONJUNCT && CHOICES.contains(opcode)) {
-            if (!allowsBooleanGuards) {
+            if (isInitial) {
                 throw unsupported(node);
             }
             return state(node);

@@ -95,7 +95,7 @@ final class ParsedSpec {
         Map<Action, CompiledAction> compiled = new EnumMap<>(Action.class);
         if (!isInterpreted) {
             actions.forEach((action, definition) ->
-                    CompiledAction.of(tool, definition, true).ifPresent(code -> compiled.put(action, code)));
+                    CompiledAction.of(tool, definition).ifPresent(code -> compiled.put(action, code)));
         }
         Optional<CompiledAction> init = CompiledAction.ofInitial(tool, tool.definition(CompiledSpec.INITIAL));
         return new CompiledSpec(branches, compiled, this::any, init.orElse(null), initial());
@@ -138,7 +138,7 @@ final class ParsedSpec {
     }
 
     CompiledAction any(String action) {
-        return CompiledAction.of(tool, tool.definition(CompiledSpec.ANY + action), true)
+        return CompiledAction.of(tool, tool.definition(CompiledSpec.ANY + action))
                 .orElseThrow(() -> new NotEvaluated(action
                         + " in AnyRaft.tla has changed, and the validator cannot compile it: " + TraceSpec.ADVICE));
     }
