@@ -128,11 +128,6 @@ public final class ReplayTool extends ChoosingTool {
             this.marks = new int[marks];
         }
 
-        /** Whether the expression was evaluated since the last {@link #clear}. */
-        public boolean visited(int mark) {
-            return visited[mark];
-        }
-
         public void visit(int mark) {
             if (!visited[mark]) {
                 visited[mark] = true;

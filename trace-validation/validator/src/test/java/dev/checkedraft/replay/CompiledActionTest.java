@@ -1,5 +1,6 @@
 package dev.checkedraft.replay;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -255,6 +256,12 @@ class CompiledActionTest {
             return IntValue.gen(random.nextInt(most + 2));
         }
 
+        private long[] counts(ReplayTool.Visits visits) {
+            long[] counts = new long[marks];
+            visits.countIn(counts);
+            return counts;
+        }
+
         /** The state that both reach; null if the action is not enabled. */
         TLCState compare(Action action, TLCState before, Value... arguments) {
             ReplayTool.Visits theirs = new ReplayTool.Visits(marks);
@@ -265,9 +272,7 @@ class CompiledActionTest {
                 TLCState actual = code.successor(before, ours, arguments);
                 Supplier<String> what = () -> action + Arrays.toString(arguments) + " in " + before;
                 assertEquals(expected, actual == null ? List.of() : List.of(actual), what);
-                for (int mark = 0; mark < marks; mark++) {
-                    assertEquals(theirs.visited(mark), ours.visited(mark), what);
-                }
+                assertArrayEquals(counts(theirs), counts(ours), what);
             }
             if (expected.isEmpty()) {
                 refused++;
