@@ -101,7 +101,7 @@ class EveryDefinitionTest {
     static List<Edit> edits() {
         List<Edit> edits = new ArrayList<>();
         for (String module : CHECKS.keySet()) {
-            String text = String.join("\n", SpecEvaluator.source(module));
+            String text = String.join("\n", TraceSpec.BUILT_IN.source(module));
             HEAD.matcher(text).results().forEach(head -> {
                 // The body keeps its columns, on the next line.
                 String indent = " ".repeat(head.end() - text.lastIndexOf('\n', head.end() - 1) - 1);

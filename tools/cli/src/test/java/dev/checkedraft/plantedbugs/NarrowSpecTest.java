@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.checkedraft.replay.AlteredSpec;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,7 +28,7 @@ class NarrowSpecTest {
                 "no commit index is sent | leaderCommit <= commitIndex[i] | leaderCommit = 0",
             })
     void coreDivergesFromNarrowSpec(String what, String find, String replace) throws Exception {
-        String raft = SpecEvaluator.raft();
+        String raft = AlteredSpec.original();
         String narrow = raft.replace(find, replace);
         assertNotEquals(raft, narrow);
         AlteredSpec spec = new AlteredSpec(narrow);

@@ -2,7 +2,7 @@ package dev.checkedraft.plantedbugs;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.AlteredSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ public record SpecMutant(String property, String raft) {
         JsonNode manifest = new JsonMapper()
                 .readTree(Path.of("../spec/mutants/mutants.json").toFile());
         for (JsonNode mutant : manifest.get("mutants")) {
-            String raft = SpecEvaluator.raft();
+            String raft = AlteredSpec.original();
             for (JsonNode edit : mutant.get("edits")) {
                 if (edit.get("file").textValue().equals("Raft.tla")) {
                     raft = raft.replace(

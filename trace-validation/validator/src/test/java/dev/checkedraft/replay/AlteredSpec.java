@@ -18,6 +18,11 @@ public final class AlteredSpec {
         modules = TraceSpec.BUILT_IN.with("Raft", raft);
     }
 
+    /** The text of the built-in Raft.tla. */
+    public static String original() {
+        return String.join("\n", TraceSpec.BUILT_IN.source("Raft"));
+    }
+
     public TraceValidator open(TraceHeader header) {
         SpecEvaluator spec = evaluators.computeIfAbsent(header.servers(), servers -> SpecEvaluator.of(header, modules));
         return TraceValidator.ofSteps(header, ValidatorOptions.DEFAULT, "trace", spec);

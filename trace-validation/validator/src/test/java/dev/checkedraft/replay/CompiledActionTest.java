@@ -49,13 +49,13 @@ class CompiledActionTest {
 
     @Test
     void compilesEveryAction() {
-        assertEquals(Set.copyOf(Action.OF_RAFT), new Walk(3, SpecEvaluator.raft(), 0).compiled.keySet());
+        assertEquals(Set.copyOf(Action.OF_RAFT), new Walk(3, AlteredSpec.original(), 0).compiled.keySet());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void compiledActionsAgreeWithTlc(int servers) {
-        Walk walk = new Walk(servers, SpecEvaluator.raft(), servers);
+        Walk walk = new Walk(servers, AlteredSpec.original(), servers);
         for (int k = 0; k < 12; k++) {
             walk.walk(300);
         }
@@ -72,7 +72,7 @@ class CompiledActionTest {
         int differ = 0;
         for (Map.Entry<String, SpecMutant> mutant : SpecMutant.all().entrySet()) {
             String text = mutant.getValue().raft();
-            if (!text.equals(SpecEvaluator.raft())) {
+            if (!text.equals(AlteredSpec.original())) {
                 Walk walk = new Walk(3, text, 7);
                 Set<Action> left = new TreeSet<>(Set.copyOf(Action.OF_RAFT));
                 left.removeAll(walk.compiled.keySet());
@@ -164,7 +164,7 @@ class CompiledActionTest {
 
     /** Raft.tla with another Restart(i). */
     private static String withAction(String body) {
-        String spec = SpecEvaluator.raft();
+        String spec = AlteredSpec.original();
         int begin = spec.indexOf("Restart(i) ==");
         int end = spec.indexOf("-----", begin);
         return spec.substring(0, begin) + "Restart(i) == " + body + "\n\n" + spec.substring(end);

@@ -3,7 +3,7 @@ package dev.checkedraft.replay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.checkedraft.replay.tlc.ModuleResolver;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -90,7 +90,7 @@ class LeaderCommitTest {
         Files.writeString(dir.resolve("SameCommit.tla"), MODULE);
         for (String module :
                 List.of("Raft", "AnyRaft", "RaftMembership", "RaftTrace", "RaftReplay", "RaftTraceMembers")) {
-            Files.write(dir.resolve(module + ".tla"), SpecEvaluator.source(module));
+            Files.write(dir.resolve(module + ".tla"), TraceSpec.BUILT_IN.source(module));
         }
         ToolIO.setMode(ToolIO.TOOL);
         int same = 0;

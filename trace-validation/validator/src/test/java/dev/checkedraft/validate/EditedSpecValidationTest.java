@@ -177,7 +177,7 @@ class EditedSpecValidationTest {
     }
 
     private static TraceSpec edited(String module, String text, String replacement) {
-        String original = String.join("\n", SpecEvaluator.source(module));
+        String original = String.join("\n", TraceSpec.BUILT_IN.source(module));
         assertTrue(original.contains(text), () -> module + " has no " + text);
         return TraceSpec.BUILT_IN.with(module, original.replace(text, replacement));
     }

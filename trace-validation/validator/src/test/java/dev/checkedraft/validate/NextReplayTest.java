@@ -3,9 +3,9 @@ package dev.checkedraft.validate;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.replay.AlteredSpec;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceInput;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the rules by which events match the steps of a variant, with the cases in {@code variant-traces.txt}. */
 class NextReplayTest {
-    private static final String VARIANT = SpecEvaluator.raft()
+    private static final String VARIANT = AlteredSpec.original()
             .replace("\nNext ==", "\nOriginal ==")
             .replace(
                     "m \\in messages : Receive(m)",

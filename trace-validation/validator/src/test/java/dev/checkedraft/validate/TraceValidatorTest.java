@@ -16,7 +16,6 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -243,7 +242,7 @@ class TraceValidatorTest {
 
     @Test
     void findsSplitBrainInSpecWithSmallQuorums() {
-        String halves = SpecEvaluator.raft()
+        String halves = AlteredSpec.original()
                 .replace(
                         "2 * Cardinality(servers) > Cardinality(Server)",
                         "2 * Cardinality(servers) >= Cardinality(Server)");

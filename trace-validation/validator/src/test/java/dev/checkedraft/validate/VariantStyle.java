@@ -2,7 +2,7 @@ package dev.checkedraft.validate;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TraceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,13 +60,13 @@ record VariantStyle(String title, List<String> lines) {
                 "Raft.tla", raft(),
                 "RaftProperties.tla", edited("RaftProperties", "property"),
                 "RaftMembershipProperties.tla", edited("RaftMembershipProperties", "members"),
-                "ReplicatedLog.tla", String.join("\n", SpecEvaluator.source("ReplicatedLog")),
+                "ReplicatedLog.tla", String.join("\n", TraceSpec.BUILT_IN.source("ReplicatedLog")),
                 "Helper.tla", "---- MODULE Helper ----\n" + String.join("\n", values("helper")) + "\n====");
     }
 
     /** The text of a built-in module, after the replacements that have this key. */
     private String edited(String module, String key) {
-        String text = String.join("\n", SpecEvaluator.source(module));
+        String text = String.join("\n", TraceSpec.BUILT_IN.source(module));
         for (String edit : values(key)) {
             String[] sides = edit.split(" ==> ", 2);
             text = replace(text, sides[0], sides[1]);

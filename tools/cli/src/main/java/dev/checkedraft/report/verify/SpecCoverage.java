@@ -2,7 +2,6 @@ package dev.checkedraft.report.verify;
 
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.picture.Html;
 import java.util.ArrayList;
@@ -84,7 +83,7 @@ final class SpecCoverage {
                 ranges.add(BranchRange.of(branch, count));
             }
         });
-        List<String> lines = SpecEvaluator.source(module);
+        List<String> lines = TraceSpec.BUILT_IN.source(module);
         int from = ranges.stream().mapToInt(BranchRange::line).min().orElse(1);
         int to = ranges.stream().mapToInt(BranchRange::endLine).max().orElse(0);
         while (from > 1 && !lines.get(from - 2).isBlank()) {

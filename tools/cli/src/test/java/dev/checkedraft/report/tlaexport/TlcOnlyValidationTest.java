@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.AlteredSpec;
 import dev.checkedraft.replay.Corruptions;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.TraceStyle;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.tlaexport.TlcVerdict.Explained;
 import dev.checkedraft.report.tlaexport.TlcVerdict.NoStep;
@@ -144,7 +144,7 @@ class TlcOnlyValidationTest {
     @Test
     @Tag("long") // starts TLC
     void onlyTheEndOfTheTraceCountsAsAccepted() throws Exception {
-        String raft = SpecEvaluator.raft()
+        String raft = AlteredSpec.original()
                 .replace("FiniteSets", "FiniteSets, TLC")
                 .replace("IN /\\ role[i] # Leader", "IN /\\ Assert(FALSE, \"no\")");
         Path trace = write(

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.replay.AlteredSpec;
 import dev.checkedraft.replay.Evidence;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An edited spec exempts only the runs with the longest logs from trace validation. */
 class CheckedRunsTest {
     private static final TraceSpec EDITED =
-            TraceSpec.BUILT_IN.with("Raft", SpecEvaluator.raft().replace("IF a > b", "IF a >= b"));
+            TraceSpec.BUILT_IN.with("Raft", AlteredSpec.original().replace("IF a > b", "IF a >= b"));
 
     private static List<Plan> tooLong(TraceSpec spec) {
         return LongStream.rangeClosed(1, RunPart.LIMITS.runs())

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.replay.AlteredSpec;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceAction;
@@ -66,13 +67,13 @@ class CompiledSpecTest {
         assumeFalse(
                 Boolean.getBoolean("raft.rewrite"), "the rewritten file is on the class path from the next build on");
         assertNotNull(prepared);
-        SpecEvaluator parsed = evaluator(servers, SpecEvaluator.raft() + " ");
+        SpecEvaluator parsed = evaluator(servers, AlteredSpec.original() + " ");
         assertEquals(parsed.initial(), prepared.initial());
     }
 
     @Test
     void anEditedSpecIsParsedOnlyForTheFirstCluster() {
-        TraceSpec spec = TraceSpec.BUILT_IN.with("Raft", SpecEvaluator.raft().replace("IF a > b", "IF a >= b"));
+        TraceSpec spec = TraceSpec.BUILT_IN.with("Raft", AlteredSpec.original().replace("IF a > b", "IF a >= b"));
         SpecEvaluator.of(new TraceHeader(List.of("a"), Set.of(), Map.of()), spec);
         List<String> servers = List.of("b", "c");
         Membership fixed = SpecEvaluator.fixed(servers, null);
@@ -83,7 +84,7 @@ class CompiledSpecTest {
 
     @Test
     void ignoresCompiledFileOfAnotherSpec() {
-        assertNull(prepared(List.of("a"), TraceSpec.BUILT_IN.with("Raft", SpecEvaluator.raft() + " ")));
+        assertNull(prepared(List.of("a"), TraceSpec.BUILT_IN.with("Raft", AlteredSpec.original() + " ")));
     }
 
     private static SpecEvaluator evaluator(List<String> servers, String raft) {
@@ -154,7 +155,7 @@ class CompiledSpecTest {
 
     @Test
     void aTypoInAnEditedSpecHasItsFileAndLine() {
-        String edited = SpecEvaluator.raft().replace("Max(a, b) == IF a", "Max(a, b) == IF c");
+        String edited = AlteredSpec.original().replace("Max(a, b) == IF a", "Max(a, b) == IF c");
         String message = assertThrows(UncheckedIOException.class, () -> evaluator(List.of("n1"), edited))
                 .getCause()
                 .getMessage();
