@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.replay.ValidatorOptions;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.invariant.FormulaAnswer;
@@ -202,7 +201,7 @@ class EveryDefinitionTest {
                 plan.run(events::add);
                 TraceHeader header = plan.setup().traceHeader(Map.of());
                 TraceValidator validator =
-                        TraceValidator.open(header, ValidatorOptions.DEFAULT, "trace", SpecEvaluator.of(header, spec));
+                        TraceValidator.open(header, ValidatorOptions.DEFAULT.withSpec(spec), "trace");
                 if (!events.stream().allMatch(validator::feed)) {
                     return false;
                 }

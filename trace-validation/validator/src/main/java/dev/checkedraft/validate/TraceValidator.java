@@ -121,20 +121,15 @@ public final class TraceValidator {
      */
     public static TraceValidator open(TraceHeader header, ValidatorOptions options, String name) {
         HeaderCheck.requireValid(header);
-        return open(header, options, name, SpecEvaluator.of(header, options.spec()));
-    }
-
-    /** Opens a validator against a spec other than {@code spec/Raft.tla}. */
-    public static TraceValidator open(TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec) {
-        return open(header, options, name, spec, Replay.LIKELY);
+        return open(header, options, name, Replay.LIKELY);
     }
 
     /**
      * Opens a validator that, if an event does not say which message it handled, first tries only the {@code likely}
      * likeliest messages. That number affects speed, but not the verdict.
      */
-    public static TraceValidator open(
-            TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec, int likely) {
+    static TraceValidator open(TraceHeader header, ValidatorOptions options, String name, int likely) {
+        SpecEvaluator spec = SpecEvaluator.of(header, options.spec());
         return new TraceValidator(new VerdictChecks.Trace(header, name, false), options, spec, likely, true);
     }
 

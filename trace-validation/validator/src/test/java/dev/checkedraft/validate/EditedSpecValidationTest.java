@@ -86,8 +86,8 @@ class EditedSpecValidationTest {
     @Tag("long") // loads TLC twice
     void quotesTheCommentOfAnActionInAnyLayout() {
         TraceSpec spec = edited("AnyRaft", "\nStepDown(i) ==", "\nStepDown (i) ==");
-        TraceValidator validator = TraceValidator.open(
-                SPARSE, ValidatorOptions.DEFAULT.anyRaft(), "trace", SpecEvaluator.of(SPARSE, spec));
+        TraceValidator validator =
+                TraceValidator.open(SPARSE, ValidatorOptions.DEFAULT.anyRaft().withSpec(spec), "trace");
         validator.feed(new TraceEvent(TraceAction.STEP_DOWN, "a", null, null, null, Map.of("role", "Leader")));
         Verdict.Diverged diverged = assertInstanceOf(Verdict.Diverged.class, validator.verdict());
         String rule = Explanation.of(diverged.divergence()).rule();
@@ -201,7 +201,7 @@ class EditedSpecValidationTest {
     private static String verdict(
             TraceSpec spec, TraceHeader header, List<TraceEvent> events, ValidatorOptions options) {
         try {
-            TraceValidator validator = TraceValidator.open(header, options, "trace", SpecEvaluator.of(header, spec));
+            TraceValidator validator = TraceValidator.open(header, options.withSpec(spec), "trace");
             events.forEach(validator::feed);
             Verdict verdict = validator.verdict();
             if (verdict instanceof Verdict.Accepted) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.replay.ShortRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -106,8 +105,7 @@ class ExhaustiveMergeTest {
     /** Feeds the traces to a merger in a random interleaving, and sometimes calls {@code drain}. */
     private static Verdict merge(
             TraceHeader header, List<List<TraceEvent>> traces, ValidatorOptions options, int likely, Random random) {
-        SpecEvaluator spec = SpecEvaluator.of(header.servers());
-        Merger merger = new Merger(TraceValidator.open(header, options, "trace", spec, likely), traces.size());
+        Merger merger = new Merger(TraceValidator.open(header, options, "trace", likely), traces.size());
         int[] next = new int[traces.size()];
         List<Integer> open = new ArrayList<>();
         for (int k = 0; k < traces.size(); k++) {
