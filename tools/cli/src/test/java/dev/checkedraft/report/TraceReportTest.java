@@ -36,8 +36,12 @@ class TraceReportTest {
             new TraceEvent(Action.RESTART, "n2", null, null, null, Map.of()),
             "ElectionSafety",
             "n2 is leader of term 1, but n1 was already its leader",
-            new Evidence(6, 5, Map.of(), Map.of(), Map.of()));
+            evidence(6, 5));
     private final TraceReport report = report(unsafe, false);
+
+    private static Evidence evidence(long events, long safe) {
+        return new Evidence(events, safe, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+    }
 
     private static TraceReport report(Verdict verdict, boolean strict) {
         ValidatorOptions options = strict ? ValidatorOptions.DEFAULT : ValidatorOptions.DEFAULT.anyRaft();
@@ -59,13 +63,13 @@ class TraceReportTest {
 
     @Test
     void acceptedTraceSaysIfSafetyWasNotAlwaysChecked() {
-        Evidence partly = new Evidence(6, 5, Map.of(), Map.of(), Map.of());
+        Evidence partly = evidence(6, 5);
         TraceReport accepted = report(new Verdict.Accepted(partly), false);
         assertEquals("t.ndjson: accepted, 6 events in 0.5 s; safety was checked after only 5 of them", accepted.line());
         assertEquals(ExitCode.OK, accepted.exit());
         assertEquals(
                 ExitCode.UNDECIDED, report(new Verdict.Accepted(partly), true).exit());
-        Evidence fully = new Evidence(6, 6, Map.of(), Map.of(), Map.of());
+        Evidence fully = evidence(6, 6);
         TraceReport checked = report(new Verdict.Accepted(fully), true);
         assertEquals("t.ndjson: accepted, 6 events in 0.5 s", checked.line());
         assertEquals(ExitCode.OK, checked.exit());
