@@ -20,11 +20,9 @@ import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -145,19 +143,7 @@ final class DivergenceCandidates {
 
     /** The states after steps of AnyRaft.tla that explain the event if a field is ignored. */
     private List<TLCState> stepsWithout(String field, SpecState before, @Nullable PackedMessage packet) {
-        Map<String, Object> state = new HashMap<>(event.state());
-        Map<String, Object> response = event.sent();
-        Map<String, Object> sent = response == null ? null : new HashMap<>(response);
-        Set<String> unknown = new HashSet<>(event.unknown());
-        if (field.startsWith("sent.") && sent != null) {
-            sent.remove(field.substring("sent.".length()));
-        } else {
-            state.remove(field);
-            unknown.add(field);
-        }
-        TraceEvent without = new TraceEvent(
-                event.action(), event.node(), event.msg(), sent, event.value(), event.voters(), state, unknown);
-        EventValues remaining = new EventValues(without, cluster);
+        EventValues remaining = values.without(field, cluster);
         StepQuery query = query(remaining, before, packet, (after, message) -> responses(after, packet));
         return new AnySteps(query, false).find().stream().map(AnyStep::after).toList();
     }

@@ -2,13 +2,10 @@ package dev.checkedraft.replay;
 
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.trace.StateField;
-import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -142,22 +139,8 @@ public final class WitnessReplay {
 
     /** A field of an unexplained event without which some step would match; null if there is none. */
     public @Nullable StateField unexplainedField(EventValues values, TraceLocation where) {
-        TraceEvent event = values.event;
         for (StateField field : StateField.values()) {
-            Map<String, Object> state = new HashMap<>(event.state());
-            state.remove(field.label());
-            Set<String> unknown = new HashSet<>(event.unknown());
-            unknown.add(field.label());
-            TraceEvent without = new TraceEvent(
-                    event.action(),
-                    event.node(),
-                    event.msg(),
-                    event.sent(),
-                    event.value(),
-                    event.voters(),
-                    state,
-                    unknown);
-            EventValues relaxed = new EventValues(without, inputs.spec().cluster());
+            EventValues relaxed = values.without(field.label(), inputs.spec().cluster());
             if (inputs.agreement().determines(values, field.label())
                     && !replay.parts
                             .steps

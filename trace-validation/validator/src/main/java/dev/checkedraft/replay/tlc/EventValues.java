@@ -8,7 +8,10 @@ import dev.checkedraft.trace.ReportedEvent;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceMessage;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
@@ -119,6 +122,23 @@ public final class EventValues {
     /** A copy that reports only these fields of the server's state. */
     public EventValues reporting(Map<String, Object> fields, TlcValues cluster) {
         return new EventValues(reported().with(event.msg(), fields), cluster).committingAtMost(mostCommit);
+    }
+
+    /** A copy that says nothing about a state field, or about a field of its response such as {@code sent.term}. */
+    public EventValues without(String field, TlcValues cluster) {
+        Map<String, Object> fields = new HashMap<>(event.state());
+        Map<String, Object> response = event.sent();
+        Map<String, Object> sentFields = response == null ? null : new HashMap<>(response);
+        Set<String> unknown = new HashSet<>(event.unknown());
+        if (field.startsWith("sent.") && sentFields != null) {
+            sentFields.remove(field.substring("sent.".length()));
+        } else {
+            fields.remove(field);
+            unknown.add(field);
+        }
+        TraceEvent without = new TraceEvent(
+                event.action(), event.node(), event.msg(), sentFields, event.value(), event.voters(), fields, unknown);
+        return new EventValues(without, cluster);
     }
 
     /** Whether the event's action handles a message, but the event omits {@code msg}. The server may have acted on its own. */
