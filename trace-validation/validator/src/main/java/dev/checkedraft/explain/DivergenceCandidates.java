@@ -144,14 +144,8 @@ final class DivergenceCandidates {
     /** The states after steps of AnyRaft.tla that explain the event if a field is ignored. */
     private List<TLCState> stepsWithout(String field, SpecState before, @Nullable PackedMessage packet) {
         EventValues remaining = values.without(field, cluster);
-        StepQuery query = query(remaining, before, packet, (after, message) -> responses(after, packet));
+        StepQuery query = query(remaining, before, packet, (after, message) -> cluster.replies(after, packet));
         return new AnySteps(query, false).find().stream().map(AnyStep::after).toList();
-    }
-
-    private List<PackedMessage> responses(TLCState after, @Nullable PackedMessage handled) {
-        return cluster.packets(after).stream()
-                .filter(each -> !each.equals(handled))
-                .toList();
     }
 
     private StepQuery query(

@@ -9,7 +9,6 @@ import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.Variables;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,7 +62,7 @@ final class ResumedStates {
         TLCState step = step(from.vars(), handled);
         states.add(assumed(from, step == null ? from.vars() : step, handled));
         if (step != null) {
-            states.add(after(from, Variables.unbind(step.copy()), replies(step, handled)));
+            states.add(after(from, Variables.unbind(step.copy()), cluster.replies(step, handled)));
         }
     }
 
@@ -89,15 +88,9 @@ final class ResumedStates {
         }
         TLCState step = steps.get(0);
         TLCState kept = divergence.any()
-                ? DiskVariables.withRequiredFlush(spec, values, from, step, message, replies(step, handled))
+                ? DiskVariables.withRequiredFlush(spec, values, from, step, message, cluster.replies(step, handled))
                 : null;
         return kept == null ? step : kept;
-    }
-
-    private List<PackedMessage> replies(TLCState step, @Nullable PackedMessage handled) {
-        List<PackedMessage> replies = new ArrayList<>(cluster.packets(step));
-        replies.removeIf(reply -> reply.equals(handled));
-        return replies;
     }
 
     private SpecState after(SpecState from, TLCState vars, List<PackedMessage> sent) {

@@ -360,6 +360,11 @@ public final class TlcValues {
         return packets;
     }
 
+    /** The messages in the state after a step, except the one that the step has handled. */
+    public List<PackedMessage> replies(TLCState after, @Nullable PackedMessage handled) {
+        return packets(after).stream().filter(each -> !each.equals(handled)).toList();
+    }
+
     public int indexOf(Value name) {
         for (int k = 0; k < names.length; k++) {
             if (names[k].equals(name)) {
