@@ -430,16 +430,10 @@ public final class TlcValues {
         return new RecordValue(packet.kind.names, values, true);
     }
 
+    /** The known fields of a message. */
     public Map<String, Object> fields(PackedMessage packet) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("type", packet.kind.message.label());
-        fields.putAll(known(packet));
-        return fields;
-    }
-
-    /** The known fields of a message, except its type. */
-    private Map<String, Object> known(PackedMessage packet) {
-        Map<String, Object> fields = new LinkedHashMap<>();
         for (int k = 0; k < packet.kind.slots.length; k++) {
             int slot = packet.kind.slots[k];
             if (packet.knows(slot)) {
