@@ -3,6 +3,7 @@ package dev.checkedraft.invariant;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.replay.messages.UnloggedSends;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.result.TlaValue;
@@ -112,8 +113,7 @@ final class ReportedVariables {
         }
         if (!header.initial().isEmpty()) {
             markMessagesUnknown("the trace begins in the middle of a run, without the messages sent before");
-        } else if (header.omits().contains("SendAppendEntries")
-                || header.omits().contains("Heartbeat")) {
+        } else if (UnloggedSends.exist(header.omits())) {
             markMessagesUnknown("the trace omits messages that leaders send");
         }
     }

@@ -26,9 +26,6 @@ import tlc2.value.impl.Value;
  * class determines which leader could have sent it.
  */
 public final class UnloggedSends {
-    /** The entries of a header's {@code omits} that mean that send events are missing. */
-    public static final Set<String> EVENTS = Set.of("SendAppendEntries", "Heartbeat");
-
     /** The maximum number of past leaderships remembered in a spec state. */
     private static final int MAX_LEADERSHIPS = 64;
 
@@ -74,7 +71,12 @@ public final class UnloggedSends {
         this.spec = spec;
         this.cluster = spec.cluster();
         this.omitsAllSends = omits.contains("SendAppendEntries");
-        this.omitsHeartbeats = !Collections.disjoint(omits, EVENTS);
+        this.omitsHeartbeats = exist(omits);
+    }
+
+    /** Whether a leader may send an AppendEntries without an event, in a trace whose header omits these events. */
+    public static boolean exist(Set<String> omits) {
+        return omits.contains("SendAppendEntries") || omits.contains("Heartbeat");
     }
 
     /**
