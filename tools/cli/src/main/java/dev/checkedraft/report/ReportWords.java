@@ -193,7 +193,7 @@ final class ReportWords {
         if (judgement.isOfNext()) {
             return; // that replay counts no elections or commits
         }
-        Checked checked = Checked.of(judgement.verdict().evidence(), judgement.isMerged());
+        Checked checked = judgement.checkedByReplay();
         fields.put("checked", checked.fields());
         details += "\n  " + String.join("\n  ", checked.lines());
         String start = judgement.uncheckedStart();

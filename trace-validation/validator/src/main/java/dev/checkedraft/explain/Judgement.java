@@ -5,6 +5,9 @@ import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.recorded.RuleVerdict;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Acceptance.Outcome;
+import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Checked.Subject;
+import dev.checkedraft.safety.rules.UncheckedReasons;
 import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -78,5 +81,28 @@ public record Judgement(
             rules.unchecked().forEach(what -> reasons.add("not checked: " + what));
         }
         return reasons;
+    }
+
+    /** What the replay of a trace has checked. */
+    public Checked checkedByReplay() {
+        Evidence evidence = verdict.evidence();
+        Checked all = new Checked();
+        for (Subject subject : Subject.values()) {
+            Evidence.Share share = evidence.shares().getOrDefault(subject.key(), new Evidence.Share(0, 0));
+            all.count(subject, share.checked(), Checked.FULLY);
+            all.count(
+                    subject,
+                    share.of() - share.checked(),
+                    subject == Subject.READS ? whyNotReads(evidence, share) : UncheckedReasons.NOT_FOUND_SAFE);
+        }
+        return all;
+    }
+
+    private String whyNotReads(Evidence evidence, Evidence.Share reads) {
+        if (isMerged) {
+            return UncheckedReasons.MERGED;
+        }
+        boolean areOnlyUnchecked = evidence.safe() + reads.of() - reads.checked() == evidence.events();
+        return areOnlyUnchecked ? UncheckedReasons.READS_NOT_SHOWN : UncheckedReasons.NOT_FOUND_SAFE_OR_SHOWN;
     }
 }

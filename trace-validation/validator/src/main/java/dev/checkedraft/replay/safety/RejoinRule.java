@@ -6,6 +6,7 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.StateField;
@@ -63,22 +64,6 @@ public final class RejoinRule {
     /** The reason to report when the {@code state} of a LoseDisk event is not that of a new server. */
     public static final String NOT_EMPTY =
             "a server that has lost its disk is a follower in term 0, without a vote, a commit index or entries";
-
-    private record Position(long term, long index) {
-        static Position lastOf(Value log) {
-            return new Position(Entries.lastTerm(log), LogValue.length(log));
-        }
-
-        /** {@code AtLeast} of Rejoin.tla. */
-        boolean isAtLeast(Position other) {
-            return term > other.term || (term == other.term && index >= other.index);
-        }
-
-        @Override
-        public String toString() {
-            return "index " + index + " of term " + term;
-        }
-    }
 
     /** The position at which a leader's next entry would go when it handled the Rejoin of an incarnation. */
     private record Barrier(String incarnation, String leader, Position at) {}
@@ -270,7 +255,7 @@ public final class RejoinRule {
         boolean counts = m.accepts()
                 && m.term() == Variables.term(state, values.node)
                 && Variables.role(state, values.node).equals(Variables.CANDIDATE);
-        Position last = Position.lastOf(Variables.log(state, values.node));
+        Position last = lastOf(Variables.log(state, values.node));
         String node = values.event.node();
         return !counts || votes.contains(new Vote(m.from(), node, m.term(), last))
                 ? null
@@ -329,6 +314,10 @@ public final class RejoinRule {
         }
     }
 
+    private static Position lastOf(Value log) {
+        return new Position(Entries.lastTerm(log), LogValue.length(log));
+    }
+
     private void forgetBarriers(String node) {
         barriers.removeIf(barrier -> barrier.incarnation().equals(latestIncarnations.get(node)));
         admitted.retainAll(barriers);
@@ -351,7 +340,7 @@ public final class RejoinRule {
         Position last = new Position(request.logTerm(), request.logIndex());
         if (grants == null) {
             isUncertain = true;
-        } else if (grants && last.isAtLeast(Position.lastOf(log))) {
+        } else if (grants && last.isAtLeast(lastOf(log))) {
             votes.add(new Vote(values.event.node(), request.from(), request.term(), last));
         }
     }

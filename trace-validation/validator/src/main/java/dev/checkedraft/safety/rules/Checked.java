@@ -1,6 +1,5 @@
 package dev.checkedraft.safety.rules;
 
-import dev.checkedraft.replay.Evidence;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -28,6 +27,11 @@ public final class Checked {
             this.label = label;
             this.key = key;
         }
+
+        /** The subject's name in JSON reports, and in the evidence of a replay. */
+        public String key() {
+            return key;
+        }
     }
 
     /** The value of {@code whyNot} for items that were checked. */
@@ -41,30 +45,6 @@ public final class Checked {
         if (number > 0) {
             counts.computeIfAbsent(subject, first -> new TreeMap<>()).merge(whyNot, number, Long::sum);
         }
-    }
-
-    /** What the replay of a trace has checked. */
-    public static Checked of(Evidence evidence, boolean isMerged) {
-        Checked all = new Checked();
-        for (Subject subject : Subject.values()) {
-            Evidence.Share share = evidence.shares().getOrDefault(subject.key, new Evidence.Share(0, 0));
-            all.count(subject, share.checked(), FULLY);
-            all.count(
-                    subject,
-                    share.of() - share.checked(),
-                    subject == Subject.READS
-                            ? whyNotReads(evidence, share, isMerged)
-                            : UncheckedReasons.NOT_FOUND_SAFE);
-        }
-        return all;
-    }
-
-    private static String whyNotReads(Evidence evidence, Evidence.Share reads, boolean isMerged) {
-        if (isMerged) {
-            return UncheckedReasons.MERGED;
-        }
-        boolean areOnlyUnchecked = evidence.safe() + reads.of() - reads.checked() == evidence.events();
-        return areOnlyUnchecked ? UncheckedReasons.READS_NOT_SHOWN : UncheckedReasons.NOT_FOUND_SAFE_OR_SHOWN;
     }
 
     public void add(Checked other) {
