@@ -344,9 +344,6 @@ public final class LogValue extends Value implements Applicable {
         if (length == size) {
             return this;
         }
-        if (length == 0) {
-            return EMPTY;
-        }
         int config = lastConfig(length);
         int offset = tailOffset(length);
         Value[] last = resized(leaf(offset), length - offset);
