@@ -20,6 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDeclNode;
@@ -49,7 +50,6 @@ import tlc2.value.impl.Value;
  * the values of the LET definitions that were used, and the branches that were not taken.
  */
 final class StepWalk {
-    private static final int ACTION_LEVEL = 2;
     private static final int SHORT_SEQUENCE = 3;
 
     private final TraceSpec modules;
@@ -90,12 +90,8 @@ final class StepWalk {
         }
         OpDefNode definition = spec.definition("AnyRaft!" + any.name());
         action = definition;
-        Context context = Context.Empty;
-        FormalParamNode[] parameters = definition.getParams();
-        for (int k = 0; k < parameters.length; k++) {
-            context = context.cons(parameters[k], any.arguments().get(k));
-        }
-        return walk(definition.getBody(), context);
+        Value[] arguments = any.arguments().toArray(Value[]::new);
+        return walk(definition.getBody(), ReplayTool.context(definition, arguments));
     }
 
     /** The reason why the attempt failed: these differences if the action has a step, or else its false condition. */
@@ -241,7 +237,7 @@ final class StepWalk {
     }
 
     private static boolean isCondition(LevelNode node) {
-        return node.getLevel() < ACTION_LEVEL;
+        return node.getLevel() < LevelConstants.ActionLevel;
     }
 
     private boolean holds(SemanticNode node, Context context) {

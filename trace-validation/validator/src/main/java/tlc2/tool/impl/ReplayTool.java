@@ -209,7 +209,8 @@ public final class ReplayTool extends ChoosingTool {
         return successors(new Action(action.getBody(), context(action, arguments), action), before, visits);
     }
 
-    private static Context context(OpDefNode definition, Value... arguments) {
+    /** The context in which a definition's parameters have these values. */
+    public static Context context(OpDefNode definition, Value... arguments) {
         Context context = Context.Empty;
         FormalParamNode[] parameters = definition.getParams();
         for (int k = 0; k < arguments.length; k++) {
