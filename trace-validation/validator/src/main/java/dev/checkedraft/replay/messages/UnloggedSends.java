@@ -127,7 +127,7 @@ public final class UnloggedSends {
             Matches its = bytes > MAX_BYTES ? Matches.TOO_MANY : sentBy(sender, pattern);
             found.addAll(its.messages);
             isComplete &= its.isComplete;
-            bytes += bytes(its.messages);
+            bytes += its.messages.stream().mapToLong(MemoryEstimates::of).sum();
         }
         return new Matches(List.copyOf(found), isComplete);
     }
@@ -159,8 +159,8 @@ public final class UnloggedSends {
     }
 
     private static boolean fits(int leader, int term, PackedMessage pattern) {
-        return isUnknownOr(pattern.get(PackedMessage.FROM), leader)
-                && isUnknownOr(pattern.get(PackedMessage.TERM), term)
+        return PackedMessage.agree(pattern.get(PackedMessage.FROM), leader)
+                && PackedMessage.agree(pattern.get(PackedMessage.TERM), term)
                 && pattern.get(PackedMessage.TO) != leader;
     }
 
@@ -223,18 +223,6 @@ public final class UnloggedSends {
                 found.add(sent);
             }
         }
-    }
-
-    private static long bytes(List<PackedMessage> messages) {
-        long bytes = 0;
-        for (PackedMessage message : messages) {
-            bytes += MemoryEstimates.of(message);
-        }
-        return bytes;
-    }
-
-    private static boolean isUnknownOr(int known, int actual) {
-        return known == PackedMessage.UNKNOWN || known == actual;
     }
 
     /** Whether a partly known AppendEntries has few enough possibilities to list them all. */

@@ -306,7 +306,8 @@ public final class PackedMessage {
         return common;
     }
 
-    private static boolean agree(int known, int actual) {
+    /** Whether a pattern's field is unknown, or has this value. */
+    public static boolean agree(int known, int actual) {
         return known == UNKNOWN || known == actual;
     }
 
