@@ -44,7 +44,7 @@ public record ReplayedEdits(TraceSpec spec, Set<Kind> kinds, Evidence evidence) 
         Substitutes substitutes = spec.modules().substitutes();
         return substitutes
                 .edits()
-                .onlyIn(original(substitutes, action, spec.isFixed()), copy(action))
+                .onlyUnder(original(substitutes, action, spec.isFixed()), List.of(copy(action)))
                 .isPresent();
     }
 
@@ -104,7 +104,8 @@ public record ReplayedEdits(TraceSpec spec, Set<Kind> kinds, Evidence evidence) 
     private boolean hasUneditedCopy(TraceAction action) {
         Edits edits = spec.substitutes().edits();
         return originals(action).stream()
-                .anyMatch(original -> edits.onlyIn(copy(action), original).isEmpty());
+                .anyMatch(original ->
+                        edits.onlyUnder(copy(action), List.of(original)).isEmpty());
     }
 
     /** Makes an accepted trace undecided if an edit was {@link #replaced}. Any other verdict stands. */
@@ -131,7 +132,8 @@ public record ReplayedEdits(TraceSpec spec, Set<Kind> kinds, Evidence evidence) 
         Set<String> overruledEdits = new LinkedHashSet<>();
         for (TraceAction action : overruled()) {
             originals(action)
-                    .forEach(original -> edits.onlyIn(original, copy(action)).ifPresent(overruledEdits::add));
+                    .forEach(original ->
+                            edits.onlyUnder(original, List.of(copy(action))).ifPresent(overruledEdits::add));
         }
         if (!overruledEdits.isEmpty()) {
             parts.add("edits with no part in the steps that only AnyRaft.tla allows: "

@@ -277,12 +277,6 @@ public final class Edits {
                 .collect(Collectors.toSet());
     }
 
-    /** Names the edits of a definition, or of anything that it uses, that another definition lacks; empty if there are none. */
-    public Optional<String> onlyIn(String definition, String other) {
-        Set<Part> only = without(under(List.of(definition), List.of()), under(List.of(other), List.of()));
-        return only.isEmpty() ? Optional.empty() : Optional.of(names(only));
-    }
-
     private Set<String> namesIn(String module, List<String> roots) {
         return parts(roots, List.of()).stream()
                 .filter(part -> part.module().equals(module))
