@@ -1,9 +1,9 @@
 package dev.checkedraft.spec.proof.code;
 
 import com.sun.source.util.JavacTask;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.smt.Lists;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +29,8 @@ public final class Javac {
             throw new IOException(CoreSources.NO_JAVAC);
         }
         Path[] files = CoreSources.files(folder).toArray(Path[]::new);
-        List<String> options = List.of("-proc:none", "-source", "17", "-Xlint:none", "-classpath", annotations());
+        String annotations = SpecFiles.codeSource(Nullable.class).toString();
+        List<String> options = List.of("-proc:none", "-source", "17", "-Xlint:none", "-classpath", annotations);
         var manager = javac.getStandardFileManager(errors, Locale.ROOT, StandardCharsets.UTF_8);
         task = (JavacTask) javac.getTask(
                 null, manager, errors, Lists.join(options, moreOptions), null, manager.getJavaFileObjects(files));
@@ -61,14 +62,5 @@ public final class Javac {
         return error.getLineNumber() == Diagnostic.NOPOS
                 ? ""
                 : error.getSource().getName() + ":" + error.getLineNumber() + ": ";
-    }
-
-    private static String annotations() throws IOException {
-        try {
-            var jar = Source.present(Nullable.class.getProtectionDomain().getCodeSource());
-            return Path.of(jar.getLocation().toURI()).toString();
-        } catch (URISyntaxException e) {
-            throw new IOException(e);
-        }
     }
 }

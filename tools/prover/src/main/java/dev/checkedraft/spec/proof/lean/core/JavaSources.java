@@ -15,7 +15,6 @@ import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +66,8 @@ final class JavaSources {
             all.addAll(javaFiles(folder));
         }
         var inputs = manager.getJavaFileObjectsFromPaths(all);
-        var options = List.of("-proc:none", "-source", "17", "-classpath", annotationJar());
+        String annotations = SpecFiles.codeSource(Nullable.class).toString();
+        var options = List.of("-proc:none", "-source", "17", "-classpath", annotations);
         JavacTask task = (JavacTask) javac.getTask(null, manager, problems, options, null, inputs);
         JavaSources sources = new JavaSources(Trees.instance(task));
         task.parse().forEach(sources.files::add);
@@ -88,11 +88,6 @@ final class JavaSources {
                     .sorted()
                     .toList();
         }
-    }
-
-    private static String annotationJar() throws IOException {
-        URL jar = present(Nullable.class.getProtectionDomain().getCodeSource()).getLocation();
-        return SpecFiles.path(jar).toString();
     }
 
     private void index(TreePath path) {
