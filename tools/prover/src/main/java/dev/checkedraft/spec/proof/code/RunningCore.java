@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
+import dev.checkedraft.spec.manifest.Folders;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -88,12 +89,8 @@ final class RunningCore {
 
     private void compareClasses(Path root) throws IOException {
         if (Files.isDirectory(root)) {
-            try (Stream<Path> files = Files.list(root)) {
-                for (Path file : files.sorted().toList()) {
-                    if (file.toString().endsWith(".class")) {
-                        compare(String.valueOf(file.getFileName()), Files.readAllBytes(file), root);
-                    }
-                }
+            for (Path file : Folders.list(root, one -> one.toString().endsWith(".class"))) {
+                compare(String.valueOf(file.getFileName()), Files.readAllBytes(file), root);
             }
             return;
         }

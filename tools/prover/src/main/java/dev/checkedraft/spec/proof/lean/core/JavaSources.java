@@ -13,10 +13,10 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
+import dev.checkedraft.spec.manifest.Folders;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.TypeElement;
@@ -63,7 +62,8 @@ final class JavaSources {
         var manager = javac.getStandardFileManager(problems, Locale.ROOT, StandardCharsets.UTF_8);
         List<Path> all = new ArrayList<>();
         for (Path folder : folders) {
-            all.addAll(javaFiles(folder));
+            all.addAll(Folders.list(
+                    folder, file -> String.valueOf(file.getFileName()).matches("[^.].*\\.java")));
         }
         var inputs = manager.getJavaFileObjectsFromPaths(all);
         String annotations = SpecFiles.codeSource(Nullable.class).toString();
@@ -80,14 +80,6 @@ final class JavaSources {
         }
         sources.files.forEach(file -> sources.index(new TreePath(file)));
         return sources;
-    }
-
-    private static List<Path> javaFiles(Path folder) throws IOException {
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.filter(file -> String.valueOf(file.getFileName()).matches("[^.].*\\.java"))
-                    .sorted()
-                    .toList();
-        }
     }
 
     private void index(TreePath path) {
