@@ -40,7 +40,7 @@ public final class CoreSources {
     }
 
     /** SHA-256, in hexadecimal. */
-    static String checksum(byte[] content) {
+    public static String checksum(byte[] content) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
         } catch (NoSuchAlgorithmException e) {
