@@ -106,11 +106,11 @@ public final class TlcFormulas {
     }
 
     private @Nullable FailingPart failure(SemanticNode node, Context context, Map<String, TlaValue> bound) {
-        if (!isTemporal(node) && holds(node, context)) {
+        if (!Nodes.isTemporal(node) && holds(node, context)) {
             return null;
         }
         FailingPart part = inPart(node, context, bound);
-        if (isTemporal(node)) {
+        if (Nodes.isTemporal(node)) {
             return part;
         }
         FailingPart whole = failureOfWhole(node, context, bound);
@@ -119,10 +119,6 @@ public final class TlcFormulas {
                 && part.text().length()
                         <= Math.max(2 * MAX_TEXT_LENGTH, whole.text().length());
         return part != null && isPartClearer && part.isFalse() == whole.isFalse() ? part : whole;
-    }
-
-    public static boolean isTemporal(SemanticNode node) {
-        return node instanceof LevelNode formula && formula.getLevel() == LevelConstants.TemporalLevel;
     }
 
     /**
@@ -162,7 +158,8 @@ public final class TlcFormulas {
     private @Nullable FailingPart inConjuncts(OpApplNode node, Context context, Map<String, TlaValue> bound) {
         for (SemanticNode part : node.getArgs()) {
             // In P /\ [][A]_v, P is only about the initial state.
-            FailingPart failure = isTemporal(node) && !isTemporal(part) ? null : failure(part, context, bound);
+            FailingPart failure =
+                    Nodes.isTemporal(node) && !Nodes.isTemporal(part) ? null : failure(part, context, bound);
             if (failure != null) {
                 return failure;
             }

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpArgNode;
@@ -50,6 +52,15 @@ public final class Nodes {
     /** An operator as it is written in TLA+. */
     public static String notation(String operator) {
         return NOTATION.getOrDefault(operator, operator);
+    }
+
+    /** The level of an expression: one of {@link LevelConstants}. */
+    public static int level(SemanticNode node) {
+        return ((LevelNode) node).getLevel();
+    }
+
+    public static boolean isTemporal(SemanticNode node) {
+        return node instanceof LevelNode formula && formula.getLevel() == LevelConstants.TemporalLevel;
     }
 
     /** The name of the spec variable that a node refers to; null for any other node. */

@@ -88,12 +88,12 @@ public record TheoremProperty(
     /** The theorems that yield no property, because they are constant-level or action-level formulas. */
     public static List<LevelNode> nonPropertyStatements(ModuleNode module) {
         return statements(module).stream()
-                .filter(statement -> !isTemporal(statement) && !isAboutStates(statement))
+                .filter(statement -> !Nodes.isTemporal(statement) && !isAboutStates(statement))
                 .toList();
     }
 
     private static boolean isAboutStates(LevelNode statement) {
-        return statement instanceof ExprNode && level(statement) == LevelConstants.VariableLevel;
+        return statement instanceof ExprNode && Nodes.level(statement) == LevelConstants.VariableLevel;
     }
 
     /** The properties of a module's {@link #statements}, in order. */
@@ -105,7 +105,7 @@ public record TheoremProperty(
                 properties.add(new TheoremProperty(name, statement, Kind.EVERY_STATE, statement, List.of()));
             } else if (isAboutRuns(statement, module)) {
                 Nodes.conjuncts(Nodes.arguments(statement)[1]).forEach(one -> addConjunct(name, one, properties));
-            } else if (isTemporal(statement)) {
+            } else if (Nodes.isTemporal(statement)) {
                 properties.add(new TheoremProperty(name, statement, Kind.UNSUPPORTED, statement, List.of()));
             }
         }
@@ -113,7 +113,7 @@ public record TheoremProperty(
             // An instantiated module's theorem may be about other constants or variables, so report it as unsupported.
             if (!ownsTheorems(instance.getModule())) {
                 statements(instance.getModule()).stream()
-                        .filter(one -> level(one) > LevelConstants.ConstantLevel
+                        .filter(one -> Nodes.level(one) > LevelConstants.ConstantLevel
                                 && instance.getModule().getVariableDecls().length > 0)
                         .forEach(one ->
                                 properties.add(new TheoremProperty(name, one, Kind.UNSUPPORTED, one, List.of())));
@@ -192,20 +192,12 @@ public record TheoremProperty(
     }
 
     private static Kind kind(SemanticNode node) {
-        if (level(node) <= LevelConstants.VariableLevel) {
+        if (Nodes.level(node) <= LevelConstants.VariableLevel) {
             return Kind.INITIAL_STATE;
-        } else if (!Nodes.operator(node).equals("[]") || isTemporal(Nodes.arguments(node)[0])) {
+        } else if (!Nodes.operator(node).equals("[]") || Nodes.isTemporal(Nodes.arguments(node)[0])) {
             return Kind.UNSUPPORTED;
         }
-        return level(Nodes.arguments(node)[0]) == LevelConstants.ActionLevel ? Kind.EVERY_STEP : Kind.EVERY_STATE;
-    }
-
-    private static boolean isTemporal(SemanticNode node) {
-        return level(node) == LevelConstants.TemporalLevel;
-    }
-
-    private static int level(SemanticNode node) {
-        return ((LevelNode) node).getLevel();
+        return Nodes.level(Nodes.arguments(node)[0]) == LevelConstants.ActionLevel ? Kind.EVERY_STEP : Kind.EVERY_STATE;
     }
 
     /**

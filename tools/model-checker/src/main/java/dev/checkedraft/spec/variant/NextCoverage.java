@@ -14,7 +14,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
@@ -62,7 +61,7 @@ final class NextCoverage {
         NextCoverage coverage = new NextCoverage(model);
         List<Alternative> ofNext = coverage.alternatives(next.getBody());
         List<Alternative> ofModel = coverage.allOf(Nodes.conjuncts(behaviors.getBody()).stream()
-                .filter(part -> level(part) == LevelConstants.TemporalLevel)
+                .filter(part -> Nodes.level(part) == LevelConstants.TemporalLevel)
                 .toList());
         return Stream.concat(
                         ofNext.stream()
@@ -78,7 +77,7 @@ final class NextCoverage {
     private List<Alternative> alternatives(SemanticNode node) {
         String operator = Nodes.operator(node);
         OpDefNode definition = Nodes.ownDefinition(node);
-        boolean isAction = level(node) == LevelConstants.ActionLevel;
+        boolean isAction = Nodes.level(node) == LevelConstants.ActionLevel;
         if (BOOKKEEPING.contains(operator)) {
             return allOf(List.of());
         } else if (operator.equals("[]") || operator.equals("$SquareAct")) {
@@ -139,9 +138,5 @@ final class NextCoverage {
 
     private static boolean isOfModel(SemanticNode node) {
         return node.getLocation().source().startsWith("MC");
-    }
-
-    private static int level(SemanticNode node) {
-        return ((LevelNode) node).getLevel();
     }
 }

@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.variant.search;
 
-import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ record Behaviors(
     private void add(SemanticNode formula) {
         for (SemanticNode part : Nodes.conjuncts(formula)) {
             OpDefNode definition = Nodes.ownDefinition(part);
-            if (!TlcFormulas.isTemporal(part)) {
+            if (!Nodes.isTemporal(part)) {
                 init.add(part);
             } else if (definition != null && definition.getArity() == 0) {
                 add(definition.getBody());

@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcConversion;
-import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.Resources;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -23,7 +22,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -164,14 +162,14 @@ final class BoundedModel {
         // TLC gets a property by its name. A copy of its text, or another Nat, could change what the spec means.
         boolean isNamed =
                 variant.spec().find(property.name).filter(formula::equals).isPresent();
-        boolean hasOtherForm = TlcFormulas.isTemporal(formula) && (property.isAlways || !isPlainSafety(formula));
+        boolean hasOtherForm = Nodes.isTemporal(formula) && (property.isAlways || !isPlainSafety(formula));
         return !isAboutStart(property) && (!isNamed || variant.isBounded(property) || hasOtherForm);
     }
 
     /** Whether a property is about the constants or the initial states, on which {@link BoundedCheck} evaluates it. */
     private static boolean isAboutStart(Property property) {
         return Property.isConstant(property.formula)
-                || (!TlcFormulas.isTemporal(property.formula) && !property.isAlways);
+                || (!Nodes.isTemporal(property.formula) && !property.isAlways);
     }
 
     private void addProperty(String name, Property property) {
@@ -179,8 +177,8 @@ final class BoundedModel {
             return;
         }
         String text = spec.module.nameOf(property.name);
-        boolean isInvariant = ((LevelNode) property.formula).getLevel() < LevelConstants.ActionLevel;
-        boolean isAction = !isInvariant && !TlcFormulas.isTemporal(property.formula);
+        boolean isInvariant = Nodes.level(property.formula) < LevelConstants.ActionLevel;
+        boolean isAction = !isInvariant && !Nodes.isTemporal(property.formula);
         define(name, isAction ? "[][" + text + "]_<<messages, AllButMessages_>>" : text);
         config.append((isInvariant ? "INVARIANT " : "PROPERTY ") + name + "\n");
     }
@@ -188,7 +186,7 @@ final class BoundedModel {
     /** Whether a formula is a conjunction of initial predicates, {@code []P} and {@code [][A]_v}, which TLC can split. */
     private static boolean isPlainSafety(SemanticNode formula) {
         OpDefNode definition = Nodes.ownDefinition(formula);
-        if (!TlcFormulas.isTemporal(formula) || isAlways(formula)) {
+        if (!Nodes.isTemporal(formula) || isAlways(formula)) {
             return true;
         } else if (formula instanceof SubstInNode instance) {
             return isPlainSafety(instance.getBody());
@@ -200,11 +198,11 @@ final class BoundedModel {
 
     /** Whether a formula is {@code []P} or {@code [][A]_v}. */
     private static boolean isAlways(SemanticNode formula) {
-        return Nodes.operator(formula).equals("[]") && !TlcFormulas.isTemporal(Nodes.arguments(formula)[0]);
+        return Nodes.operator(formula).equals("[]") && !Nodes.isTemporal(Nodes.arguments(formula)[0]);
     }
 
     private static boolean isAboutSteps(SemanticNode formula) {
-        return ((LevelNode) formula).getLevel() >= LevelConstants.ActionLevel
+        return Nodes.level(formula) >= LevelConstants.ActionLevel
                 && Nodes.uses(formula, List.of("$SquareAct"));
     }
 

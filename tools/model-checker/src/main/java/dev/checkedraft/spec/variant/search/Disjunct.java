@@ -10,7 +10,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LabelNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -106,6 +105,6 @@ record Disjunct(
 
     static boolean isAction(SemanticNode node) {
         // SANY computes no level for an arm of a CASE whose guard is OTHER.
-        return Nodes.operator(node).equals("$Pair") || ((LevelNode) node).getLevel() == LevelConstants.ActionLevel;
+        return Nodes.operator(node).equals("$Pair") || Nodes.level(node) == LevelConstants.ActionLevel;
     }
 }

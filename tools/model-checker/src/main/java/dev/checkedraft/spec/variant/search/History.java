@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcChoices;
-import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.substitute.NotEvaluated;
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.variant.VariantText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ final class History {
     History(LoadedSpec spec, VariantText text) {
         this.spec = spec;
         isOriginal = spec.ownVariables.containsAll(RECORDED) && text.hasOriginalHistory();
-        Optional<ExprNode> written = spec.find("HistorySpec").filter(TlcFormulas::isTemporal);
+        Optional<ExprNode> written = spec.find("HistorySpec").filter(Nodes::isTemporal);
         Optional<Behaviors> added =
                 written.flatMap(formula -> Behaviors.of(formula).besidesInitAndNext());
         if (added.isPresent()) {

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -102,11 +101,11 @@ final class Property {
     }
 
     private boolean isAboutSteps() {
-        return ((LevelNode) formula).getLevel() >= LevelConstants.ActionLevel;
+        return Nodes.level(formula) >= LevelConstants.ActionLevel;
     }
 
     private boolean holds(SemanticNode node, Context context, boolean always, Run run) {
-        int level = ((LevelNode) node).getLevel();
+        int level = Nodes.level(node);
         if (level < LevelConstants.ActionLevel) {
             return (!always && run.length > 0)
                     || LoadedSpec.isTrue(spec.value(node, context, run.state, TLCState.Empty));
@@ -141,7 +140,7 @@ final class Property {
     }
 
     static boolean isConstant(SemanticNode node) {
-        return ((LevelNode) node).getLevel() == LevelConstants.ConstantLevel;
+        return Nodes.level(node) == LevelConstants.ConstantLevel;
     }
 
     /** Says which part is false at the end of a run, if the formula is simple enough. */

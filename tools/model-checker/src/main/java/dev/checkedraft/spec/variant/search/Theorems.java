@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.evaluation.TlcBounds;
-import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.TheoremProperty;
 import dev.checkedraft.spec.variant.ShippedNames;
@@ -49,7 +48,7 @@ final class Theorems {
         for (String name : ShippedNames.SAFETY) {
             spec.find(name)
                     .ifPresentOrElse(
-                            body -> all.add(name, body, !TlcFormulas.isTemporal(body), false),
+                            body -> all.add(name, body, !Nodes.isTemporal(body), false),
                             () -> all.unchecked.put(name, "it is no longer defined"));
         }
         List<ModuleNode> modules = Stream.of(
@@ -103,7 +102,7 @@ final class Theorems {
         }
         ExprNode body = spec.find(name).orElse(null);
         if (body != null) {
-            addDefinition(name, body, !TlcFormulas.isTemporal(body), true);
+            addDefinition(name, body, !Nodes.isTemporal(body), true);
         } else if (spec.hasProof()) {
             unchecked.putIfAbsent(name, "the model lists it, but the spec does not define it");
         } else if (!ShippedNames.LEMMAS.contains(name) && !ShippedNames.COROLLARIES.contains(name)) {
@@ -120,8 +119,7 @@ final class Theorems {
                 addConclusion(Nodes.arguments(conjunct)[1], false, false);
             } else if (!(spec.hasMembership() && hasSide(conjunct, 1, "HistorySpec"))) {
                 // With membership changes, the condition skips HistoryMissesNoRun, a theorem about Raft.tla.
-                boolean isAlways =
-                        property.kind() == TheoremProperty.Kind.EVERY_STATE && !TlcFormulas.isTemporal(conjunct);
+                boolean isAlways = property.kind() == TheoremProperty.Kind.EVERY_STATE && !Nodes.isTemporal(conjunct);
                 addConclusion(conjunct, isAlways, false);
             }
         }
@@ -173,7 +171,7 @@ final class Theorems {
         } else if (!(formula instanceof ExprNode)) {
             unchecked.put(name, "ASSUME ... PROVE is not supported");
         } else if (!seen.contains(formula)) {
-            if (isAlways || TlcFormulas.isTemporal(formula)) {
+            if (isAlways || Nodes.isTemporal(formula)) {
                 seen.add(formula);
             }
             properties.add(new Property(spec, name, formula, isAlways, isListed));

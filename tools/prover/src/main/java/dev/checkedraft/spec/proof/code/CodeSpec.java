@@ -17,7 +17,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -93,7 +92,7 @@ record CodeSpec(SpecTree tree, Translator tla) {
      */
     private static List<String> advice(SemanticNode conjunct) {
         boolean isChoice = Nodes.operator(conjunct).equals("$BoundedExists")
-                && ((LevelNode) conjunct).getLevel() == LevelConstants.ActionLevel;
+                && Nodes.level(conjunct) == LevelConstants.ActionLevel;
         return isChoice
                 ? List.of("the solver may not find a witness for this \\E: make it a parameter of the action, and"
                         + " give the argument in RaftCode.tla")
