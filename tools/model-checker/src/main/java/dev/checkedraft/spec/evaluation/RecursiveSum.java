@@ -37,7 +37,7 @@ final class RecursiveSum {
         SemanticNode test = Nodes.arguments(sum.getBody())[0];
         if (!List.<SymbolNode>of(sum.getParams()).contains(rest)
                 || !Nodes.operator(test).equals("=")
-                || !isName(Nodes.arguments(test)[0], rest)
+                || !Nodes.isName(Nodes.arguments(test)[0], rest)
                 || !isSetOf(Nodes.arguments(test)[1], 0)
                 || !Nodes.operator(let.getBody()).equals("+")
                 || Nodes.ownDefinition(let.getBody()) != null) {
@@ -56,10 +56,10 @@ final class RecursiveSum {
                     SemanticNode argument = Nodes.arguments(node)[k];
                     return sum.getParams()[k].equals(rest)
                             ? Nodes.operator(argument).equals("\\")
-                                    && isName(Nodes.arguments(argument)[0], rest)
+                                    && Nodes.isName(Nodes.arguments(argument)[0], rest)
                                     && isSetOf(Nodes.arguments(argument)[1], 1)
-                                    && isName(Nodes.arguments(Nodes.arguments(argument)[1])[0], next)
-                            : isName(argument, sum.getParams()[k]);
+                                    && Nodes.isName(Nodes.arguments(Nodes.arguments(argument)[1])[0], next)
+                            : Nodes.isName(argument, sum.getParams()[k]);
                 });
     }
 
@@ -69,19 +69,13 @@ final class RecursiveSum {
         if (Objects.equals(next, definition)) {
             return false;
         }
-        return isName(node, rest)
+        return Nodes.isName(node, rest)
                 || (definition != null
-                        && Subformulas.of(definition.getBody()).stream().anyMatch(part -> isName(part, rest)))
+                        && Subformulas.of(definition.getBody()).stream().anyMatch(part -> Nodes.isName(part, rest)))
                 || Nodes.children(node).stream().anyMatch(child -> mentions(child, rest, next));
     }
 
     private static boolean isSetOf(SemanticNode node, int size) {
         return Nodes.operator(node).equals("$SetEnumerate") && Nodes.arguments(node).length == size;
-    }
-
-    private static boolean isName(SemanticNode node, SymbolNode name) {
-        return node instanceof OpApplNode use
-                && use.getArgs().length == 0
-                && use.getOperator().equals(name);
     }
 }

@@ -126,8 +126,7 @@ public final class TlcChoices {
                 Nodes.operator(condition).equals("$BoundedForall") ? Nodes.arguments(condition)[0] : condition;
         boolean isCompared = Set.of("<", ">", "\\leq", "\\geq").contains(Nodes.operator(inner))
                 && Nodes.children(inner).stream()
-                        .anyMatch(side -> side instanceof OpApplNode name
-                                && name.getOperator().equals(choose.getBdedQuantSymbolLists()[0][0]));
+                        .anyMatch(side -> Nodes.isName(side, choose.getBdedQuantSymbolLists()[0][0]));
         return !isCompared && !Nodes.operator(choose.getBdedQuantBounds()[0]).equals("..");
     }
 

@@ -18,6 +18,7 @@ import tla2sany.semantic.OpArgNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
+import tla2sany.semantic.SymbolNode;
 import tla2sany.st.Location;
 
 /** Helpers for inspecting the nodes of SANY's syntax tree. */
@@ -69,6 +70,13 @@ public final class Nodes {
                         && application.getOperator().getKind() == ASTConstants.VariableDeclKind
                 ? operator(node)
                 : null;
+    }
+
+    /** Whether a node is just this name, without arguments. */
+    public static boolean isName(SemanticNode node, SymbolNode name) {
+        return node instanceof OpApplNode use
+                && use.getArgs().length == 0
+                && use.getOperator().equals(name);
     }
 
     /** The arguments of a node that is an application. */

@@ -37,7 +37,7 @@ final class EntryTypes {
         if (isLog == null || index == null) {
             return false;
         }
-        Predicate<SemanticNode> isEntries = node -> isName(node, isLog.getParams()[0]);
+        Predicate<SemanticNode> isEntries = node -> Nodes.isName(node, isLog.getParams()[0]);
         SemanticNode domain = Nodes.children(isLog.getBody()).get(0);
         SemanticNode membership = Nodes.arguments(isLog.getBody())[0];
         boolean isOfLog = isElement(Nodes.arguments(call)[0], node -> "log".equals(Nodes.variable(node)), server);
@@ -62,11 +62,7 @@ final class EntryTypes {
     private static boolean isElement(SemanticNode node, Predicate<SemanticNode> isFunction, SymbolNode index) {
         return Nodes.operator(node).equals("$FcnApply")
                 && isFunction.test(Nodes.arguments(node)[0])
-                && isName(Nodes.arguments(node)[1], index);
-    }
-
-    private static boolean isName(SemanticNode node, SymbolNode name) {
-        return node instanceof OpApplNode use && use.getOperator().equals(name);
+                && Nodes.isName(Nodes.arguments(node)[1], index);
     }
 
     /** Whether a node is the name of a constant or a constant definition, so that it mentions no bound name. */

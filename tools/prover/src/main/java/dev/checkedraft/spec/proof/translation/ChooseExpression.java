@@ -126,9 +126,7 @@ final class ChooseExpression {
     /** Whether this side of P's comparison is x itself, and not some {@code f(x)}. */
     private boolean isChosenName(Function<Extremum, SemanticNode> side) {
         Extremum form = Extremum.of(node);
-        return form != null
-                && side.apply(form) instanceof OpApplNode name
-                && name.getOperator().equals(node.getBdedQuantSymbolLists()[0][0]);
+        return form != null && Nodes.isName(side.apply(form), node.getBdedQuantSymbolLists()[0][0]);
     }
 
     /** Whether P compares {@code f(x)}, on the chosen side, with {@code f(y)} for every y in S, on the other side. */
