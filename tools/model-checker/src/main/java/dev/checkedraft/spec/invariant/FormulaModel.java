@@ -1,12 +1,12 @@
 package dev.checkedraft.spec.invariant;
 
 import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
 import dev.checkedraft.spec.substitute.Substitutes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,8 +58,8 @@ public record FormulaModel(String module, String config, List<String> with, Stri
 
     /** Checks the named formulas until one is violated. The counterexample is as short as possible. */
     public CheckResult check(Formulas formulas, List<String> names) throws IOException, InterruptedException {
-        StringBuilder text = new StringBuilder("---- MODULE " + MODULE + " ----\nEXTENDS " + module
-                + "\nUser == INSTANCE " + Formulas.MODULE + withoutHistory(formulas) + "\n");
+        StringBuilder text = new StringBuilder(
+                "EXTENDS " + module + "\nUser == INSTANCE " + Formulas.MODULE + withoutHistory(formulas) + "\n");
         List<String> invariants = new ArrayList<>();
         List<String> properties = new ArrayList<>();
         for (String name : names) {
@@ -67,7 +67,7 @@ public record FormulaModel(String module, String config, List<String> with, Stri
             text.append(invariant(name) + " == " + formula.claim("User!") + "\n");
             (formula.isOfSteps() ? properties : invariants).add(invariant(name));
         }
-        Files.writeString(formulas.files().root().resolve("models").resolve(MODULE + ".tla"), text + "====\n");
+        SpecFiles.writeModule(formulas.files().root().resolve("models"), MODULE, text.toString());
         List<String> changes = new ArrayList<>(with);
         changes.add("Narrate = TRUE");
         changes.add(invariants.isEmpty() ? "no INVARIANTS" : "INVARIANTS " + String.join(" ", invariants));

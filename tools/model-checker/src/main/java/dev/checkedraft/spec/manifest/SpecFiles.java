@@ -136,6 +136,11 @@ public final class SpecFiles {
         return root.resolve(String.valueOf(file.getFileName()));
     }
 
+    /** Writes a generated module, and returns its file. The body must end with a line break. */
+    public static Path writeModule(Path folder, String name, String body) throws IOException {
+        return Files.writeString(folder.resolve(name + ".tla"), "---- MODULE " + name + " ----\n" + body + "====\n");
+    }
+
     /** The top directory. */
     public Path root() {
         return root;

@@ -1,11 +1,11 @@
 package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.Counterexample;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.StringJoiner;
@@ -32,16 +32,12 @@ final class RunConstraint {
             states.append(state);
         }
         // CHOOSE depends on the order in which TLC first reads strings, so put the states in a module read last.
-        writeModule(directory, MODULE, "EXTENDS " + module + ", " + MODULE + "States");
-        writeModule(
+        SpecFiles.writeModule(directory, MODULE, "EXTENDS " + module + ", " + MODULE + "States\n");
+        SpecFiles.writeModule(
                 directory,
                 MODULE + "States",
-                "EXTENDS " + module + ", Integers, TLC\n" + literals.declarations() + states);
+                "EXTENDS " + module + ", Integers, TLC\n" + literals.declarations() + states + "\n");
         return ModelConfig.parse(config.name(), config.text() + "CONSTRAINT IsStateOfRun\n" + literals.assignments());
-    }
-
-    private static void writeModule(Path directory, String name, String body) throws IOException {
-        Files.writeString(directory.resolve(name + ".tla"), "---- MODULE " + name + " ----\n" + body + "\n====\n");
     }
 
     /** Whether TLC found an error in the model itself, and not in the generated constraint, such as mixed types. */

@@ -9,7 +9,6 @@ import dev.checkedraft.spec.substitute.Substitutes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.walk.WalkModel;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -137,14 +136,11 @@ public final class VariantCheck {
 
     private static Search load(Path folder, String module, PropertiesModule properties) throws IOException {
         // TLC insists on an initial predicate and a next-state relation. The search takes its own from Spec.
-        Files.write(
-                folder.resolve(MODULE + ".tla"),
-                List.of(
-                        "---- MODULE " + MODULE + " ----",
-                        "EXTENDS " + module,
-                        "Unused_ == FALSE /\\ UNCHANGED " + properties.nameOf("elected"),
-                        "Numbers_ == " + WalkModel.NUMBERS,
-                        "===="));
+        SpecFiles.writeModule(
+                folder,
+                MODULE,
+                "EXTENDS " + module + "\nUnused_ == FALSE /\\ UNCHANGED " + properties.nameOf("elected")
+                        + "\nNumbers_ == " + WalkModel.NUMBERS + "\n");
         String search = VariantCheck.class.getPackageName() + ".search.";
         return (Search) new Evaluator.Loader(search)
                 .load(search + "VariantSearch", folder, MODULE, "Unused_", "Unused_", properties.constants());

@@ -53,13 +53,11 @@ public final class ClusterCheck {
             }
         }
         String unread = history.stream().map(name -> name + " <- invoked").collect(Collectors.joining(", "));
-        Files.write(
-                folder.resolve(MODULE + ".tla"),
-                List.of(
-                        "---- MODULE " + MODULE + " ----",
-                        "EXTENDS " + (hasFacts ? "ClusterFacts" : "ClusterProperties"),
-                        claims.isEmpty() ? "" : "Proof_ == INSTANCE " + proof + " WITH " + unread,
-                        "===="));
+        SpecFiles.writeModule(
+                folder,
+                MODULE,
+                "EXTENDS " + (hasFacts ? "ClusterFacts" : "ClusterProperties") + "\n"
+                        + (claims.isEmpty() ? "" : "Proof_ == INSTANCE " + proof + " WITH " + unread) + "\n");
         claims.addAll(formulas(lemmas, variables));
         List<String> names = Stream.concat(theorems.stream(), claims.stream())
                 .map(Formula::name)

@@ -61,11 +61,8 @@ public final class WalkModel {
         if (!Files.exists(folder.resolve(GUIDE))) {
             Files.copy(SpecFiles.extract().root().resolve(GUIDE), folder.resolve(GUIDE));
         }
-        Path file = folder.resolve(MODULE + ".tla");
-        Files.writeString(
-                file,
-                "---- MODULE " + MODULE + " ----\nEXTENDS ClusterWalk, " + module + "\nWalkNumbers == " + NUMBERS
-                        + "\n====\n");
+        Path file = SpecFiles.writeModule(
+                folder, MODULE, "EXTENDS ClusterWalk, " + module + "\nWalkNumbers == " + NUMBERS + "\n");
         Evaluator evaluator;
         try {
             evaluator = Evaluator.of(folder, MODULE, "Init", "WalkNext", constants);

@@ -101,7 +101,8 @@ final class BoundedModel {
     }
 
     private Model writeFiles() throws IOException {
-        writeModule("BoundedVariant", "EXTENDS RaftProperties, BoundedBehaviors, BoundedConstants\n" + definitions);
+        SpecFiles.writeModule(
+                folder, "BoundedVariant", "EXTENDS RaftProperties, BoundedBehaviors, BoundedConstants\n" + definitions);
         Files.write(folder.resolve(MODULE + ".tla"), Resources.bytes(VariantCheck.class, MODULE + ".tla"));
         Files.writeString(folder.resolve(MODULE + ".cfg"), config);
         return Model.of(MODULE, MODULE + ".cfg", List.of(), Model.Expectation.ok())
@@ -126,8 +127,10 @@ final class BoundedModel {
         }
         target.forEach((name, value) -> values.append("Target_" + name + " == " + literals.of(value) + "\n"));
         config.append(literals.assignments());
-        writeModule(
-                "BoundedConstants", "LOCAL INSTANCE Integers\nLOCAL INSTANCE TLC\n" + literals.declarations() + values);
+        SpecFiles.writeModule(
+                folder,
+                "BoundedConstants",
+                "LOCAL INSTANCE Integers\nLOCAL INSTANCE TLC\n" + literals.declarations() + values);
     }
 
     /** Writes Init and Next. Those of Raft.tla get a module that sees no other names, which could clash with bound ones. */
@@ -143,7 +146,8 @@ final class BoundedModel {
                 next.add(withoutAlways(constraint) + "'");
             }
         }
-        writeModule(
+        SpecFiles.writeModule(
+                folder,
                 "BoundedBehaviors",
                 "EXTENDS Raft\nRaftInit_ == TRUE" + conjoined(init) + "\nRaftNext_ == TRUE" + conjoined(next) + "\n");
         define("Init_", "RaftInit_" + conjoined(quoteAll(stepper.history.formulas.init())));
@@ -168,8 +172,7 @@ final class BoundedModel {
 
     /** Whether a property is about the constants or the initial states, on which {@link BoundedCheck} evaluates it. */
     private static boolean isAboutStart(Property property) {
-        return Property.isConstant(property.formula)
-                || (!Nodes.isTemporal(property.formula) && !property.isAlways);
+        return Property.isConstant(property.formula) || (!Nodes.isTemporal(property.formula) && !property.isAlways);
     }
 
     private void addProperty(String name, Property property) {
@@ -202,8 +205,7 @@ final class BoundedModel {
     }
 
     private static boolean isAboutSteps(SemanticNode formula) {
-        return Nodes.level(formula) >= LevelConstants.ActionLevel
-                && Nodes.uses(formula, List.of("$SquareAct"));
+        return Nodes.level(formula) >= LevelConstants.ActionLevel && Nodes.uses(formula, List.of("$SquareAct"));
     }
 
     /** Whether the servers are model values that no other constant mentions, as TLC's symmetry reduction requires. */
@@ -278,9 +280,5 @@ final class BoundedModel {
 
     private void define(String name, String body) {
         definitions.append(name + " == " + body + "\n");
-    }
-
-    private void writeModule(String name, String body) throws IOException {
-        Files.writeString(folder.resolve(name + ".tla"), "---- MODULE " + name + " ----\n" + body + "====\n");
     }
 }

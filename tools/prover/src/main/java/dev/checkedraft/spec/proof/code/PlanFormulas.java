@@ -1,10 +1,10 @@
 package dev.checkedraft.spec.proof.code;
 
 import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import tla2sany.semantic.SemanticNode;
@@ -41,12 +41,12 @@ final class PlanFormulas {
     }
 
     private static SpecTree withInvariants(Path folder, CodePlan plan) throws IOException {
-        StringBuilder text = new StringBuilder("---- MODULE " + MODULE + " ----\nEXTENDS " + CodeProof.MODULE + "\n");
+        StringBuilder text = new StringBuilder("EXTENDS " + CodeProof.MODULE + "\n");
         plan.loops()
                 .forEach((loop, formula) ->
                         text.append(plan.operatorOf(loop) + "(done, old, new) ==\n" + formula.indent(4)));
-        Path file = Cleanup.temporaryDirectory("loops").resolve(MODULE + ".tla");
-        SpecTree tree = SpecTree.read(folder, Files.writeString(file, text + "====\n"));
+        Path file = SpecFiles.writeModule(Cleanup.temporaryDirectory("loops"), MODULE, text.toString());
+        SpecTree tree = SpecTree.read(folder, file);
         if (!tree.addsOnly(plan.loops().keySet().stream().map(plan::operatorOf).toList())) {
             String expected = "expected one formula for each loop, and no definition or assumption after it";
             throw new Refusal("proof/RaftCode.json: \"loops\": " + expected + "; use LET to name a subexpression");
