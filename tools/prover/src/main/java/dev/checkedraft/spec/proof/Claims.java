@@ -484,9 +484,7 @@ final class Claims {
             }
         }
         for (Claim claim : plan.claims()) {
-            List<String> uses = new ArrayList<>(claim.uses());
-            claim.help().forEach(help -> uses.addAll(help.uses()));
-            for (String use : uses) {
+            for (String use : claim.allUses()) {
                 boolean primed = use.endsWith("'");
                 String name = stateOf(use);
                 boolean known = states.contains(name) || (!primed && steps.contains(name));

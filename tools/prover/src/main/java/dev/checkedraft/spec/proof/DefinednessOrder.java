@@ -2,7 +2,6 @@ package dev.checkedraft.spec.proof;
 
 import dev.checkedraft.spec.proof.Plan.Claim;
 import dev.checkedraft.spec.proof.Plan.Sort;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,8 +27,7 @@ final class DefinednessOrder {
             if (!needed.contains(claim.name())) {
                 continue;
             }
-            List<String> uses = new ArrayList<>(claim.uses());
-            claim.help().forEach(help -> uses.addAll(help.uses()));
+            List<String> uses = claim.allUses();
             if (claim.sort() == Sort.CONSEQUENCE) {
                 prerequisites.add(claim.name());
                 prerequisites.addAll(uses);

@@ -289,6 +289,13 @@ record Plan(
                     own.cases);
         }
 
+        /** The facts that the claim uses for any action, each once. */
+        List<String> allUses() {
+            Set<String> all = new LinkedHashSet<>(uses);
+            help.forEach(one -> all.addAll(one.uses));
+            return List.copyOf(all);
+        }
+
         Claim as(Sort other) {
             return new Claim(name, other, uses, hides, opens, witnesses, help);
         }

@@ -91,7 +91,7 @@ final class PlanSearch {
             dropped.addAll(failed);
             todo = trials.known.unplanned().stream()
                     .filter(claim -> !dropped.contains(claim.name()))
-                    .filter(claim -> uses(entries.getOrDefault(claim.name(), claim)).stream()
+                    .filter(claim -> entries.getOrDefault(claim.name(), claim).allUses().stream()
                             .map(Claims::stateOf)
                             .anyMatch(use -> dropped.contains(use) && !lemmas.contains(use)))
                     .toList();
@@ -185,13 +185,7 @@ final class PlanSearch {
         entries.put(entry.name(), entry);
         found.put(
                 entry.name(),
-                new FoundEntry(isComplete, entry.sort() != Sort.CONSEQUENCE, uses(entry), attempt.open, null));
-    }
-
-    private static List<String> uses(Claim entry) {
-        Set<String> uses = new LinkedHashSet<>(entry.uses());
-        entry.help().forEach(help -> uses.addAll(help.uses()));
-        return List.copyOf(uses);
+                new FoundEntry(isComplete, entry.sort() != Sort.CONSEQUENCE, entry.allUses(), attempt.open, null));
     }
 
     /**

@@ -268,8 +268,7 @@ public final class Proof {
         while (!needed.isEmpty()) {
             Claim claim = known.find(Claims.stateOf(needed.remove()));
             if (claim != null && unneeded.remove(claim.name())) {
-                needed.addAll(claim.uses());
-                claim.help().forEach(help -> needed.addAll(help.uses()));
+                needed.addAll(claim.allUses());
             }
         }
         unneeded.removeAll(Obligations.BUILT_IN_CLAIMS);
