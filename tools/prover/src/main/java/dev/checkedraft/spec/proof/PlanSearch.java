@@ -171,13 +171,7 @@ final class PlanSearch {
         if (trials.withoutClosed(List.of(claim.name())).isEmpty()) {
             choices.add(nearest.opening(trials.known.plan().closed()));
         }
-        for (Claim trial : choices) {
-            List<String> needed = needed(trial, "");
-            if (needed != null) {
-                return trial.using(needed);
-            }
-        }
-        return null;
+        return firstProved(choices);
     }
 
     private void record(Attempt attempt, boolean isComplete) {
@@ -220,6 +214,11 @@ final class PlanSearch {
                 closed.using(trials.withoutClosed(facts)),
                 closed.using(facts),
                 closed.using(facts).opening(trials.known.plan().closed())));
+        return firstProved(choices);
+    }
+
+    /** The first of these consequences that the solver proves, with only the facts that it needs; null if none. */
+    private @Nullable Claim firstProved(Iterable<Claim> choices) {
         for (Claim trial : choices) {
             List<String> needed = needed(trial, "");
             if (needed != null) {
