@@ -138,13 +138,8 @@ final class Trials {
     }
 
     private List<Claim> earlier(String name) {
-        List<Claim> earlier = new ArrayList<>();
-        for (Claim claim : known.all()) {
-            if (claim.name().equals(name)) {
-                break;
-            }
-            earlier.add(claim);
-        }
-        return earlier;
+        return known.all().stream()
+                .takeWhile(claim -> !claim.name().equals(name))
+                .toList();
     }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The Lean text for each operator and JDK method that the core or the kernel uses; see {@code Trusted/Core/Jdk.lean}.
@@ -109,11 +110,7 @@ final class Templates {
     }
 
     static <T> String join(List<? extends T> items, Function<T, String> print) {
-        StringBuilder text = new StringBuilder();
-        for (T item : items) {
-            text.append(print.apply(item));
-        }
-        return text.toString();
+        return items.stream().map(print).collect(Collectors.joining());
     }
 
     private static Map<String, String> table(String text) {
