@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Searches small states for a counterexample to induction. The solver proposes a state, and TLC decides. */
@@ -127,17 +126,11 @@ final class SmallStates {
             }
             Map<String, TlaValue> values = reader.read(model);
             // The specs quantify over Nat, which TLC cannot enumerate. This range covers every number in both states.
-            values.put("Nat", numbers(2 * size.most() + 2));
+            values.put("Nat", TlaValue.parse("0.." + (2 * size.most() + 2)));
             return new Attempt(shrunk(question, obligation.action(), values), true, true);
         } catch (Grounding.TooLarge e) {
             return Attempt.UNDECIDED;
         }
-    }
-
-    private static TlaValue numbers(int most) {
-        Set<TlaValue> numbers = new LinkedHashSet<>();
-        IntStream.rangeClosed(0, most).forEach(number -> numbers.add(new TlaValue.Int(number)));
-        return new TlaValue.Set(numbers);
     }
 
     /** Confirms a counterexample with TLC, and greedily shrinks its state. Returns null if TLC does not confirm it. */
