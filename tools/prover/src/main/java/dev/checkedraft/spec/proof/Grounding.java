@@ -9,6 +9,7 @@ import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.SExpression;
 import dev.checkedraft.spec.proof.smt.SExpression.Group;
 import dev.checkedraft.spec.proof.smt.SExpression.Word;
+import dev.checkedraft.spec.proof.smt.Symbols.Declaration;
 import dev.checkedraft.spec.proof.smt.Term;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -187,7 +188,7 @@ final class Grounding {
         List<String> values = IntStream.range(0, count)
                 .mapToObj(k -> "some." + sort + "." + k)
                 .toList();
-        values.forEach(value -> declarations.append("(declare-fun " + value + " () " + sort + ")\n"));
+        values.forEach(value -> declarations.append(new Declaration(value, List.of(), sort) + "\n"));
         domains.put(sort, values);
         enumerated.add(sort);
         return values;
@@ -424,9 +425,7 @@ final class Grounding {
     /** Applies a function, and first declares it if the obligation does not. */
     String term(String function, List<String> sorts, List<String> arguments, String sort) {
         if (resultSorts.putIfAbsent(function, sort) == null) {
-            String signature = String.join(" ", sorts.stream().map(Term::symbol).toList());
-            declarations.append(
-                    "(declare-fun " + Term.symbol(function) + " (" + signature + ") " + Term.symbol(sort) + ")\n");
+            declarations.append(new Declaration(function, sorts, sort) + "\n");
         }
         return apply(function, arguments);
     }
@@ -435,7 +434,7 @@ final class Grounding {
     String show(String term, String sort) {
         return shown.computeIfAbsent(term, first -> {
             String constant = "shown." + shown.size();
-            declarations.append("(declare-fun " + constant + " () " + Term.symbol(sort) + ")\n");
+            declarations.append(new Declaration(constant, List.of(), sort) + "\n");
             assume("(= " + constant + " " + term + ")");
             return constant;
         });
