@@ -424,23 +424,21 @@ public final class TlcEvaluator implements Evaluator {
         @Override
         public @Nullable FailingPart failure(String formula) {
             synchronized (tool) {
-                return formulas(TLCState.Empty).failure(definition(formula).getBody());
+                return formulas(TLCState.Empty).failure(body(formula));
             }
         }
 
         @Override
         public @Nullable FailingPart failure(String formula, State after) {
             synchronized (tool) {
-                return formulas(((TlcState) after).state)
-                        .failure(definition(formula).getBody());
+                return formulas(((TlcState) after).state).failure(body(formula));
             }
         }
 
         @Override
         public @Nullable FailingPart failureOfAction(String formula, State after) {
             synchronized (tool) {
-                return formulas(((TlcState) after).state)
-                        .failureOfAction(definition(formula).getBody());
+                return formulas(((TlcState) after).state).failureOfAction(body(formula));
             }
         }
 
@@ -484,9 +482,7 @@ public final class TlcEvaluator implements Evaluator {
         @Override
         public boolean assign(String variable, String action, State before) {
             synchronized (tool) {
-                Value value = ((TlcState) before)
-                        .formulas(state)
-                        .assigned(variable, definition(action).getBody(), Context.Empty);
+                Value value = ((TlcState) before).formulas(state).assigned(variable, body(action), Context.Empty);
                 if (value != null) {
                     put(variable, value);
                 }
@@ -559,7 +555,7 @@ public final class TlcEvaluator implements Evaluator {
                 formulas(TLCState.Empty);
                 StateVec found;
                 try {
-                    found = tool.getNextStates(new Action(definition(next).getBody(), Context.Empty), state);
+                    found = tool.getNextStates(new Action(body(next), Context.Empty), state);
                 } catch (RuntimeException e) {
                     // TLC cannot evaluate some action in this state.
                     return List.of();
@@ -575,8 +571,7 @@ public final class TlcEvaluator implements Evaluator {
         @Override
         public @Nullable Map<String, TlaValue> arguments(String next, String action, State after) {
             synchronized (tool) {
-                return formulas(((TlcState) after).state)
-                        .arguments(definition(next).getBody(), Context.Empty, action);
+                return formulas(((TlcState) after).state).arguments(body(next), Context.Empty, action);
             }
         }
     }
