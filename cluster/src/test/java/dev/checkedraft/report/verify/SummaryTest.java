@@ -38,7 +38,7 @@ class SummaryTest {
     private final Summary summary = new Summary();
 
     private static ProofVerdict proved(String claim, Situation situation, ProofVerdict.Result result) {
-        Obligation obligation = new Obligation(claim, situation, List.of(), 1, List.of(), "goal of " + claim, "");
+        Obligation obligation = new Obligation(claim, situation, List.of(), 1, List.of(), "");
         return new ProofVerdict(obligation, result, 0.25, 1000, "");
     }
 

@@ -11,17 +11,10 @@ import java.util.List;
  *     definition that a built-in claim checks
  * @param part the obligation's number among those of the same claim and situation
  * @param uses the assumed claims, as listed in the plan
- * @param goal the formula to prove
  * @param text the query in SMT-LIB 2. For {@link #CONSISTENT} alone, an unsatisfiable query is a failure
  */
 public record Obligation(
-        String claim,
-        Situation situation,
-        List<String> qualifiers,
-        int part,
-        List<String> uses,
-        String goal,
-        String text) {
+        String claim, Situation situation, List<String> qualifiers, int part, List<String> uses, String text) {
     /**
      * The vacuity check: the claim that a path's assumptions are not contradictory. It passes if the solver finds no
      * contradiction.

@@ -228,7 +228,6 @@ final class Obligations {
             if (first.isUndefined()) {
                 addObligation(
                         Target.inInitialState(CASE, first.translator),
-                        "false",
                         onlyEquationsOf(List.of()).andThen(query -> first.guardsBefore.forEach(query::add)));
                 continue;
             }
@@ -334,12 +333,12 @@ final class Obligations {
     private void addIsConsistent(ActionPath path, Target target) {
         Consumer<Query> samples = query -> spec.samples(path.translator).forEach(query::hint);
         addObligation(
-                target, "", assuming(path.translator, path.guards, target.uses).andThen(samples));
+                target, assuming(path.translator, path.guards, target.uses).andThen(samples));
     }
 
     /** Adds the obligation that no step takes this path. */
     private void addIsImpossible(String claim, ActionPath path, Step step) {
-        addObligation(Target.inStep(claim, path, step, plan.unreachable()), "false", query -> {
+        addObligation(Target.inStep(claim, path, step, plan.unreachable()), query -> {
             onlyEquationsOf(List.of()).accept(query);
             path.guardsBefore.forEach(query::add);
             assuming(path.translator, List.of(), plan.unreachable()).accept(query);
@@ -492,7 +491,7 @@ final class Obligations {
         for (int k = 0; k < names.size(); k++) {
             Target target = Target.inInitialState(DEFINED, state).qualified(names.get(k));
             for (Term goal : NormalForm.goals(spec.assumptionIsDefined(names.get(k), state))) {
-                addObligation(target, goal.toString(), names.subList(0, k), query -> query.addNegation(goal));
+                addObligation(target, names.subList(0, k), query -> query.addNegation(goal));
             }
         }
     }
@@ -567,11 +566,11 @@ final class Obligations {
     // --------------------------------------------------------------------------------------------------- collecting
 
     /** Adds an obligation, whose query has the assumptions on constants and what {@code formulas} adds. */
-    private void addObligation(Target target, String goal, Consumer<Query> formulas) {
-        addObligation(target, goal, plan.assumptions(), formulas);
+    private void addObligation(Target target, Consumer<Query> formulas) {
+        addObligation(target, plan.assumptions(), formulas);
     }
 
-    private void addObligation(Target target, String goal, List<String> assumptions, Consumer<Query> formulas) {
+    private void addObligation(Target target, List<String> assumptions, Consumer<Query> formulas) {
         String text = "";
         if (withText) {
             Query query = new Query(target.translator.symbols, theory);
@@ -582,7 +581,7 @@ final class Obligations {
         Series series = new Series(target.claim, target.situation);
         int part = seriesLengths.getOrDefault(series, 0) + 1;
         seriesLengths.put(series, part);
-        generated.add(new Obligation(target.claim, target.situation, target.qualifiers, part, target.uses, goal, text));
+        generated.add(new Obligation(target.claim, target.situation, target.qualifiers, part, target.uses, text));
     }
 
     /**
@@ -614,7 +613,7 @@ final class Obligations {
             List<Term> earlier = new ArrayList<>();
             for (int k = 0; k <= cases.size(); k++) {
                 String thisCase = k < cases.size() ? cases.get(k) : null;
-                addObligation(target, withText ? goal.toString() : "", query -> {
+                addObligation(target, query -> {
                     assumed.accept(query);
                     Map<String, Translation> constants = new HashMap<>();
                     query.addNegation(goal)

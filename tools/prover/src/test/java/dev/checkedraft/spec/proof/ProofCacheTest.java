@@ -117,6 +117,6 @@ class ProofCacheTest {
     }
 
     private static Obligation obligation(String claim, String query) {
-        return new Obligation(claim, new Situation.Step("Action", 0), List.of(), 1, List.of(), "", query);
+        return new Obligation(claim, new Situation.Step("Action", 0), List.of(), 1, List.of(), query);
     }
 }

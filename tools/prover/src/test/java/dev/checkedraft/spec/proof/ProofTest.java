@@ -230,7 +230,6 @@ class ProofTest {
                 one.qualifiers(),
                 one.part(),
                 one.uses(),
-                one.goal(),
                 String.join("\n", lines) + "\n");
     }
 

@@ -181,7 +181,6 @@ class ProofUsesTest {
                 .lines()
                 .filter(line -> !line.endsWith(" ; " + use))
                 .collect(Collectors.joining("\n", "", "\n"));
-        return new Obligation(
-                whole.claim(), whole.situation(), whole.qualifiers(), whole.part(), whole.uses(), whole.goal(), text);
+        return new Obligation(whole.claim(), whole.situation(), whole.qualifiers(), whole.part(), whole.uses(), text);
     }
 }

@@ -99,7 +99,7 @@ class ProverTest {
     private static List<Boolean> proved(List<String> texts) throws InterruptedException {
         List<Obligation> group = IntStream.range(0, texts.size())
                 .mapToObj(k -> new Obligation(
-                        "Claim", new Situation.Step("Action", 0), List.of(), k + 1, List.of(), "", texts.get(k)))
+                        "Claim", new Situation.Step("Action", 0), List.of(), k + 1, List.of(), texts.get(k)))
                 .toList();
         return Proving.prove(group).stream().map(ProofVerdict::isProved).toList();
     }

@@ -250,9 +250,7 @@ public final class CodeProof {
                             new Situation.Step("Java", number),
                             List.of(call.method(), check.place() + ": " + check.what()),
                             all.size() + 1,
-                            uses,
-                            "",
-                            query.text(spec.kinds));
+                            uses, query.text(spec.kinds));
                     all.add(new Goal(obligation, check.details(), notes, Term.contains(goal, isPolicyVariable)));
                 }
             }
