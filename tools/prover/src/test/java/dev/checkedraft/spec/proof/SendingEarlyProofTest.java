@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.proof.code.CodeProof;
+import dev.checkedraft.spec.proof.code.AssumedInvariants;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class SendingEarlyProofTest {
     static Set<String> factsOfCode() throws IOException {
         SpecTree tree = SpecTree.read(SPEC, "RaftSnapshotsInduction");
         Set<String> facts = new TreeSet<>();
-        for (String fact : CodeProof.invariantsUsed(SPEC)) {
+        for (String fact : AssumedInvariants.in(SPEC)) {
             if (tree.definition(fact).getLevel() != LevelConstants.ConstantLevel) {
                 facts.add("Code!" + fact);
             }

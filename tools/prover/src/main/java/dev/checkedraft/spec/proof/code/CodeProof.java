@@ -36,11 +36,10 @@ public final class CodeProof {
     static final String PLAN_ADVICE = "proof/RaftCode.json in the spec directory, or in the copy given by --spec DIR";
 
     /** The plan whose invariants hold before each call. */
-    private static final String BASE = "RaftSnapshotsInduction";
+    static final String BASE = "RaftSnapshotsInduction";
 
     /** The formulas from which the types of the spec's variables are read. */
-    private static final List<String> SORTS =
-            List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
+    static final List<String> SORTS = List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
 
     final CodePlan plan;
     final TranslatedSpec spec;
@@ -86,17 +85,8 @@ public final class CodeProof {
         return new CodeProof(plan, spec, facts, servers, Source.read(core), plan.policies());
     }
 
-    private static CodePlan plan(Path folder) throws IOException {
+    static CodePlan plan(Path folder) throws IOException {
         return JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
-    }
-
-    /** The spec's invariants that the proof assumes. The proof applies to any state in which they hold. */
-    public static Set<String> invariantsUsed(Path folder) throws IOException {
-        CodePlan plan = plan(folder);
-        Set<String> used = new LinkedHashSet<>(Lists.join(SORTS, plan.uses()));
-        plan.contractsAndCalls().forEach(call -> used.addAll(call.uses()));
-        used.retainAll(Proof.invariants(folder, BASE));
-        return used;
     }
 
     /** The policy that this proof assumes; "" if the plan has none. */
@@ -127,11 +117,6 @@ public final class CodeProof {
      */
     public List<String> differencesFromRunningClasses(Path core) throws IOException {
         return RunningCore.differences(core, source.binaryNames(), Source.present(CodeProof.class.getClassLoader()));
-    }
-
-    /** The obligations of {@link #goals}. */
-    public List<Obligation> obligations(Predicate<String> chosen) {
-        return Goal.obligations(goals(chosen));
     }
 
     /**
@@ -250,7 +235,8 @@ public final class CodeProof {
                             new Situation.Step("Java", number),
                             List.of(call.method(), check.place() + ": " + check.what()),
                             all.size() + 1,
-                            uses, query.text(spec.kinds));
+                            uses,
+                            query.text(spec.kinds));
                     all.add(new Goal(obligation, check.details(), notes, Term.contains(goal, isPolicyVariable)));
                 }
             }

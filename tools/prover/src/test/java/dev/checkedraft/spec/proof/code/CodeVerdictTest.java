@@ -65,7 +65,7 @@ class CodeVerdictTest {
         Path module = spec.resolve("RaftCode.tla");
         Files.writeString(module, Files.readString(module).replace("[class |-> \"RequestVoteResponse\", ", "["));
         CodeProof proof = CodeProof.read(spec, EditedCore.CORE, 0);
-        Refusal refusal = assertThrows(Refusal.class, () -> proof.obligations("Voted"::equals));
+        Refusal refusal = assertThrows(Refusal.class, () -> proof.goals("Voted"::equals));
         assertTrue(refusal.reasons().get(0).contains("Message without the field class"), refusal::getMessage);
     }
 
@@ -262,7 +262,8 @@ class CodeVerdictTest {
     }
 
     private static List<String> texts(Path core) throws IOException {
-        return CodeProof.read(EditedCore.SPEC, core, 0).obligations("Heartbeat"::equals).stream()
+        return CodeProof.read(EditedCore.SPEC, core, 0).goals("Heartbeat"::equals).stream()
+                .map(Goal::obligation)
                 .map(Obligation::text)
                 .toList();
     }
