@@ -75,11 +75,7 @@ public final class ActionPath {
      * @param history the default update of the history variables; "" for none. If it is set, each action X is conjoined
      *     with XHistory, applied to the same arguments, or with this operator if there is no XHistory
      */
-    public record Relation(String whole, Set<String> actions, String known, String history) {
-        public Relation(String whole, Set<String> actions, String known) {
-            this(whole, actions, known, "");
-        }
-    }
+    public record Relation(String whole, Set<String> actions, String known, String history) {}
 
     public final Translator translator;
     /** The conditions that select this path, as written in the spec. */

@@ -85,7 +85,7 @@ public final class TranslatedSpec {
 
     /** The paths through an initial predicate: it is walked like an action that gives each variable its first value. */
     public List<ActionPath> initial(String init) {
-        return ActionPath.all(this, new ActionPath.Relation(init, Set.of(), ""), true);
+        return ActionPath.all(this, new ActionPath.Relation(init, Set.of(), "", ""), true);
     }
 
     /** A translator for formulas about a single state. */

@@ -131,7 +131,7 @@ final class TranslatedPath {
 
     static List<TranslatedPath> all(TranslatedSpec spec, String whole, String next) {
         List<TranslatedPath> ways = new ArrayList<>();
-        List<ActionPath> steps = spec.steps(new ActionPath.Relation(whole, Set.of(next), ""));
+        List<ActionPath> steps = spec.steps(new ActionPath.Relation(whole, Set.of(next), "", ""));
         for (int k = 0; k < steps.size(); k++) {
             if (!steps.get(k).isUndefined()) {
                 ways.add(new TranslatedPath(steps.get(k), k, spec.variables()));
