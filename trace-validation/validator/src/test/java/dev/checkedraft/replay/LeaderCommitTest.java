@@ -2,8 +2,8 @@ package dev.checkedraft.replay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.checkedraft.replay.tlc.ModuleResolver;
 import dev.checkedraft.replay.tlc.TraceSpec;
+import dev.checkedraft.spec.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ class LeaderCommitTest {
                             + " OnAppend = TRUE\n"
                             + "INIT SameInit\n"
                             + "NEXT ReplayNext\n");
-            ReplayTool tool = new ReplayTool(dir.toString(), "SameCommit", "SameCommit", new ModuleResolver(dir));
+            ReplayTool tool = new ReplayTool(dir.toString(), "SameCommit", "SameCommit", new SpecTree.InFolder(dir));
             SemanticNode body = tool.getRootModule()
                     .getOpDef(UniqueString.uniqueStringOf("BothCommitTheSame"))
                     .getBody();

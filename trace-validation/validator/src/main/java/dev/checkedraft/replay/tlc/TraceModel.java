@@ -7,6 +7,7 @@ import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.substitute.NotEvaluated;
 import dev.checkedraft.spec.substitute.SpecText;
+import dev.checkedraft.spec.syntax.SpecTree;
 import dev.checkedraft.spec.syntax.TlaText;
 import dev.checkedraft.trace.Membership;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public final class TraceModel {
                 text.write(ROOT, folder);
                 Files.writeString(folder.resolve(REPLAY + ".tla"), withQuorums());
                 Files.writeString(folder.resolve(ROOT + ".cfg"), config);
-                return make.apply(folder.toString(), new ModuleResolver(folder));
+                return make.apply(folder.toString(), new SpecTree.InFolder(folder));
             } catch (RuntimeException e) {
                 // TLC does not say why it cannot parse a module. This throws SANY's error, with its file and line.
                 text.module(ROOT);
