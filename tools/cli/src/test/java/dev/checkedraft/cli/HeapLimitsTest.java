@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class HeapLimitsTest {
     private static final String HEAP = "as in RAFT_JAVA_OPTS=-Xmx4g";
+    private static final String TOO_VAGUE = "the trace says too little to try every step: record log in each event";
 
     @Test
     void declaredLogTakesNoMemory() throws Exception {
@@ -26,14 +27,15 @@ class HeapLimitsTest {
     @Tag("long") // takes a minute on idle cores
     void hostileTracesEndWithVerdictOrLimit() throws Exception {
         Map<String, String> expected = new LinkedHashMap<>();
-        expected.put("many candidates", "3 | more than 10000 spec states are consistent with the trace so far");
+        expected.put("many candidates", "3 | each event is a step of Raft.tla, but safety was checked after only");
+        expected.put("no witness", "3 | " + TOO_VAGUE);
         expected.put("400 proposals of 1 MB", "3 | " + HEAP);
         expected.put("slices of a megabyte", "1 | no such message was sent");
         expected.put("file: slices of a megabyte", "1 | no such message was sent");
         expected.put("sends without fields", "3 | report its prevLogIndex, entries and leaderCommit");
         expected.put("a long log", "3 | " + HEAP);
-        expected.put(
-                "any Raft: many candidates", "3 | more than 10000 spec states are consistent with the trace so far");
+        expected.put("any Raft: many candidates", "0 | accepted, 66 events");
+        expected.put("any Raft: no witness", "3 | " + TOO_VAGUE);
         expected.put("any Raft: sends without fields", "3 | report its receiver, its prevLogIndex, and its entries");
         check(expected);
     }

@@ -30,6 +30,7 @@ final class HostileHeap {
     private static Map<String, Supplier<Stream<String>>> traces() {
         Map<String, Supplier<Stream<String>>> traces = new LinkedHashMap<>();
         traces.put("many candidates", () -> HostileTraces.manyCandidates(60, 1));
+        traces.put("no witness", () -> HostileTraces.withoutWitness(60));
         traces.put("400 proposals of 1 MB", () -> HostileTraces.hugeValues(400, 1_000_000));
         traces.put("slices of a megabyte", () -> HostileTraces.longSlices(24, 45_000));
         traces.put("sends without fields", () -> HostileTraces.openSends(1000, 3));

@@ -44,6 +44,12 @@ final class HostileTraces {
         return trace(Stream.concat(repeated(entries, k -> propose("v")), followers));
     }
 
+    /** Ends {@link #manyCandidates} with a term that none of them has, so that the validator has to try them all. */
+    static Stream<String> withoutWitness(int entries) {
+        String last = "{\"event\":\"HandleAppendEntries\",\"node\":\"n2\",\"state\":{\"currentTerm\":7}}";
+        return Stream.concat(manyCandidates(entries, 1), Stream.of(last));
+    }
+
     /** Proposes different values of the given length. */
     static Stream<String> hugeValues(int proposals, int length) {
         return trace(repeated(proposals, k -> propose("x".repeat(length) + k)));
