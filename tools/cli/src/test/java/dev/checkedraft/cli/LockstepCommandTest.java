@@ -95,6 +95,6 @@ class LockstepCommandTest {
             assertEquals(2, run.exit(), run.out() + run.err());
             assertEquals(1, run.err().lines().count(), run.err());
         }
-        assertTrue(runs.get(0).err().contains("inputs:2: expected open, rejoin or start"), runs.get(0)::err);
+        assertTrue(runs.get(0).err().contains("inputs:2: expected open or rejoin"), runs.get(0)::err);
     }
 }
