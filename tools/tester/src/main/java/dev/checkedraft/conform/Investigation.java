@@ -29,6 +29,9 @@ final class Investigation {
     /** A data loss with a longer schedule starts a search for a {@code Scenario}, which usually needs fewer steps. */
     private static final int MAX_SCENARIO_STEPS = 40;
 
+    /** After a search without data loss, runs that isolate a minority get this fraction of its budget. */
+    private static final int ISOLATION_DIVISOR = 20;
+
     private static final String SEARCH_MESSAGE = "searching for a schedule in which this loses data";
 
     private final List<FailedRun> finished = new CopyOnWriteArrayList<>();
@@ -178,7 +181,8 @@ final class Investigation {
         ViolationSearch search = new ViolationSearch(cluster, listener);
         findings.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
         unshrunk.forEach(failed -> search.addPrefix(failed.result(), failed.failure()));
-        RunResult result = search.search(grade, Grade.LOSES_DATA, searchBudget());
+        search.search(grade, Grade.LOSES_DATA, searchBudget());
+        RunResult result = search.searchIsolations(searchBudget() / ISOLATION_DIVISOR);
         Failure worse = result == null ? null : result.failure();
         return withSearchResult(
                 findings,

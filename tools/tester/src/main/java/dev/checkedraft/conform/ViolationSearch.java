@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.conform.generate.DirectedScenario;
+import dev.checkedraft.conform.generate.IsolationSteps;
 import dev.checkedraft.conform.generate.RandomRun;
 import dev.checkedraft.conform.generate.Scenario;
 import dev.checkedraft.drive.ClusterRun;
@@ -57,6 +58,9 @@ final class ViolationSearch {
     private Predicate<String> isTarget = name -> true;
 
     private Grade worstGrade = Grade.DEVIATES;
+
+    /** The shortest run of the worst grade; null while no run is worse than the baseline. */
+    private @Nullable RunResult best = null;
 
     /** The number of runs so far, excluding directed scenarios. */
     private int runs = 0;
@@ -130,28 +134,47 @@ final class ViolationSearch {
     RunResult search(Grade baseline, Grade goal, long budget) throws InterruptedException {
         long costLimit = cluster.cost() + budget;
         worstGrade = baseline;
-        RunResult best = null;
+        best = null;
         while (!worstGrade.isAtLeast(goal) && hasBudgetLeft(budget, costLimit)) {
             long costBefore = cluster.cost();
             RunResult directed =
                     (runs + directedRuns) % DIRECTED_INTERVAL == DIRECTED_INTERVAL - 1 ? directedRun() : null;
             // Refund the directed scenario's cost: it targets rare bugs, and must not starve the other runs.
             costLimit += cluster.cost() - costBefore;
-            RunResult result = directed == null ? nextRun() : directed;
-            Failure failure = result.failure();
-            Grade grade = failure == null ? null : failure.grade();
-            if (failure == null || grade == null) {
-                continue;
-            }
-            boolean isShorter = grade == worstGrade
-                    && best != null
-                    && failure.step() < best.steps().size();
-            if (!worstGrade.isAtLeast(grade) || isShorter) {
-                worstGrade = grade;
-                best = result.upTo(failure);
-            }
+            keepIfBest(directed == null ? nextRun() : directed);
         }
         return best;
+    }
+
+    /**
+     * Continues a {@link #search} that has found no data loss with {@link IsolationSteps}, and returns the best run of both.
+     * These runs come last because they are long, and slow to shrink.
+     */
+    @Nullable
+    RunResult searchIsolations(long budget) throws InterruptedException {
+        long costLimit = cluster.cost() + budget;
+        while (worstGrade != Grade.LOSES_DATA && cluster.cost() < costLimit && options.nodes() != 1) {
+            runs++;
+            Scheduler steps = new IsolationSteps(rng.below(Integer.MAX_VALUE));
+            keepIfBest(cluster.executeWithoutSpecCheck(planner.scenarioSetup(rng), steps));
+        }
+        return best;
+    }
+
+    private void keepIfBest(RunResult result) {
+        Failure failure = result.failure();
+        Grade grade = failure == null ? null : failure.grade();
+        if (failure == null || grade == null) {
+            return;
+        }
+        RunResult before = best;
+        boolean isShorter = grade == worstGrade
+                && before != null
+                && failure.step() < before.steps().size();
+        if (!worstGrade.isAtLeast(grade) || isShorter) {
+            worstGrade = grade;
+            best = result.upTo(failure);
+        }
     }
 
     /**
