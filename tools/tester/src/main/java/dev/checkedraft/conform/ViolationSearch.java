@@ -156,7 +156,8 @@ final class ViolationSearch {
         while (worstGrade != Grade.LOSES_DATA && cluster.cost() < costLimit && options.nodes() != 1) {
             runs++;
             Scheduler steps = new IsolationSteps(rng.below(Integer.MAX_VALUE));
-            keepIfBest(cluster.executeWithoutSpecCheck(planner.scenarioSetup(rng), steps));
+            // Without trace validation, a port's recovery can take other steps than it does in a replay.
+            keepIfBest(cluster.execute(planner.scenarioSetup(rng), steps, TestCluster::neverKill, /* fresh= */ false));
         }
         return best;
     }
