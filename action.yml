@@ -24,7 +24,7 @@ runs:
       id: java
       with:
         distribution: temurin
-        java-version: 17
+        java-version: 25
         set-default: false
         overwrite-settings: false
         settings-path: ${{ runner.temp }}/checked-raft-maven

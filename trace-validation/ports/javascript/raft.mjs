@@ -11,7 +11,7 @@
 //
 //     ./raft conform -- node trace-validation/ports/javascript/raft.mjs
 //
-// Node 18 or later, nothing but its standard library. It also runs in the browser, for `raft play`. It makes the same
+// Node 26 or later, nothing but its standard library. It also runs in the browser, for `raft play`. It makes the same
 // decisions and sends the same messages as the port in Python, which compares states where this one listens to events.
 //
 // Pitfalls of JavaScript:

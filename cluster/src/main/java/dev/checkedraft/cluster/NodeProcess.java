@@ -45,9 +45,10 @@ public final class NodeProcess {
                 "-XX:TieredStopAtLevel=1",
                 // Otherwise, an OutOfMemoryError would end only the thread that threw it.
                 "-XX:+ExitOnOutOfMemoryError",
-                // SQLite has native code: without this option, JDK 24 and later print a warning.
+                // SQLite has native code: without this option, the JVM prints a warning.
                 "--enable-native-access=ALL-UNNAMED",
-                "-Dfile.encoding=UTF-8",
+                "-Dstdout.encoding=UTF-8",
+                "-Dstderr.encoding=UTF-8",
                 "-cp",
                 System.getProperty("java.class.path")));
         command.addAll(List.of(jvm));

@@ -118,9 +118,8 @@ class WatchdogTest {
     @Test
     @Tag("long") // three JVMs
     void callingThreadThatIgnoresInterruptsFailsUnlessItIsDebugged() throws IOException, InterruptedException {
-        String stopped = runJvm("-ea", Watchdog.SECONDS_UNTIL_STOP, 1);
-        assertTrue(stopped.contains("deliver n1 n2 RequestVote 1"), stopped);
-        assertEquals(Runtime.version().feature() >= 20, stopped.contains("still running"), stopped);
+        String returned = runJvm("-ea", 2, 1);
+        assertTrue(returned.contains("deliver n1 n2 RequestVote 1") && returned.contains("still running"), returned);
 
         String exited = runJvm("-ea", Watchdog.SECONDS_UNTIL_EXIT, 1);
         assertTrue(exited.contains("deliver n1 n2 RequestVote 1") && !exited.contains("still running"), exited);

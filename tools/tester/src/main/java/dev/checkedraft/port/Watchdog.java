@@ -17,8 +17,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Fails a test when a call to an implementation in this JVM does not return. Each instance watches one thread.
  *
  * <p>A call runs on the caller's thread, because it may need that thread's locks or thread-local state. So the watchdog
- * interrupts a stuck thread, and then tries {@code Thread.stop}, which fails on JDK 20 and later. If the test's own
- * thread remains stuck, the only way to fail it is to print the failure and exit.
+ * interrupts a stuck thread. If the test's own thread remains stuck, the only way to fail it is to print the failure
+ * and exit.
  */
 public final class Watchdog {
     /**
@@ -26,7 +26,6 @@ public final class Watchdog {
      */
     static final int GRACE_SECONDS = 40;
 
-    static final int SECONDS_UNTIL_STOP = 2;
     static final int SECONDS_UNTIL_EXIT = 10;
 
     private static final Set<Watchdog> OPEN = ConcurrentHashMap.newKeySet();
@@ -101,7 +100,7 @@ public final class Watchdog {
         }
     }
 
-    /** Runs a test on a new thread, and abandons its threads if one is stuck. This works on every JDK. */
+    /** Runs a test on a new thread, and abandons its threads if one is stuck. */
     public static <T> T runOnNewThread(Callable<T> test) throws InterruptedException {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable task = () -> {
@@ -160,11 +159,9 @@ public final class Watchdog {
                 awaited.completeExceptionally(failure);
             }
             thread.interrupt();
-        } else if (overdue == SECONDS_UNTIL_STOP) {
-            stopIfSupported();
         } else if (overdue == SECONDS_UNTIL_EXIT && awaited == null) {
             failure.printStackTrace();
-            System.err.println("The test's thread cannot be interrupted or stopped, so this JVM exits.");
+            System.err.println("The test's thread cannot be interrupted, so this JVM exits.");
             System.exit(1);
         }
     }
@@ -175,14 +172,6 @@ public final class Watchdog {
                 + String.join("\n  ", StackText.frames(thread.getStackTrace())) + "\n" + situation.get());
         failure.setStackTrace(thread.getStackTrace());
         return failure;
-    }
-
-    private void stopIfSupported() {
-        try {
-            Thread.class.getMethod("stop").invoke(thread);
-        } catch (ReflectiveOperationException e) {
-            // From JDK 20 on, the method throws or is missing.
-        }
     }
 
     private static boolean hasDebugger() {

@@ -64,7 +64,8 @@ final class TlcProcess implements TlcOutput {
             line.add("-XX:+ExitOnOutOfMemoryError");
             // TLC names its state directory after the current time, and fails if that directory already exists.
             line.add("-Dutil.FileUtil.milliseconds=true");
-            line.add("-Dfile.encoding=UTF-8");
+            line.add("-Dstdout.encoding=UTF-8");
+            line.add("-Dstderr.encoding=UTF-8");
             line.add("-Djava.awt.headless=true");
             line.add("-Djava.io.tmpdir=" + temporary);
             line.add("-DTLA-Library="

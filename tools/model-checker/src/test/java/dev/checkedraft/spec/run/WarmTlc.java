@@ -57,7 +57,7 @@ final class WarmTlc implements TlcOutput {
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "-Dfile.encoding=UTF-8",
+                "-Dstdout.encoding=UTF-8",
                 "-Djava.io.tmpdir=" + temporary,
                 "-cp",
                 tla2tools + File.pathSeparator + SpecFiles.codeSource(TlcAgain.class),
