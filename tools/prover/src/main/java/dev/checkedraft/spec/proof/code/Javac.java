@@ -30,6 +30,7 @@ public final class Javac {
         }
         Path[] files = CoreSources.files(folder).toArray(Path[]::new);
         String annotations = SpecFiles.codeSource(Nullable.class).toString();
+        // The symbolic executor models the syntax of Java 17, so javac must reject anything newer.
         List<String> options = List.of("-proc:none", "-source", "17", "-Xlint:none", "-classpath", annotations);
         var manager = javac.getStandardFileManager(errors, Locale.ROOT, StandardCharsets.UTF_8);
         task = (JavacTask) javac.getTask(

@@ -67,6 +67,7 @@ final class JavaSources {
         }
         var inputs = manager.getJavaFileObjectsFromPaths(all);
         String annotations = SpecFiles.codeSource(Nullable.class).toString();
+        // The translator knows the syntax of Java 17, so javac must reject anything newer.
         var options = List.of("-proc:none", "-source", "17", "-classpath", annotations);
         JavacTask task = (JavacTask) javac.getTask(null, manager, problems, options, null, inputs);
         JavaSources sources = new JavaSources(Trees.instance(task));
