@@ -37,7 +37,9 @@ runs:
         key: ${{ steps.cache.outputs.key }}
         path: ${{ steps.cache.outputs.path }}
     # The build is saved before the check, so that a job with a finding saves it too.
-    - run: '"$GITHUB_ACTION_PATH/raft" --version'
+    - run: |
+        maven=$("$GITHUB_ACTION_PATH/.ci/maven" "$RUNNER_TEMP/checked-raft-maven")
+        PATH=$maven:$PATH "$GITHUB_ACTION_PATH/raft" --version
       if: steps.restore.outputs.cache-hit != 'true'
       shell: bash
       env:

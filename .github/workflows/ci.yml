@@ -8,9 +8,3 @@ permissions:
 jobs:
   run:
     uses: ./.github/workflows/lane.yml
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
-    with:
-      java: ${{ matrix.java }}

@@ -3,9 +3,6 @@ name: lane
 on:
   workflow_call:
     inputs:
-      java:
-        type: number
-        required: true
       part:
         type: string
         default: ""
@@ -24,15 +21,19 @@ jobs:
       # Java takes the home directory from /etc/passwd, but the actions take it from HOME.
       MAVEN_OPTS: -Duser.home=/github/home
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git gnupg maven procps
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git gnupg libatomic1 maven procps
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ inputs.java }}
+          java-version: 25
           cache: maven
+      - run: .ci/maven "$RUNNER_TEMP/maven" >>"$GITHUB_PATH"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - uses: actions/setup-go@v6
         with:
           go-version: "1.25"

@@ -129,7 +129,7 @@ class LaneScriptTest {
     @Test
     void workflowInstallsItsToolsForEveryPart() throws IOException {
         String workflow = Files.readString(Path.of("../.github/workflows/lane.yml"));
-        List.of("setup-java", "setup-go", "setup-micromamba", "maven")
+        List.of("setup-java", "setup-node", "setup-go", "setup-micromamba", ".ci/maven")
                 .forEach(tool -> assertTrue(workflow.contains(tool), tool));
         assertFalse(workflow.contains(" if:"), "a conditional step leaves some part without its tool");
     }
