@@ -158,7 +158,7 @@ final class LoadClients {
     /** A value that the key is likely to have now. */
     private synchronized @Nullable String lastValue(String key) {
         List<Operation> history = histories.getOrDefault(key, List.of());
-        return history.isEmpty() ? null : history.get(history.size() - 1).value();
+        return history.isEmpty() ? null : history.getLast().value();
     }
 
     private synchronized void begin(int client, String key, Operation operation) {

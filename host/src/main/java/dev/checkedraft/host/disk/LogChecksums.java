@@ -42,7 +42,7 @@ final class LogChecksums {
     }
 
     long last() {
-        return checksums.get(checksums.size() - 1);
+        return checksums.getLast();
     }
 
     private int position(long index) {

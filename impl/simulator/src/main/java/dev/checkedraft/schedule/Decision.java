@@ -229,12 +229,6 @@ public sealed interface Decision {
         }
 
         @Override
-        public String text() {
-            return input.text()
-                    + (sent == BEFORE_PERSISTING ? " crash-before-persisting" : " crash-after-sending " + sent);
-        }
-
-        @Override
         public @Nullable MessageRef message() {
             return input.message();
         }
@@ -264,11 +258,6 @@ public sealed interface Decision {
         @Override
         public int node() {
             return input.node();
-        }
-
-        @Override
-        public String text() {
-            return input.text() + " crash-after-deeds " + deeds + (kept == 0 ? "" : " " + kept);
         }
 
         @Override
@@ -327,12 +316,7 @@ public sealed interface Decision {
     }
 
     /** Restores all links. */
-    record HealAll() implements Decision {
-        @Override
-        public String text() {
-            return "heal";
-        }
-    }
+    record HealAll() implements Decision {}
 
     /** A node crashes between two inputs, and loses everything that is not durable. */
     record Crash(int node) implements Decision {
@@ -374,11 +358,6 @@ public sealed interface Decision {
             if (ticks < 0) {
                 throw new IllegalArgumentException("the number of ticks must not be negative: " + ticks);
             }
-        }
-
-        @Override
-        public String text() {
-            return "check-progress " + ticks;
         }
     }
 }

@@ -36,47 +36,38 @@ final class DecisionComponents {
     /** The line that {@link ScheduleText} parses. Saved schedules contain these words, so they must not change. */
     static String text(Decision decision) {
         String node = decision.node() == 0 ? "" : NodeIds.name(decision.node());
-        if (decision instanceof Tick) {
-            return "tick " + node;
-        } else if (decision instanceof Timeout) {
-            return "timeout " + node;
-        } else if (decision instanceof Heartbeat) {
-            return "heartbeat " + node;
-        } else if (decision instanceof Propose propose) {
-            return "propose " + node + " " + propose.value();
-        } else if (decision instanceof Append append) {
-            return "append " + node + " " + append.value() + " " + append.count();
-        } else if (decision instanceof ChangeVoters change) {
-            return "change-voters " + node + " " + names(change.voters());
-        } else if (decision instanceof Transfer transfer) {
-            return "transfer " + node + " " + NodeIds.name(transfer.to());
-        } else if (decision instanceof Read) {
-            return "read " + node;
-        } else if (decision instanceof Compact) {
-            return "compact " + node;
-        } else if (decision instanceof Send send) {
-            return "send " + node + " " + NodeIds.name(send.to()) + " " + send.after() + " " + send.count() + " "
-                    + send.commit();
-        } else if (decision instanceof Deliver deliver) {
-            return "deliver " + deliver.message().text();
-        } else if (decision instanceof Drop drop) {
-            return "drop " + drop.message().text();
-        } else if (decision instanceof Duplicate duplicate) {
-            return "duplicate " + duplicate.message().text();
-        } else if (decision instanceof Cut cut) {
-            return "cut " + names(List.of(cut.from(), cut.to()));
-        } else if (decision instanceof Heal heal) {
-            return "heal " + names(List.of(heal.from(), heal.to()));
-        } else if (decision instanceof Partition partition) {
-            return "partition " + names(partition.side());
-        } else if (decision instanceof Crash) {
-            return "crash " + node;
-        } else if (decision instanceof Restart) {
-            return "restart " + node;
-        } else if (decision instanceof Recover recover) {
-            return "recover " + recover.ticks();
-        }
-        throw new AssertionError("no text for " + decision.getClass());
+        return switch (decision) {
+            case Tick _ -> "tick " + node;
+            case Timeout _ -> "timeout " + node;
+            case Heartbeat _ -> "heartbeat " + node;
+            case Propose propose -> "propose " + node + " " + propose.value();
+            case Append append -> "append " + node + " " + append.value() + " " + append.count();
+            case ChangeVoters change -> "change-voters " + node + " " + names(change.voters());
+            case Transfer transfer -> "transfer " + node + " " + NodeIds.name(transfer.to());
+            case Read _ -> "read " + node;
+            case Compact _ -> "compact " + node;
+            case Send send ->
+                "send " + node + " " + NodeIds.name(send.to()) + " " + send.after() + " " + send.count() + " "
+                        + send.commit();
+            case Deliver deliver -> "deliver " + deliver.message().text();
+            case Drop drop -> "drop " + drop.message().text();
+            case Duplicate duplicate -> "duplicate " + duplicate.message().text();
+            case Cut cut -> "cut " + names(List.of(cut.from(), cut.to()));
+            case Heal heal -> "heal " + names(List.of(heal.from(), heal.to()));
+            case Partition partition -> "partition " + names(partition.side());
+            case Crash _ -> "crash " + node;
+            case Restart _ -> "restart " + node;
+            case Recover recover -> "recover " + recover.ticks();
+            case HealAll _ -> "heal";
+            case CheckProgress check -> "check-progress " + check.ticks();
+            case CrashDuring(Input input, int sent) ->
+                input.text()
+                        + (sent == CrashDuring.BEFORE_PERSISTING
+                                ? " crash-before-persisting"
+                                : " crash-after-sending " + sent);
+            case CrashWithin(Input input, int deeds, int kept) ->
+                input.text() + " crash-after-deeds " + deeds + (kept == 0 ? "" : " " + kept);
+        };
     }
 
     private static String names(List<Integer> nodes) {
@@ -107,40 +98,26 @@ final class DecisionComponents {
     private static Decision renumber(Decision decision, int missing) {
         IntUnaryOperator number = node -> NodeIds.without(node, missing);
         int node = number.applyAsInt(decision.node());
-        if (decision instanceof Tick) {
-            return new Tick(node);
-        } else if (decision instanceof Timeout) {
-            return new Timeout(node);
-        } else if (decision instanceof Heartbeat) {
-            return new Heartbeat(node);
-        } else if (decision instanceof Propose propose) {
-            return new Propose(node, propose.value());
-        } else if (decision instanceof Append append) {
-            return new Append(node, append.value(), append.count());
-        } else if (decision instanceof ChangeVoters change) {
-            return new ChangeVoters(node, renumber(change.voters(), missing));
-        } else if (decision instanceof Transfer transfer) {
-            return new Transfer(node, number.applyAsInt(transfer.to()));
-        } else if (decision instanceof Read) {
-            return new Read(node);
-        } else if (decision instanceof Compact) {
-            return new Compact(node);
-        } else if (decision instanceof Send send) {
-            return new Send(node, number.applyAsInt(send.to()), send.after(), send.count(), send.commit());
-        } else if (decision instanceof Cut cut) {
-            return new Cut(number.applyAsInt(cut.from()), number.applyAsInt(cut.to()));
-        } else if (decision instanceof Heal heal) {
-            return new Heal(number.applyAsInt(heal.from()), number.applyAsInt(heal.to()));
-        } else if (decision instanceof Partition partition) {
-            return new Partition(renumber(partition.side(), missing));
-        } else if (decision instanceof Crash) {
-            return new Crash(node);
-        } else if (decision instanceof Restart) {
-            return new Restart(node);
-        } else if (decision instanceof HealAll || decision instanceof Recover || decision instanceof CheckProgress) {
-            return decision; // these name no node
-        }
-        throw new AssertionError("no renumbering for " + decision.getClass());
+        return switch (decision) {
+            case Tick _ -> new Tick(node);
+            case Timeout _ -> new Timeout(node);
+            case Heartbeat _ -> new Heartbeat(node);
+            case Propose propose -> new Propose(node, propose.value());
+            case Append append -> new Append(node, append.value(), append.count());
+            case ChangeVoters change -> new ChangeVoters(node, renumber(change.voters(), missing));
+            case Transfer transfer -> new Transfer(node, number.applyAsInt(transfer.to()));
+            case Read _ -> new Read(node);
+            case Compact _ -> new Compact(node);
+            case Send send -> new Send(node, number.applyAsInt(send.to()), send.after(), send.count(), send.commit());
+            case Cut cut -> new Cut(number.applyAsInt(cut.from()), number.applyAsInt(cut.to()));
+            case Heal heal -> new Heal(number.applyAsInt(heal.from()), number.applyAsInt(heal.to()));
+            case Partition partition -> new Partition(renumber(partition.side(), missing));
+            case Crash _ -> new Crash(node);
+            case Restart _ -> new Restart(node);
+            case HealAll _, Recover _, CheckProgress _ -> decision; // these name no node
+            case CrashDuring _, CrashWithin _, Deliver _, Drop _, Duplicate _ ->
+                throw new AssertionError("no renumbering for " + decision.getClass());
+        };
     }
 
     private static List<Integer> renumber(List<Integer> nodes, int missing) {

@@ -35,7 +35,7 @@ final class TraceArguments {
             if (!laterParts.contains(absolute(file)) && Files.isRegularFile(Path.of(file))) {
                 List<Path> later = laterParts(Path.of(file), parts);
                 later.forEach(part -> laterParts.add(absolute(part.toString())));
-                Path neighbor = parts.unreadableNeighbor(later.isEmpty() ? Path.of(file) : later.get(later.size() - 1));
+                Path neighbor = parts.unreadableNeighbor(later.isEmpty() ? Path.of(file) : later.getLast());
                 if (neighbor != null && !named.contains(absolute(neighbor.toString()))) {
                     System.err.println("raft: " + PrintableText.of(PartFinder.notAPart(neighbor, file)));
                 }

@@ -166,7 +166,7 @@ final class FollowedTrace extends TraceSource implements Closeable {
             file = file == null ? first() : file;
             List<Path> later = new PartFinder().after(file.path);
             long size = file.file.end(Long.MAX_VALUE);
-            Path last = later.isEmpty() ? file.path : later.get(later.size() - 1);
+            Path last = later.isEmpty() ? file.path : later.getLast();
             end = new End(last, later.isEmpty() ? size : Files.size(last));
         } catch (IOException e) {
             failure = e;

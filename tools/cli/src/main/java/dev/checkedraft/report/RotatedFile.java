@@ -63,7 +63,7 @@ final class RotatedFile implements GrowingFile {
     }
 
     private OpenLog newest() {
-        return files.get(files.size() - 1);
+        return files.getLast();
     }
 
     @Override

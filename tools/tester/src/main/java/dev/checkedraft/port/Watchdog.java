@@ -36,7 +36,7 @@ public final class Watchdog {
 
     static {
         // Count ticks instead of reading a clock, so that a pause of the whole JVM does not count.
-        var unused = Executors.newSingleThreadScheduledExecutor(task -> Daemons.create("conform-watchdog", task))
+        var _ = Executors.newSingleThreadScheduledExecutor(task -> Daemons.create("conform-watchdog", task))
                 .scheduleWithFixedDelay(Watchdog::tickAll, 1, 1, TimeUnit.SECONDS);
     }
 

@@ -176,7 +176,7 @@ public final class ThreadedRun {
             for (int k = 0; k < count && server.leads(); k++) {
                 String value = history.propose();
                 try {
-                    var unused = server.server().write(value).thenRun(() -> history.acknowledged(value));
+                    var _ = server.server().write(value).thenRun(() -> history.acknowledged(value));
                 } catch (IOException e) {
                     break; // The server is no longer leader.
                 }
@@ -190,7 +190,7 @@ public final class ThreadedRun {
             if (server.leads()) {
                 int acked = history.acknowledgedCount();
                 try {
-                    var unused = server.server().read().thenAccept(last -> history.read(server.name(), acked, last));
+                    var _ = server.server().read().thenAccept(last -> history.read(server.name(), acked, last));
                 } catch (IOException e) {
                     // The server is no longer leader.
                 }

@@ -29,31 +29,29 @@ public final class TlcConversion {
 
     /** Converts a value to a normalized TLC value. */
     public static Value of(TlaValue value) {
-        if (value instanceof TlaValue.Int number) {
-            return IntValue.gen(number.value());
-        } else if (value instanceof TlaValue.Bool flag) {
-            return flag.value() ? BoolValue.ValTrue : BoolValue.ValFalse;
-        } else if (value instanceof TlaValue.Str string) {
-            return new StringValue(string.value());
-        } else if (value instanceof TlaValue.Atom atom) {
-            return ModelValue.make(UNTYPED + atom.name());
-        } else if (value instanceof TlaValue.Set set) {
-            return new SetEnumValue(of(set.elements()), false).normalize();
-        } else if (value instanceof TlaValue.Tuple tuple) {
-            return new TupleValue(of(tuple.elements()));
-        } else if (value instanceof TlaValue.Struct struct) {
-            UniqueString[] names = new UniqueString[struct.fields().size()];
-            int k = 0;
-            for (String name : struct.fields().keySet()) {
-                names[k++] = UniqueString.uniqueStringOf(name);
+        return switch (value) {
+            case TlaValue.Int number -> IntValue.gen(number.value());
+            case TlaValue.Bool flag -> flag.value() ? BoolValue.ValTrue : BoolValue.ValFalse;
+            case TlaValue.Str string -> new StringValue(string.value());
+            case TlaValue.Atom atom -> ModelValue.make(UNTYPED + atom.name());
+            case TlaValue.Set set -> new SetEnumValue(of(set.elements()), false).normalize();
+            case TlaValue.Tuple tuple -> new TupleValue(of(tuple.elements()));
+            case TlaValue.Struct struct -> {
+                UniqueString[] names = new UniqueString[struct.fields().size()];
+                int k = 0;
+                for (String name : struct.fields().keySet()) {
+                    names[k++] = UniqueString.uniqueStringOf(name);
+                }
+                yield new RecordValue(names, of(struct.fields().values()), false).normalize();
             }
-            return new RecordValue(names, of(struct.fields().values()), false).normalize();
-        } else if (value instanceof TlaValue.Function function) {
-            return new FcnRcdValue(
-                            of(function.values().keySet()), of(function.values().values()), false)
-                    .normalize();
-        }
-        throw new IllegalArgumentException("not a value: " + value);
+            case TlaValue.Function function ->
+                new FcnRcdValue(
+                                of(function.values().keySet()),
+                                of(function.values().values()),
+                                false)
+                        .normalize();
+            case TlaValue.Opaque _ -> throw new IllegalArgumentException("not a value: " + value);
+        };
     }
 
     static Value[] of(Collection<? extends TlaValue> values) {

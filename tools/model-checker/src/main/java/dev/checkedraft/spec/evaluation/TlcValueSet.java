@@ -214,7 +214,7 @@ public final class TlcValueSet {
             } else if (set.isNormalized() && failing.containsAll(still)) {
                 failing = still;
             } else {
-                values.remove(values.size() - 1);
+                values.removeLast();
             }
         }
         if (!failing.isEmpty()) {

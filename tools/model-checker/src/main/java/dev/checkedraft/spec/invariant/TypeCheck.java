@@ -248,7 +248,7 @@ final class TypeCheck {
         }
         String string = node.getRep().toString();
         otherStrings.add(new Use(place, string, Type.string(Set.of(string))));
-        return otherStrings.get(otherStrings.size() - 1).type;
+        return otherStrings.getLast().type;
     }
 
     /** What a parameter is bound to: the argument's {@link Type}, or a {@link Passed} if the argument is an operator. */
@@ -260,7 +260,7 @@ final class TypeCheck {
         SymbolNode operator = node.getOperator();
         if (Nodes.operator(node).equals("Nil") && operator instanceof OpDeclNode) {
             nils.add(new Use(place, "Nil", isInSpec ? Type.of(Kind.SERVER) : Type.unknown()));
-            return nils.get(nils.size() - 1).type;
+            return nils.getLast().type;
         } else if (scope.get(operator.getUid()) instanceof Type bound) {
             return bound;
         } else if (operator instanceof OpDeclNode) {
@@ -471,14 +471,14 @@ final class TypeCheck {
             List<Type> parts = new ArrayList<>();
             for (FormalParamNode name : node.getBdedQuantSymbolLists()[group]) {
                 parts.add(node.isBdedQuantATuple()[group] ? Type.unknown() : element);
-                inner.put(name.getUid(), parts.get(parts.size() - 1));
+                inner.put(name.getUid(), parts.getLast());
             }
             bound.addAll(node.isBdedQuantATuple()[group] ? List.of(fit(set, element, Type.tuple(parts))) : parts);
         }
         if (bound.isEmpty()) {
             for (FormalParamNode name : Nodes.unbounded(node)) {
                 bound.add(Type.unknown());
-                inner.put(name.getUid(), bound.get(bound.size() - 1));
+                inner.put(name.getUid(), bound.getLast());
             }
         }
         return bound;

@@ -95,10 +95,7 @@ public record Counterexample(List<Step> steps, String ending) {
     public static Counterexample of(List<Printed> printed, String ending, SourceText sources) {
         List<Step> steps = new ArrayList<>();
         for (Printed state : printed) {
-            steps.add(step(
-                    state,
-                    steps.isEmpty() ? Map.of() : steps.get(steps.size() - 1).state(),
-                    sources));
+            steps.add(step(state, steps.isEmpty() ? Map.of() : steps.getLast().state(), sources));
         }
         return new Counterexample(steps, ending);
     }

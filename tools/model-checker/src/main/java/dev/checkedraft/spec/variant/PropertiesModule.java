@@ -82,7 +82,7 @@ public final class PropertiesModule {
     }
 
     private void readConstants(SpecTree tree) throws IOException {
-        for (OpDeclNode constant : tree.modules().get(tree.modules().size() - 1).getConstantDecls()) {
+        for (OpDeclNode constant : tree.modules().getLast().getConstantDecls()) {
             if (constant.getArity() > 0) {
                 throw new IOException(
                         Nodes.place(constant) + ": the walks cannot choose the operator " + constant.getName()

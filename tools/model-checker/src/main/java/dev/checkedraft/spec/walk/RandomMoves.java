@@ -89,7 +89,7 @@ final class RandomMoves {
             Collections.shuffle(servers, random);
             String action = actions.get(random.nextInt(actions.size()));
             int seed = random.nextBoolean() ? random.nextInt() : 0;
-            walk.take(new Move(action, servers.get(0), servers.get(servers.size() - 1), seed));
+            walk.take(new Move(action, servers.get(0), servers.getLast(), seed));
         }
     }
 }

@@ -208,7 +208,7 @@ public record Prover(
             for (List<Obligation> group :
                     batches(obligations).stream().flatMap(List::stream).toList()) {
                 verdicts.addAll(prove(group, context, true));
-                if (verdicts.get(verdicts.size() - 1).result() == Result.LIMIT) {
+                if (verdicts.getLast().result() == Result.LIMIT) {
                     break;
                 }
             }
@@ -228,7 +228,7 @@ public record Prover(
                 if (groups++ % MAX_SHARING == 0) {
                     batches.add(new ArrayList<>());
                 }
-                batches.get(batches.size() - 1).add(obligations.subList(from, to));
+                batches.getLast().add(obligations.subList(from, to));
                 from = to;
             }
         }
@@ -254,7 +254,7 @@ public record Prover(
             }
             boolean isDecided = verdict.isProved() || verdict.result() == Result.CONTRADICTION;
             verdicts.add(isDecided ? verdict : retry(obligation, verdict));
-            if (untilLimit && verdicts.get(verdicts.size() - 1).result() == Result.LIMIT) {
+            if (untilLimit && verdicts.getLast().result() == Result.LIMIT) {
                 break;
             }
         }

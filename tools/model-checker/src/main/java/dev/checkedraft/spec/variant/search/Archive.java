@@ -154,7 +154,7 @@ final class Archive {
     @Nullable
     Run pick(Random random) {
         if (!atRisk.isEmpty() && random.nextInt(3) == 0) {
-            return atRisk.remove(atRisk.size() - 1);
+            return atRisk.removeLast();
         } else if (hasLosses() && random.nextInt(3) == 0) {
             return pickRare(restartsByLoss.values(), random);
         } else if (!failuresByLemma.isEmpty() && random.nextInt(4) == 0) {

@@ -294,7 +294,7 @@ final class BoundedCheck {
         Files.deleteIfExists(file);
         // An empty line ends each state. If TLC was stopped, the last one may be incomplete.
         List<String> states = new ArrayList<>(List.of(text.split("\\R\\R", -1)));
-        states.remove(states.size() - 1);
+        states.removeLast();
         Collections.shuffle(states, new Random(1));
         return states.subList(0, isFinished ? states.size() : Math.min(SAMPLE, states.size()));
     }

@@ -151,13 +151,13 @@ final class Guide {
 
     /** Removes the last move of a plan, and takes it; null if there is none, or it is not possible. */
     private @Nullable Run takePlanned(Run run, List<Move> plan) {
-        return plan.isEmpty() ? null : stepper.step(run, plan.remove(plan.size() - 1));
+        return plan.isEmpty() ? null : stepper.step(run, plan.removeLast());
     }
 
     private @Nullable Run deliverNewest(Run run) {
         Run longer = null;
         while (longer == null && !inFlight.isEmpty() && random.nextDouble() < deliveryRate) {
-            longer = deliver(run, inFlight.remove(inFlight.size() - 1));
+            longer = deliver(run, inFlight.removeLast());
         }
         return longer;
     }

@@ -44,7 +44,7 @@ final class Outline {
         }
 
         int lastTerm() {
-            return log.isEmpty() ? 0 : log.get(log.size() - 1);
+            return log.isEmpty() ? 0 : log.getLast();
         }
 
         boolean isAsUpToDateAs(Server other) {

@@ -56,7 +56,7 @@ record Route(
             }
         }
         (definition == null ? Disjunct.parts(node) : Nodes.children(node)).forEach(part -> find(part, path, routes));
-        path.remove(path.size() - 1);
+        path.removeLast();
     }
 
     /** The name of a call, without the prefix of an instance. */
@@ -74,7 +74,7 @@ record Route(
         Set<SemanticNode> within = new HashSet<>();
         addParts(action.getBody(), within);
         return new Route(
-                (OpApplNode) path.get(path.size() - 1),
+                (OpApplNode) path.getLast(),
                 action,
                 deadEnds(path),
                 passed(path, action),

@@ -79,8 +79,7 @@ final class Sampler extends Solver {
         if (set instanceof IntervalValue range && range.low <= range.high && random.nextBoolean()) {
             // Most slices of a log are rejected or change nothing. A low start and a high count give one that has an
             // effect.
-            boolean isFirst =
-                    choices.isEmpty() || !(choices.get(choices.size() - 1).value() instanceof IntValue);
+            boolean isFirst = choices.isEmpty() || !(choices.getLast().value() instanceof IntValue);
             drawn.add(IntValue.gen(isFirst ? range.low : range.high));
         }
         for (int n = drawn.size(); n < count; n++) {

@@ -217,7 +217,7 @@ abstract class Solver {
             if (works.test(option)) {
                 return true;
             }
-            choices.remove(choices.size() - 1);
+            choices.removeLast();
             if (givesUp(++alternatives, site)) {
                 break;
             }
@@ -232,7 +232,7 @@ abstract class Solver {
         arms.add(arm);
         boolean isSolved = solve(arm, context, rest);
         if (!isSolved) {
-            arms.remove(arms.size() - 1);
+            arms.removeLast();
         }
         return isSolved;
     }
@@ -268,7 +268,7 @@ abstract class Solver {
                     return rest.getAsBoolean();
                 });
         if (!isSolved) {
-            calls.remove(calls.size() - 1);
+            calls.removeLast();
         }
         return isSolved;
     }
@@ -350,7 +350,7 @@ abstract class Solver {
     /** Undoes all assignments after the first {@code kept}, and returns false. */
     private boolean unassign(int kept) {
         while (assigned.size() > kept) {
-            target.unbind(assigned.remove(assigned.size() - 1));
+            target.unbind(assigned.removeLast());
         }
         return false;
     }

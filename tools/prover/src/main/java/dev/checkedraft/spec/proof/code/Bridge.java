@@ -238,7 +238,7 @@ record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins ori
         } else if (arguments.isEmpty()) {
             throw new Refusal("RaftCode.tla describes a collection where the core has a " + collection);
         }
-        return arguments.get(arguments.size() - 1);
+        return arguments.getLast();
     }
 
     private TypeElement ownClass(TypeMirror type) {

@@ -179,7 +179,7 @@ final class Origins {
             return "";
         }
         Set<String> parts = new LinkedHashSet<>();
-        Element last = fields.get(fields.size() - 1);
+        Element last = fields.getLast();
         Set<Element> related = new LinkedHashSet<>(List.of(last));
         related.addAll(copies.getOrDefault(last, Set.of()));
         if (fields.size() > 2) {
@@ -196,7 +196,7 @@ final class Origins {
     private @Nullable TypeElement elementClass(TypeMirror type) {
         List<? extends TypeMirror> arguments =
                 type instanceof DeclaredType declared ? declared.getTypeArguments() : List.of();
-        return arguments.isEmpty() ? source.ownClass(type) : elementClass(arguments.get(arguments.size() - 1));
+        return arguments.isEmpty() ? source.ownClass(type) : elementClass(arguments.getLast());
     }
 
     /**

@@ -284,8 +284,8 @@ final class SymbolicMachine {
         if (arrivals.isEmpty()) {
             throw new Dead();
         }
-        Value value = arrivals.get(arrivals.size() - 1).value;
-        store = arrivals.get(arrivals.size() - 1).store;
+        Value value = arrivals.getLast().value;
+        store = arrivals.getLast().store;
         for (int k = arrivals.size() - 2; k >= 0; k--) {
             Arrival earlier = arrivals.get(k);
             value = values.ite(earlier.condition, earlier.value, value);

@@ -124,7 +124,7 @@ public abstract class SpecClaim implements LeanClaim {
             // A variable in types.txt that the spec lacks could change freely, so that any step would count as changing
             // the state.
             Set<String> spare = new TreeSet<>(types.of("variable").keySet());
-            Stream.of(modules.get(modules.size() - 1).getVariableDecls())
+            Stream.of(modules.getLast().getVariableDecls())
                     .forEach(variable -> spare.remove(variable.getName().toString()));
             if (!spare.isEmpty()) {
                 throw new IOException("ClusterProof/types.txt: remove " + spare + ", which the spec does not declare");

@@ -40,11 +40,10 @@ public sealed interface SExpression {
             if (word.equals("(")) {
                 open.add(new ArrayList<>());
             } else if (word.equals(")")) {
-                SExpression done = new Group(List.copyOf(open.remove(open.size() - 1)));
-                open.get(open.size() - 1).add(done);
+                SExpression done = new Group(List.copyOf(open.removeLast()));
+                open.getLast().add(done);
             } else if (!word.startsWith(";") && !word.isBlank()) {
-                open.get(open.size() - 1)
-                        .add(new Word(word.startsWith("|") ? word.substring(1, word.length() - 1) : word));
+                open.getLast().add(new Word(word.startsWith("|") ? word.substring(1, word.length() - 1) : word));
             }
         }
         if (open.size() != 1) {

@@ -95,7 +95,7 @@ final class DoBlock {
         int start = lines.size();
         depth++;
         body.run();
-        if (lines.size() == start || lines.get(lines.size() - 1).strip().startsWith("let ")) {
+        if (lines.size() == start || lines.getLast().strip().startsWith("let ")) {
             emit("pure ()");
         }
         depth--;
