@@ -15,13 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that {@link Browser} finds errors and accessibility problems in a page. */
 @Tag("browser") // a browser
 class BrowserTest {
-    private static final String PAGE = "<!DOCTYPE html><html lang=en><title>t</title><main><h1>t</h1>%s</main></html>";
 
     @TempDir
     private Path dir;
 
     private Browser open(String body) throws IOException {
-        return Browser.open(Files.writeString(dir.resolve("page.html"), PAGE.formatted(body))
+        return Browser.open(Files.writeString(
+                        dir.resolve("page.html"),
+                        "<!DOCTYPE html><html lang=en><title>t</title><main><h1>t</h1>%s</main></html>".formatted(body))
                 .toUri());
     }
 

@@ -278,7 +278,7 @@ class LifecycleTest {
         HostBuilder failing = hosts.builder("a").environment(new HostEnvironment() {
             private volatile boolean isListening = false;
 
-            /** The node's thread calls this from a periodic task. */
+            // The node's thread calls this from a periodic task.
             @Override
             public long connectionTime() {
                 if (isListening) {

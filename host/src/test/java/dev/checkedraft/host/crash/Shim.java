@@ -28,10 +28,15 @@ final class Shim {
     }
 
     static {
-        System.load(System.getenv("LD_PRELOAD"));
+        load();
     }
 
     private Shim() {}
+
+    @SuppressWarnings("restricted")
+    private static void load() {
+        System.load(System.getenv("LD_PRELOAD"));
+    }
 
     static native void start(String directory);
 

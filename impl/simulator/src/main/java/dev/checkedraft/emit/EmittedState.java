@@ -133,7 +133,7 @@ final class EmittedState {
         }
         Set<String> unknown = new TreeSet<>(observed);
         unknown.removeAll(after.keySet());
-        return unknown;
+        return Collections.unmodifiableSet(unknown);
     }
 
     /** The match indexes that differ from {@code before}, including zeros; those of all peers if {@code before} is null. */

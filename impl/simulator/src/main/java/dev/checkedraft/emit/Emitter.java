@@ -11,6 +11,7 @@ import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceMessage;
 import dev.checkedraft.trace.TraceSink;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -461,7 +462,7 @@ public final class Emitter {
         }
         TraceEvent whole = event(step, null);
         events.add(proposal(log.at(step.logEnd), whole.state(), whole.unknown()));
-        return events;
+        return Collections.unmodifiableList(events);
     }
 
     private TraceEvent proposal(Entry entry, Map<String, Object> state, Set<String> unknown) {

@@ -69,9 +69,10 @@ public final class HangDetector {
         }
 
         /** The seconds for which the call has used the CPU or waited. Call this once per second. */
+        @SuppressWarnings("ReferenceEquality") // an equal, later call is progress
         long seconds() {
             Call call = current;
-            long used = Resources.THREADS.getThreadCpuTime(thread.getId());
+            long used = Resources.THREADS.getThreadCpuTime(thread.threadId());
             if (call == null || call != lastSeen || position() == null) {
                 lastSeen = call;
                 cpuTimeAtStart = used;
@@ -100,7 +101,7 @@ public final class HangDetector {
     public static void begin(Call call) {
         if (isStarted) {
             Caller caller = Caller.get();
-            caller.allocated = Resources.THREADS.getThreadAllocatedBytes(caller.thread.getId());
+            caller.allocated = Resources.THREADS.getThreadAllocatedBytes(caller.thread.threadId());
             caller.current = call;
         }
     }
@@ -121,7 +122,7 @@ public final class HangDetector {
         Caller caller = CALLERS.get(Thread.currentThread());
         return caller != null
                 && caller.current != null
-                && Resources.THREADS.getThreadAllocatedBytes(caller.thread.getId()) - caller.allocated
+                && Resources.THREADS.getThreadAllocatedBytes(caller.thread.threadId()) - caller.allocated
                         > Runtime.getRuntime().maxMemory() / 4;
     }
 

@@ -151,6 +151,7 @@ public final class Network<P extends Envelope<?>> {
     }
 
     /** Takes one copy of a message out of flight, because it arrived or was dropped. Does nothing if there is none. */
+    @SuppressWarnings("ReferenceEquality") // equal packets are different messages in flight
     public void land(P packet) {
         if (packet.copies == 0 || --packet.copies > 0) {
             return;

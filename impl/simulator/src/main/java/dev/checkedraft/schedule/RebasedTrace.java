@@ -29,7 +29,7 @@ public final class RebasedTrace {
 
     /** Returns a sink that rebases events; {@code sink} itself if the cluster starts empty. */
     public static TraceSink of(Setup setup, TraceSink sink) {
-        return startsEmpty(setup) || sink == TraceSink.NONE ? sink : event -> sink.accept(rebased(setup, event));
+        return startsEmpty(setup) || TraceSink.NONE.equals(sink) ? sink : event -> sink.accept(rebased(setup, event));
     }
 
     /** Rebases one event. */

@@ -132,7 +132,7 @@ final class SimulatedNode implements Server.Effects {
         recordState(state);
         context.reached.add(Milestone.RESTART);
         context.reached.restarted(node);
-        if (context.sink != TraceSink.NONE) {
+        if (!TraceSink.NONE.equals(context.sink)) {
             tracer.restarted(state);
         }
         if (context.timers != null && state instanceof RaftNode core) {
@@ -177,7 +177,7 @@ final class SimulatedNode implements Server.Effects {
             return;
         }
         RaftState state = server.state();
-        if (context.sink != TraceSink.NONE) {
+        if (!TraceSink.NONE.equals(context.sink)) {
             tracer.handled(state, specMessage, proposed(ready), ready);
         }
         for (Message sent : sending) {
@@ -248,7 +248,7 @@ final class SimulatedNode implements Server.Effects {
             context.checker.check(
                     context.step, Observation.heard(node, nodes, server.state()).withCommitIndex(commit));
         }
-        if (inSpec != null && context.sink != TraceSink.NONE) {
+        if (inSpec != null && !TraceSink.NONE.equals(context.sink)) {
             tracer.handled(server.state(), null, null, new Ready(null, null, null, List.of(inSpec), 1, List.of()));
         }
         context.send(new OpaqueMessage(sent, node, NodeIds.number(to), kind, context.step, inSpec));
@@ -278,7 +278,7 @@ final class SimulatedNode implements Server.Effects {
 
     @Override
     public void read(TraceAction action, String name) {
-        if (!hasCrashed && context.sink != TraceSink.NONE) {
+        if (!hasCrashed && !TraceSink.NONE.equals(context.sink)) {
             tracer.read(action, name);
         }
     }

@@ -43,6 +43,7 @@ public final class ProgressLine {
     }
 
     /** Updates the line, unless it was updated very recently. */
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would be another dependency
     public synchronized void show(String format, Object... values) {
         if (!shown) {
             return;

@@ -16,6 +16,7 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ final class CrashRuns {
             last = cluster.executeScenario(passed.setup(), sameKind.get(rng.below(sameKind.size())));
             results.add(last);
         }
-        return results;
+        return Collections.unmodifiableList(results);
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -274,7 +275,7 @@ record RunSummary(
             addPortCoverage(lines, spec);
         }
         lines.addAll(untestedFeatures());
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     /**

@@ -366,7 +366,7 @@ public final class ClusterRun implements Cluster {
             Propose propose = new Propose(append.node(), append.value());
             List<Decision> parts = new ArrayList<>(Collections.nCopies(append.count() - 1, propose));
             parts.add(crash == null ? propose : new CrashDuring(propose, crash.sent()));
-            return parts;
+            return Collections.unmodifiableList(parts);
         } else if (crash != null && crash.input() instanceof Send send) {
             // The tester sends this message, so the port cannot crash in the middle of it.
             return crash.sent() > 0 ? List.of(send, new Crash(send.node())) : List.of(new Crash(send.node()));

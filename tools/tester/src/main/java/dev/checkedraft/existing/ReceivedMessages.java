@@ -60,6 +60,7 @@ final class ReceivedMessages {
     }
 
     /** Whether {@code handled} is the sent message. JSON is compared by value, since an adapter may reformat it. */
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     private static boolean matches(Sent sent, Object handled) {
         Object message = sent.message instanceof ExistingNode.Slice slice ? slice.message() : sent.message;
         if (!(handled instanceof String text)) {

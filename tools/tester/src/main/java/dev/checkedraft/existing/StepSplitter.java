@@ -12,6 +12,7 @@ import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
             List<Part> parts = new ArrayList<>(split(
                     lastState, new Part(effects, after.without("matchIndex").role(earlierRole), input)));
             parts.add(new Part(List.of(), after, null));
-            return parts;
+            return Collections.unmodifiableList(parts);
         } else if (isStrict) {
             return List.of(whole);
         } else if (input == null) {
@@ -60,7 +61,7 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
         }
         List<Part> parts = new ArrayList<>(List.of(new Part(List.of(), afterResponse, input)));
         parts.addAll(splitAtMembershipChanges(afterResponse, new Part(effects, after, null)));
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     /**
@@ -105,7 +106,7 @@ record StepSplitter(SimulatedDisk disk, boolean isStrict, boolean votersWaitForC
             log.addAll(appended(current));
         }
         parts.add(new Part(effects.subList(start, effects.size()), whole.after(), null));
-        return parts;
+        return Collections.unmodifiableList(parts);
     }
 
     private static boolean changesVoters(List<Deed> effects) {

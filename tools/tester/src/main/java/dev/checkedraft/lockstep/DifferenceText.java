@@ -10,6 +10,7 @@ import dev.checkedraft.lockstep.protocol.Tokens;
 import dev.checkedraft.lockstep.scenario.TestCase;
 import dev.checkedraft.port.ShortText;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,7 +90,7 @@ public final class DifferenceText {
         } catch (ServerPort.Failed e) {
             lines.addAll(e.lines());
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     private static boolean hasSave(String answer) {

@@ -144,7 +144,7 @@ class BrokenOptionsTest {
     }
 
     /** The Java core with methods that can change its answers. */
-    private static class Server implements FullPort {
+    static class Server implements FullPort {
         private final JavaPort core = new JavaPort();
 
         Answer changedVoters(Voters next, Answer answer) {

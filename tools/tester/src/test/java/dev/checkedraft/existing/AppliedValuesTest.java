@@ -31,7 +31,7 @@ class AppliedValuesTest {
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT.withRuns(6, 150);
     private static final String ONLY_AGREE = "only compared with each other";
 
-    private enum Style {
+    enum Style {
         DESCRIBES_ALL,
         APPLIES_NO_OPS,
         REPORTS_NO_STATE,
@@ -59,7 +59,7 @@ class AppliedValuesTest {
         }
     }
 
-    private enum Encoding {
+    enum Encoding {
         VERBATIM,
         WRAPPED,
         HASHED;

@@ -62,8 +62,10 @@ class InapplicableDecisionsTest {
     }
 
     private static void assertSkipped(String count, int first, String decision, ConformReport report) {
-        String line = "skipped: %s decisions did not apply; the first is decision %d, \"%s\"";
-        assertEquals(List.of(line.formatted(count, first, decision)), skipped(report));
+        assertEquals(
+                List.of("skipped: %s decisions did not apply; the first is decision %d, \"%s\""
+                        .formatted(count, first, decision)),
+                skipped(report));
     }
 
     @ParameterizedTest

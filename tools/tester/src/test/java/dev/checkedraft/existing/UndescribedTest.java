@@ -31,7 +31,7 @@ class UndescribedTest {
             ConformOptions.DEFAULT.withRuns(10, 200).withWorkers(1);
     private static final ConformOptions WITHOUT_SEARCH = FEW.withPatience(FEW.patience(), Duration.ZERO);
 
-    private enum Described {
+    enum Described {
         NOTHING,
         /** The term and the role, as the lab of MIT 6.5840 gives them. */
         ROLE,

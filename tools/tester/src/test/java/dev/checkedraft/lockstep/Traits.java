@@ -97,7 +97,7 @@ final class Traits {
             } else if (path.matches("promise|barrier")) {
                 shape.add(name + field.token().equals("0"));
             } else if (path.equals("term") && !role.isEmpty()) {
-                shape.add(name + Long.compare(Tokens.number(field.token()), term));
+                shape.add(name + Integer.signum(Long.compare(Tokens.number(field.token()), term)));
             }
         });
         return whole.name() + shape;

@@ -2,6 +2,7 @@ package tlc2.tool.impl;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -249,7 +250,7 @@ public final class ReplayTool extends ChoosingTool {
         for (int k = 0; k < found.size(); k++) {
             states.add(found.elementAt(k));
         }
-        return states;
+        return Collections.unmodifiableList(states);
     }
 
     @Override

@@ -386,6 +386,7 @@ public final class LogValue extends Value implements Applicable {
         return other instanceof Value value && toTuple().equals(value);
     }
 
+    @SuppressWarnings("ReferenceEquality") // shared nodes need no comparison
     private static boolean same(Object[] a, Object[] b) {
         if (a == b) {
             return true;

@@ -27,6 +27,7 @@ class MembershipExplanationTest {
         {'event':'StartElection','node':'a','state':{'currentTerm':1,'votedFor':'a','role':'Candidate'}}
         """;
 
+    @SuppressWarnings("InlineFormatString") // too long to read inline
     private static final String VOTE = """
         {'event':'HandleRequestVote','node':'%1$s','msg':{'from':'a'},'sent':{'voteGranted':true},'state':{'currentTerm':1,'votedFor':'a'}}
         {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'%1$s'},'state':{'role':'%2$s'}}

@@ -77,7 +77,7 @@ final class ContradictionCheck {
             sent.add(message(event.action().sends(), event.sent()));
         }
         Map<String, Object> answer = event.sent();
-        if (answer != null && answer.get("voteGranted") == Boolean.TRUE && event.msg() != null) {
+        if (answer != null && Boolean.TRUE.equals(answer.get("voteGranted")) && event.msg() != null) {
             Object candidate = answer.getOrDefault("to", event.msg().get("from"));
             if (candidate != null && isOther(List.of("votes", event.node(), answer.get("term")), candidate)) {
                 return "a vote for two candidates";
@@ -89,7 +89,7 @@ final class ContradictionCheck {
         return found == null
                         && acknowledges
                         && log != null
-                        && answer.get("success") == Boolean.TRUE
+                        && Boolean.TRUE.equals(answer.get("success"))
                         && (Long) answer.get("matchIndex") > log.size()
                 ? "acknowledges more than it has"
                 : found;

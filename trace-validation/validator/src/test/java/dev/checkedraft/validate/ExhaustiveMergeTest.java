@@ -116,7 +116,7 @@ class ExhaustiveMergeTest {
             Integer k = open.get(random.nextInt(open.size()));
             if (next[k] == traces.get(k).size()) {
                 merger.end(k);
-                open.remove(k);
+                open.remove(/* element */ k);
             } else {
                 merger.add(k, traces.get(k).get(next[k]), new TraceLocation("t" + k, ++next[k] + 1));
             }

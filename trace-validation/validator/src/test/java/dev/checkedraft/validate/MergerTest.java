@@ -38,7 +38,7 @@ class MergerTest {
             Integer k = open.get(random.nextInt(open.size()));
             if (next[k] == traces.get(k).size()) {
                 merger.end(k);
-                open.remove(k);
+                open.remove(/* element */ k);
             } else {
                 merger.add(k, traces.get(k).get(next[k]), new TraceLocation("n" + (k + 1), ++next[k] + 1));
             }

@@ -175,6 +175,7 @@ class OmittedFieldsTest {
     /** A follower with a slow disk acknowledges later, and does not say which of many requests it responds to. */
     @Test
     void checksSafetyAfterAcknowledgementsWithoutRequest() {
+        @SuppressWarnings("InlineFormatString") // too long to read inline
         String proposal = """
             {'event':'Propose','node':'n1','state':{'log':{'length':%d}}}
             {'event':'SendAppendEntries','node':'n1','msg':{'to':'n2','prevLogIndex':%<d,'entries':[],'leaderCommit':0}}

@@ -349,11 +349,10 @@ class WitnessSearchTest {
             {'event':'HandleRequestVoteResponse','node':'n1','msg':{'term':1,'from':'n2','voteGranted':true},'state':{'role':'Leader','log':{'from':1,'entries':[{'term':1,'value':''}]}}}
             """;
         List<TraceEvent> events = new ArrayList<>(AnyRaftTest.events(election));
-        String propose = """
-            {'event':'Propose','node':'n1','value':'x','state':{'log':{'from':%d,'entries':[{'term':1,'value':'x'}]}}}
-            """;
         for (int index = 2; index <= length; index++) {
-            events.addAll(AnyRaftTest.events(propose.formatted(index)));
+            events.addAll(AnyRaftTest.events("""
+            {'event':'Propose','node':'n1','value':'x','state':{'log':{'from':%d,'entries':[{'term':1,'value':'x'}]}}}
+            """.formatted(index)));
         }
         return events;
     }

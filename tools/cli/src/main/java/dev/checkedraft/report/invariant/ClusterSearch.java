@@ -15,6 +15,7 @@ import dev.checkedraft.text.Plurals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +126,7 @@ public final class ClusterSearch {
         if (search.made() > 0 && !search.actionsNeverTaken().isEmpty()) {
             lines.add("No walk executed " + String.join(", ", search.actionsNeverTaken()) + ".");
         }
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     private List<String> whereStuck(String name, FormulaProof proof) {

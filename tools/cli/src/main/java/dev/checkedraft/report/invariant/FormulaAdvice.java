@@ -6,6 +6,7 @@ import dev.checkedraft.spec.proof.Diagnosis;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Situation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Advice for the user on a formula that TLC or the prover cannot handle, or that the prover leaves unproved. */
@@ -60,7 +61,7 @@ final class FormulaAdvice {
         }
         List<String> lines = new ArrayList<>(List.of("The solver found no counterexample to induction with"));
         finding.without().forEach(size -> lines.add("  " + size));
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 
     /** The advice if neither a run nor a counterexample to induction shows whether the formula is true, or what a proof lacks. */

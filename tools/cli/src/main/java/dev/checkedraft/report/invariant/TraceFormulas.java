@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -231,7 +232,7 @@ public final class TraceFormulas {
         for (String name : spec.formulas.helpers()) {
             results.add(new Result(name, ExitCode.OK, null, List.of(name + " is not checked, since it is a helper")));
         }
-        return results;
+        return Collections.unmodifiableList(results);
     }
 
     private static void noteFailures(

@@ -14,6 +14,7 @@ import dev.checkedraft.spec.syntax.UsedVariables;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -564,7 +565,7 @@ public final class TlcEvaluator implements Evaluator {
                 for (int k = 0; k < found.size(); k++) {
                     successors.add(new TlcState(found.elementAt(k), constants));
                 }
-                return successors;
+                return Collections.unmodifiableList(successors);
             }
         }
 

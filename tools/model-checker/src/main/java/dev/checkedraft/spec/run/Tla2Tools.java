@@ -2,6 +2,7 @@ package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
+import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -35,8 +36,7 @@ final class Tla2Tools {
         if (url == null || !url.getProtocol().equals("jar")) {
             throw new NoSuchFileException("tla2tools.jar", null, "cannot find a TLC jar on the class path");
         }
-        String jar = url.getPath();
-        return SpecFiles.path(new URL(jar.substring(0, jar.indexOf("!/"))));
+        return SpecFiles.path(((JarURLConnection) url.openConnection()).getJarFileURL());
     }
 
     /** Whether {@link #find} falls back to the jar on the class path. */

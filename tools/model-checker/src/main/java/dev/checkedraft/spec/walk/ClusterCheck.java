@@ -120,6 +120,6 @@ public final class ClusterCheck {
         tree.lines(name).forEach(line -> lines.add("  " + line));
         lines.add("");
         violation.lines().forEach(line -> lines.add(line.isEmpty() ? "" : "  " + line));
-        return lines;
+        return Collections.unmodifiableList(lines);
     }
 }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -88,7 +87,7 @@ public final class ProofCache {
             return new String(in.readNBytes(MAX_BYTES), ISO_8859_1)
                     .lines()
                     .filter(line -> line.length() == ENTRY_LENGTH)
-                    .collect(Collectors.toCollection(HashSet::new));
+                    .collect(Collectors.toUnmodifiableSet());
         }
     }
 

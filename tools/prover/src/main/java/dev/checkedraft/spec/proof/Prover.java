@@ -8,6 +8,7 @@ import dev.checkedraft.spec.proof.ProofVerdict.Result;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -294,7 +295,7 @@ public record Prover(
             solver.pop();
         }
         solver.reset();
-        return proved;
+        return Collections.unmodifiableMap(proved);
     }
 
     /**

@@ -84,6 +84,10 @@ class FalseTheoremsTest extends SmallTheorem {
 
     @Test
     void aProofAddsNoAssumption() throws Exception {
+        assertAddedAssumptionIsRejected();
+    }
+
+    private void assertAddedAssumptionIsRejected() throws Exception {
         edit(SPEC, "x' = x", "x' = (IF OnAppend THEN x ELSE 1)");
         edit(PROOF, "VARIABLE h", "VARIABLE h\nASSUME Convenient == OnAppend");
         edit(PLAN, "\"kinds\"", "\"assumptions\": [\"Convenient\"], \"kinds\"");
@@ -186,7 +190,7 @@ class FalseTheoremsTest extends SmallTheorem {
     @Test
     void anAssumptionIsNotKnownByItsText() throws Exception {
         edit(SPEC, "VARIABLES", "LOCAL Convenient == TRUE\nASSUME Convenient\nVARIABLES");
-        aProofAddsNoAssumption();
+        assertAddedAssumptionIsRejected();
     }
 
     @Test

@@ -293,7 +293,7 @@ public final class Scenario {
                     .limit(1)
                     .forEach(wanted::add);
         } else if (wanted.size() > 1) {
-            wanted.remove(request == Request.REMOVE_LEADER ? 0 : wanted.size() - 1);
+            wanted.remove(/* index */ request == Request.REMOVE_LEADER ? 0 : wanted.size() - 1);
         }
         int oldLength = run.lastIndex(phase.leader());
         return !network.submit(new ChangeVoters(phase.leader(), wanted)) || run.lastIndex(phase.leader()) > oldLength;

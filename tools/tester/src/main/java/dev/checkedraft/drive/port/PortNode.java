@@ -40,6 +40,7 @@ import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -466,7 +467,7 @@ final class PortNode extends DrivenNode {
         if (!answer.reads().isEmpty()) {
             effects.add("answers a read");
         }
-        return effects;
+        return Collections.unmodifiableList(effects);
     }
 
     // State -----------------------------------------------------------------------------------------------------------

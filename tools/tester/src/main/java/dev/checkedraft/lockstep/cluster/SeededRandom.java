@@ -50,6 +50,8 @@ public final class SeededRandom {
 
     /** A random non-empty subset, in random order. */
     public <T> List<T> nonEmptySubset(List<T> items) {
-        return shuffled(items).subList(0, 1 + Math.max(below(items.size()), below(items.size())));
+        List<T> shuffled = shuffled(items);
+        int least = below(items.size());
+        return shuffled.subList(0, 1 + Math.max(least, below(items.size())));
     }
 }

@@ -367,6 +367,7 @@ public final class AnySteps {
     /**
      * Tries a step after flushing the log up to an index. Returns false if that flush is impossible or changes nothing.
      */
+    @SuppressWarnings("ReferenceEquality") // a step that changes nothing returns its state
     private boolean tryAfterFlush(int index, String action, Value... arguments) {
         TLCState flushed = query.flushed(before, index);
         return flushed != null && flushed != before && tryStep(flushed, action, arguments);

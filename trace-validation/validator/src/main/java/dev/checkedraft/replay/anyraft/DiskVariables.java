@@ -69,6 +69,7 @@ public final class DiskVariables {
      * the end of the log, this repeats the definition of Flush in AnyRaft.tla, for speed. Otherwise it evaluates that
      * definition.
      */
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     static @Nullable TLCState flushed(SpecEvaluator spec, TLCState state, Value node, int index) {
         Value log = Variables.log(state, node);
         Value disk = Variables.stored(state, node);

@@ -19,6 +19,7 @@ import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -138,7 +139,7 @@ final class ParameterCandidates {
             all.add(most);
         }
         all.removeIf(index -> index < least);
-        return all;
+        return Collections.unmodifiableCollection(all);
     }
 
     Collection<Integer> commitIndexesAtRestart(Value entries) {
@@ -146,7 +147,8 @@ final class ParameterCandidates {
             return List.of(known.val);
         }
         int most = Math.min(query.commitIndex(), values.mostCommit);
-        return new LinkedHashSet<>(List.of(0, most, Math.min(most, LogValue.length(entries))));
+        return Collections.unmodifiableCollection(
+                new LinkedHashSet<>(List.of(0, most, Math.min(most, LogValue.length(entries)))));
     }
 
     // ----------------------------------------------------------------------------------------------------------- logs
@@ -262,7 +264,7 @@ final class ParameterCandidates {
         }
         all.add(query.commitIndex());
         all.add(query.logLength());
-        return all;
+        return Collections.unmodifiableCollection(all);
     }
 
     /**
@@ -280,7 +282,7 @@ final class ParameterCandidates {
             terms.add(number(term));
             terms.add(number(term + 1));
         }
-        return terms;
+        return Collections.unmodifiableCollection(terms);
     }
 
     /** The servers to which the event may have sent its message. */

@@ -18,6 +18,7 @@ import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -301,7 +302,7 @@ public final class RareSteps {
                 states.add(after);
             }
         }
-        return states;
+        return Collections.unmodifiableList(states);
     }
 
     /**

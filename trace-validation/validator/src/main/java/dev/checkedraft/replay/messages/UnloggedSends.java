@@ -155,7 +155,7 @@ public final class UnloggedSends {
                 senders.add(new Sender(cluster.name(leadership.leader), state));
             }
         });
-        return senders;
+        return Collections.unmodifiableList(senders);
     }
 
     private static boolean fits(int leader, int term, PackedMessage pattern) {

@@ -102,6 +102,7 @@ public final class Agreement {
     }
 
     /** The last index up to which a server's log is on disk. */
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     private static long stored(EventValues values, TLCState state) {
         Value log = Variables.log(state, values.node);
         Value disk = Variables.stored(state, values.node);
@@ -109,6 +110,7 @@ public final class Agreement {
     }
 
     /** Whether a step between these states, in which these messages were sent, agrees with the event. */
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     public boolean holds(EventValues values, TLCState before, TLCState after, List<PackedMessage> sent) {
         for (int k = 0; k < FIELDS; k++) {
             Value old = (Value) before.lookup(Variables.FIELDS[k]);
@@ -123,6 +125,7 @@ public final class Agreement {
                 && hasSent(values, sent);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object needs no comparison
     private boolean holds(EventValues values, int field, Value before, Value after) {
         Value reported = values.state[field];
         if (reported == null && field == LOG && values.event.state().get("log") instanceof LogSize size) {

@@ -27,13 +27,13 @@ final class TermCommits {
      */
     record NewCommit(Commit commit, Map<String, Long> acknowledged, long stored) {}
 
-    private record Log(String server, long term, boolean isCertain) {}
+    record Log(String server, long term, boolean isCertain) {}
 
     /**
      * A class of equivalent new commits: they have the same number of copies, and either all or none of them commit an
      * entry of this term. {@code isFirst} tells the class's first commit from its last.
      */
-    private record CommitClass(long holders, boolean commitsOwnEntry, boolean isFirst) {}
+    record CommitClass(long holders, boolean commitsOwnEntry, boolean isFirst) {}
 
     /** The highest commit among the initial states that are in this term; null if there is none. */
     @Nullable

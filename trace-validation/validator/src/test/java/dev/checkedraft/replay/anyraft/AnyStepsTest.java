@@ -244,6 +244,7 @@ class AnyStepsTest {
         }
 
         /** Compares the definition of Flush in {@link DiskVariables#flushed} with that of the spec. */
+        @SuppressWarnings("ReferenceEquality") // a step that changes nothing returns its state
         private void compareFlush(Value i, int last) {
             int index = random.nextInt(last);
             TLCState shortcut = DiskVariables.flushed(spec, state, i, index);

@@ -55,7 +55,7 @@ class MessageStoreTest {
                     }
                     case 1 -> {
                         if (!marks.isEmpty()) {
-                            int mark = marks.remove(marks.size() - 1);
+                            int mark = marks.removeLast();
                             undone += left.size() - mark;
                             store.undo(mark);
                             left.subList(mark, left.size()).clear();
@@ -63,7 +63,7 @@ class MessageStoreTest {
                     }
                     case 2 -> {
                         if (marks.size() > 1) {
-                            marks.remove(0);
+                            marks.removeFirst();
                             store.forgetUndo(marks.get(0));
                         }
                     }

@@ -27,6 +27,7 @@ public record RulesTlc(List<String> servers, Quorums quorums, int terms, int ind
     /**
      * Follows each case as far as the rules allow. A message that says nothing new is no step.
      */
+    @SuppressWarnings("InlineFormatString") // too long to read inline
     private static final String MODULE = """
         ---- MODULE Cases ----
         EXTENDS RaftMessages, TLC

@@ -7,6 +7,7 @@ import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.spec.syntax.SpecTree;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -102,7 +103,7 @@ public final class TlcStepper implements Stepper {
             Stream.of(instance.getSubsts())
                     .filter(one -> inner.contains(one.getOp().getName().toString()))
                     .forEach(one -> outer.addAll(reads(one.getExpr())));
-            return outer;
+            return Collections.unmodifiableSet(outer);
         } else if (Nodes.operator(node).equals("UNCHANGED")) {
             return Set.of();
         } else if (isAddition(node)) {
@@ -111,7 +112,7 @@ public final class TlcStepper implements Stepper {
         OpDefNode definition = Nodes.ownDefinition(node);
         Set<String> found = new HashSet<>(definition == null ? Set.of() : reads(definition.getBody()));
         Nodes.children(node).forEach(part -> found.addAll(reads(part)));
-        return found;
+        return Collections.unmodifiableSet(found);
     }
 
     private static boolean isAddition(SemanticNode node) {

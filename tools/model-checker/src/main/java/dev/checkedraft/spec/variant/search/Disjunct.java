@@ -2,6 +2,7 @@ package dev.checkedraft.spec.variant.search;
 
 import dev.checkedraft.spec.syntax.Nodes;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -55,7 +56,7 @@ record Disjunct(
                 more.put(node, k);
                 all.addAll(new Disjunct(more, parts[k], null).split(parts[k], networks));
             }
-            return all;
+            return Collections.unmodifiableList(all);
         } else if (node instanceof OpApplNode exists && Nodes.operator(node).equals("$BoundedExists")) {
             for (int group = 0; group < exists.getBdedQuantBounds().length; group++) {
                 if (Nodes.uses(exists.getBdedQuantBounds()[group], networks)) {

@@ -76,6 +76,7 @@ public final class NormalForm {
         return clauses;
     }
 
+    @SuppressWarnings("ReferenceEquality") // equal arguments are different operands
     private static void split(
             Term term, List<Variable> variables, List<Term> others, boolean finely, List<Term> clauses) {
         if (term instanceof Quantified quantified && quantified.forall()) {
@@ -107,6 +108,7 @@ public final class NormalForm {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // equal arguments are different operands
     private static boolean othersQuantify(Apply or, Term part) {
         return or.arguments().stream().anyMatch(other -> other != part && Term.hasQuantifier(other));
     }

@@ -115,6 +115,7 @@ public final class Triggers {
     }
 
     /** The terms that do not contain another term from the list. Smaller triggers match more often. */
+    @SuppressWarnings("ReferenceEquality") // excludes only the term itself
     private static List<Term> smallest(List<Term> terms) {
         return terms.stream()
                 .filter(term -> terms.stream().noneMatch(other -> other != term && Term.contains(term, other::equals)))

@@ -493,7 +493,7 @@ public final class ActionPath {
             for (SemanticNode part : Nodes.arguments(node)) {
                 variables.addAll(variables(part, env));
             }
-            return variables;
+            return Collections.unmodifiableSet(variables);
         }
         OpDefNode definition = Nodes.definition(node);
         if (definition != null && Nodes.arguments(node).length == 0) {

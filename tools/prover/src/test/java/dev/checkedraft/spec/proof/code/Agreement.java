@@ -40,7 +40,7 @@ final class Agreement {
         if (value instanceof Either either) {
             return Term.ite(either.condition(), of(either.yes(), store, real), of(either.no(), store, real));
         } else if (value instanceof Value.Special || real == null) {
-            return Term.bool(value == Value.UNKNOWN || (value == Value.NULL && real == null));
+            return Term.bool(Value.UNKNOWN.equals(value) || (Value.NULL.equals(value) && real == null));
         } else if (value instanceof Prim prim) {
             return is(prim.term(), real);
         } else if (value instanceof Keyed keyed) {

@@ -96,13 +96,15 @@ class GeneratedProgramsTest {
     }
 
     private void checkLongs(String... expressions) throws IOException, ReflectiveOperationException {
-        String method = "(Box box, int a, long b, boolean p, int n, String x, String y, List<String> names,"
-                + " List<Point> points) { return new Result(a, %s, p, x, new Point(n), box, new ArrayList<>(),"
-                + " new TreeSet<>(), new TreeMap<>(), new long[0]); }";
         check(
                 1,
                 Stream.of(expressions)
-                        .map(value -> new Program(method.formatted(value), Set.of()))
+                        .map(value -> new Program(
+                                ("(Box box, int a, long b, boolean p, int n, String x, String y, List<String> names,"
+                                                + " List<Point> points) { return new Result(a, %s, p, x, new Point(n), box, new ArrayList<>(),"
+                                                + " new TreeSet<>(), new TreeMap<>(), new long[0]); }")
+                                        .formatted(value),
+                                Set.of()))
                         .toList());
     }
 

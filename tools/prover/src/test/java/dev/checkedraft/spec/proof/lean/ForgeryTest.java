@@ -25,8 +25,10 @@ class ForgeryTest {
 
     @Test
     void aModuleThatIsImportedByItsPathIsNotLeansOwn() throws Exception {
-        String proof = "import Printed.Spec\nimport Init.«%s»\ntheorem proof : Tla.Claim := bad.elim";
-        LeanProject project = project("THEOREM Spec => []FALSE", proof.formatted(folder.resolve("Unchecked")));
+        LeanProject project = project(
+                "THEOREM Spec => []FALSE",
+                "import Printed.Spec\nimport Init.«%s»\ntheorem proof : Tla.Claim := bad.elim"
+                        .formatted(folder.resolve("Unchecked")));
         project.write(
                 "Unchecked.lean", "set_option debug.skipKernelTC true in\ntheorem bad : False := by decide +kernel");
         assertSucceeded(project.run("lean", "-o", "Unchecked.olean", "Unchecked.lean"));

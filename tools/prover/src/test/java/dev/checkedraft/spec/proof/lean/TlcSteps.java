@@ -105,7 +105,7 @@ final class TlcSteps {
         } catch (RuntimeException undefined) {
             return List.of();
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     /** Mostly a step that does one of the things that lead to commits and conflicts. */

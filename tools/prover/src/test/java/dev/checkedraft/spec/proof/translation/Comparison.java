@@ -132,7 +132,7 @@ final class Comparison {
 
     private static void compare(Judged judged, String name, Object value, List<Difference> differences) {
         Object tlc = judged.verdicts.get(name);
-        if (tlc != Kleene.UNDEFINED && !tlc.equals(value)) {
+        if (!Kleene.UNDEFINED.equals(tlc) && !tlc.equals(value)) {
             differences.add(new Difference(name, tlc, value, judged.sample));
         }
     }

@@ -117,7 +117,7 @@ class FiniteModel {
             case "ite" ->
                 frame -> {
                     Object condition = codes[0].in(frame);
-                    return condition == Kleene.UNDEFINED
+                    return Kleene.UNDEFINED.equals(condition)
                             ? Kleene.UNDEFINED
                             : codes[condition.equals(true) ? 1 : 2].in(frame);
                 };
@@ -145,7 +145,7 @@ class FiniteModel {
                 for (int at = 0; at < all.size(); at++) {
                     frame[slot] = all.get(at);
                     Object one = rest.in(frame);
-                    if (one == Kleene.UNDEFINED) {
+                    if (Kleene.UNDEFINED.equals(one)) {
                         result = Kleene.UNDEFINED;
                     } else if ((Boolean) one == absorbing) {
                         return absorbing;
@@ -178,7 +178,7 @@ class FiniteModel {
             List<Object> values = new ArrayList<>(codes.length);
             for (Kleene.Code code : codes) {
                 Object value = code.in(frame);
-                if (value == Kleene.UNDEFINED) {
+                if (Kleene.UNDEFINED.equals(value)) {
                     return Kleene.UNDEFINED;
                 }
                 values.add(value);
@@ -240,7 +240,7 @@ class FiniteModel {
             for (Object value : universe("Server")) {
                 frame[slot] = value;
                 Object in = inside.in(frame);
-                if (in == Kleene.UNDEFINED) {
+                if (Kleene.UNDEFINED.equals(in)) {
                     return Kleene.UNDEFINED;
                 }
                 if (in.equals(true)) {
@@ -262,7 +262,7 @@ class FiniteModel {
         return frame -> {
             Object record = record(fields, frame);
             List<Object> messages = universe("Message");
-            if (record != Kleene.UNDEFINED && !messages.contains(record)) {
+            if (!Kleene.UNDEFINED.equals(record) && !messages.contains(record)) {
                 messages.add(record);
             }
             return record;
@@ -273,7 +273,7 @@ class FiniteModel {
         Map<String, Object> record = new TreeMap<>();
         for (Map.Entry<String, Kleene.Code> field : fields.entrySet()) {
             Object value = field.getValue().in(frame);
-            if (value == Kleene.UNDEFINED) {
+            if (Kleene.UNDEFINED.equals(value)) {
                 return Kleene.UNDEFINED;
             }
             record.put(field.getKey(), value);
@@ -290,14 +290,14 @@ class FiniteModel {
         Kleene.Code entry = code(key.argument(1), slots);
         return frame -> {
             Object end = length.in(frame);
-            if (end == Kleene.UNDEFINED) {
+            if (Kleene.UNDEFINED.equals(end)) {
                 return Kleene.UNDEFINED;
             }
             List<Object> sequence = new ArrayList<>();
             for (int k = 1; k <= (Integer) end; k++) {
                 frame[slot] = k;
                 Object value = entry.in(frame);
-                if (value == Kleene.UNDEFINED) {
+                if (Kleene.UNDEFINED.equals(value)) {
                     return Kleene.UNDEFINED;
                 }
                 sequence.add(value);

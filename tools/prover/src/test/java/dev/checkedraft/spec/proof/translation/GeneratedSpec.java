@@ -222,8 +222,9 @@ final class GeneratedSpec {
         List<String> claims = new ArrayList<>();
         for (int k = 0; k < formulas.size(); k++) {
             Object value = values.get(k);
-            claims.add(value == Kleene.UNDEFINED ? "" : claim(formulas.get(k), states.get(k % states.size()), value));
-            if (value != Kleene.UNDEFINED) {
+            claims.add(
+                    Kleene.UNDEFINED.equals(value) ? "" : claim(formulas.get(k), states.get(k % states.size()), value));
+            if (!Kleene.UNDEFINED.equals(value)) {
                 text.append("\nClaim").append(k).append(" == ").append(claims.get(k));
             }
         }

@@ -50,7 +50,7 @@ class TranslationTest {
                 }
                 compared += judged.verdicts().size();
                 undefined += judged.verdicts().values().stream()
-                        .filter(verdict -> verdict == Kleene.UNDEFINED)
+                        .filter(verdict -> Kleene.UNDEFINED.equals(verdict))
                         .count();
                 judged.verdicts().forEach((name, verdict) -> varied.add(name + " " + verdict));
                 if (judged.sample().reached()) {

@@ -15,6 +15,7 @@ import javax.lang.model.type.TypeMirror;
 
 /** Prints the Lean type of the calls that the policy can make, with one constructor for each public kernel method. */
 final class PolicyCallPrinter {
+    @SuppressWarnings("InlineFormatString") // too long to read inline
     private static final String MODULE = """
             import Printed.Core
             /-! # The policy's calls. `raft prove --lean` generates this file from the kernel's public methods. -/

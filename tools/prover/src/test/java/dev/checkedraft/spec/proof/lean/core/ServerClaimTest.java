@@ -6,6 +6,7 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,6 @@ class ServerClaimTest {
                 found.addAll(importsOutsideTrusted(lean, line.substring("import ".length())));
             }
         }
-        return found;
+        return Collections.unmodifiableSet(found);
     }
 }
