@@ -50,28 +50,35 @@ final class HazelcastTraceFields {
     /** Converts a message; returns null for one that the spec does not have, such as a PreVote. */
     static @Nullable MessageFields fields(Object message, RaftEndpoint receiver) {
         String to = name(receiver);
-        if (message instanceof VoteRequest m) {
-            return MessageFields.requestVote(m.term(), name(m.candidate()), to, m.lastLogIndex(), m.lastLogTerm());
-        } else if (message instanceof VoteResponse m) {
-            return MessageFields.requestVoteResponse(m.term(), name(m.voter()), to, m.granted());
-        } else if (message instanceof AppendRequest m) {
-            List<Entry> entries =
-                    Arrays.stream(m.entries()).map(HazelcastTraceFields::entry).toList();
-            return MessageFields.appendEntries(
-                    m.term(), name(m.leader()), to, m.prevLogIndex(), m.prevLogTerm(), entries, m.leaderCommitIndex());
-        } else if (message instanceof InstallSnapshot m) {
-            return MessageFields.snapshot(
-                    m.term(),
-                    name(m.leader()),
-                    to,
-                    m.snapshot().index(),
-                    m.snapshot().term());
-        } else if (message instanceof AppendSuccessResponse m) {
-            return MessageFields.appendEntriesResponse(m.term(), name(m.follower()), to, true, m.lastLogIndex());
-        } else if (message instanceof AppendFailureResponse m) {
-            return MessageFields.appendEntriesResponse(
-                    m.term(), name(m.follower()), to, false, m.expectedNextIndex() - 1);
-        }
-        return null;
+        return switch (message) {
+            case VoteRequest m ->
+                MessageFields.requestVote(m.term(), name(m.candidate()), to, m.lastLogIndex(), m.lastLogTerm());
+            case VoteResponse m -> MessageFields.requestVoteResponse(m.term(), name(m.voter()), to, m.granted());
+            case AppendRequest m -> {
+                List<Entry> entries = Arrays.stream(m.entries())
+                        .map(HazelcastTraceFields::entry)
+                        .toList();
+                yield MessageFields.appendEntries(
+                        m.term(),
+                        name(m.leader()),
+                        to,
+                        m.prevLogIndex(),
+                        m.prevLogTerm(),
+                        entries,
+                        m.leaderCommitIndex());
+            }
+            case InstallSnapshot m ->
+                MessageFields.snapshot(
+                        m.term(),
+                        name(m.leader()),
+                        to,
+                        m.snapshot().index(),
+                        m.snapshot().term());
+            case AppendSuccessResponse m ->
+                MessageFields.appendEntriesResponse(m.term(), name(m.follower()), to, true, m.lastLogIndex());
+            case AppendFailureResponse m ->
+                MessageFields.appendEntriesResponse(m.term(), name(m.follower()), to, false, m.expectedNextIndex() - 1);
+            default -> null;
+        };
     }
 }

@@ -294,14 +294,13 @@ final class JRaftServer implements RaftServer {
         RpcRequestClosure closure = new RpcRequestClosure(new ResponseContext(response -> answer(request, response)));
         step(() -> {
             Message response;
-            if (request.message instanceof RequestVoteRequest vote) {
-                response = vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
-            } else if (request.message instanceof AppendEntriesRequest append) {
-                response = node.handleAppendEntriesRequest(append, closure);
-            } else if (request.message instanceof InstallSnapshotRequest snapshot) {
-                response = node.handleInstallSnapshot(snapshot, closure);
-            } else {
-                response = node.handleTimeoutNowRequest((TimeoutNowRequest) request.message, closure);
+            switch (request.message) {
+                case RequestVoteRequest vote ->
+                    response =
+                            vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
+                case AppendEntriesRequest append -> response = node.handleAppendEntriesRequest(append, closure);
+                case InstallSnapshotRequest snapshot -> response = node.handleInstallSnapshot(snapshot, closure);
+                default -> response = node.handleTimeoutNowRequest((TimeoutNowRequest) request.message, closure);
             }
             if (response != null) {
                 closure.sendResponse(response);

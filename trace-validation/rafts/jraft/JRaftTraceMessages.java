@@ -30,27 +30,33 @@ final class JRaftTraceMessages {
 
     /** @param disk the sender's, which has the voters before the entries of the message */
     static @Nullable MessageFields request(Message message, JRaftDisk disk) {
-        if (message instanceof RequestVoteRequest m && !m.getPreVote()) {
-            return MessageFields.requestVote(
-                    m.getTerm(), name(m.getServerId()), name(m.getPeerId()), m.getLastLogIndex(), m.getLastLogTerm());
-        } else if (message instanceof AppendEntriesRequest m) {
-            return MessageFields.appendEntries(
-                    m.getTerm(),
-                    name(m.getServerId()),
-                    name(m.getPeerId()),
-                    m.getPrevLogIndex(),
-                    m.getPrevLogTerm(),
-                    entries(logEntries(m), disk.votersAt(m.getPrevLogIndex())),
-                    m.getCommittedIndex());
-        } else if (message instanceof InstallSnapshotRequest m) {
-            return MessageFields.snapshot(
-                    m.getTerm(),
-                    name(m.getServerId()),
-                    name(m.getPeerId()),
-                    m.getMeta().getLastIncludedIndex(),
-                    m.getMeta().getLastIncludedTerm());
-        }
-        return null;
+        return switch (message) {
+            case RequestVoteRequest m
+            when !m.getPreVote() ->
+                MessageFields.requestVote(
+                        m.getTerm(),
+                        name(m.getServerId()),
+                        name(m.getPeerId()),
+                        m.getLastLogIndex(),
+                        m.getLastLogTerm());
+            case AppendEntriesRequest m ->
+                MessageFields.appendEntries(
+                        m.getTerm(),
+                        name(m.getServerId()),
+                        name(m.getPeerId()),
+                        m.getPrevLogIndex(),
+                        m.getPrevLogTerm(),
+                        entries(logEntries(m), disk.votersAt(m.getPrevLogIndex())),
+                        m.getCommittedIndex());
+            case InstallSnapshotRequest m ->
+                MessageFields.snapshot(
+                        m.getTerm(),
+                        name(m.getServerId()),
+                        name(m.getPeerId()),
+                        m.getMeta().getLastIncludedIndex(),
+                        m.getMeta().getLastIncludedTerm());
+            default -> null;
+        };
     }
 
     /** Converts a response. It does not contain the acknowledged index, so the request is needed, too. */

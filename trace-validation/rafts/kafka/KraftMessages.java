@@ -20,27 +20,32 @@ final class KraftMessages {
     private KraftMessages() {}
 
     static @Nullable MessageFields request(ApiMessage request, String from, String to) {
-        if (request instanceof VoteRequestData data) {
-            VoteRequestData.PartitionData vote =
-                    data.topics().get(0).partitions().get(0);
-            return vote.preVote()
-                    ? null
-                    : MessageFields.requestVote(
-                            vote.replicaEpoch(), from, to, vote.lastOffset(), vote.lastOffsetEpoch());
-        } else if (request instanceof BeginQuorumEpochRequestData data) {
-            long term = data.topics().get(0).partitions().get(0).leaderEpoch();
-            return MessageFields.heartbeat(term, from, to, 0);
-        } else if (request instanceof FetchRequestData data) {
-            // If the log ends with an entry of the leader's term, it matches the leader's up to there, and the fetch
-            // acknowledges it. Any other fetch acknowledges nothing.
-            FetchRequestData.FetchPartition fetch =
-                    data.topics().get(0).partitions().get(0);
-            long term = fetch.currentLeaderEpoch();
-            return fetch.fetchOffset() == 0 || fetch.lastFetchedEpoch() != term
-                    ? null
-                    : MessageFields.appendEntriesResponse(term, from, to, true, fetch.fetchOffset());
-        }
-        return null;
+        return switch (request) {
+            case VoteRequestData data -> {
+                VoteRequestData.PartitionData vote =
+                        data.topics().get(0).partitions().get(0);
+                yield vote.preVote()
+                        ? null
+                        : MessageFields.requestVote(
+                                vote.replicaEpoch(), from, to, vote.lastOffset(), vote.lastOffsetEpoch());
+            }
+            case BeginQuorumEpochRequestData data -> {
+                long term = data.topics().get(0).partitions().get(0).leaderEpoch();
+                yield MessageFields.heartbeat(term, from, to, 0);
+            }
+            case FetchRequestData data -> {
+                // If the log ends with an entry of the leader's term, it matches the leader's up to there, and the
+                // fetch
+                // acknowledges it. Any other fetch acknowledges nothing.
+                FetchRequestData.FetchPartition fetch =
+                        data.topics().get(0).partitions().get(0);
+                long term = fetch.currentLeaderEpoch();
+                yield fetch.fetchOffset() == 0 || fetch.lastFetchedEpoch() != term
+                        ? null
+                        : MessageFields.appendEntriesResponse(term, from, to, true, fetch.fetchOffset());
+            }
+            default -> null;
+        };
     }
 
     /** @param log the log of the server that responds */

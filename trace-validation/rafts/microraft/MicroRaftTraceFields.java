@@ -56,26 +56,28 @@ final class MicroRaftTraceFields {
         String from = name(message.getSender());
         String to = name(receiver);
         long term = message.getTerm();
-        if (message instanceof VoteRequest m) {
-            return MessageFields.requestVote(term, from, to, m.getLastLogIndex(), m.getLastLogTerm());
-        } else if (message instanceof VoteResponse m) {
-            return MessageFields.requestVoteResponse(term, from, to, m.isGranted());
-        } else if (message instanceof AppendEntriesRequest m) {
-            long prev = m.getPreviousLogIndex();
-            return MessageFields.appendEntries(
-                    term, from, to, prev, m.getPreviousLogTerm(), entries(m.getLogEntries()), m.getCommitIndex());
-        } else if (message instanceof AppendEntriesSuccessResponse m) {
-            return MessageFields.appendEntriesResponse(term, from, to, true, m.getLastLogIndex());
-        } else if (message instanceof AppendEntriesFailureResponse m) {
-            // After a refused snapshot, the expected index is 0.
-            long before = Math.max(0, m.getExpectedNextIndex() - 1);
-            return MessageFields.appendEntriesResponse(term, from, to, false, before);
-        } else if (message instanceof InstallSnapshotRequest m) {
-            return MessageFields.snapshot(term, from, to, m.getSnapshotIndex(), m.getSnapshotTerm());
-        } else if (message instanceof InstallSnapshotResponse) {
-            // It requests the next part of the snapshot, and acknowledges nothing.
-            return MessageFields.appendEntriesResponse(term, from, to, false, 0);
-        }
-        return null;
+        return switch (message) {
+            case VoteRequest m -> MessageFields.requestVote(term, from, to, m.getLastLogIndex(), m.getLastLogTerm());
+            case VoteResponse m -> MessageFields.requestVoteResponse(term, from, to, m.isGranted());
+            case AppendEntriesRequest m -> {
+                long prev = m.getPreviousLogIndex();
+                yield MessageFields.appendEntries(
+                        term, from, to, prev, m.getPreviousLogTerm(), entries(m.getLogEntries()), m.getCommitIndex());
+            }
+            case AppendEntriesSuccessResponse m ->
+                MessageFields.appendEntriesResponse(term, from, to, true, m.getLastLogIndex());
+            case AppendEntriesFailureResponse m -> {
+                // After a refused snapshot, the expected index is 0.
+                long before = Math.max(0, m.getExpectedNextIndex() - 1);
+                yield MessageFields.appendEntriesResponse(term, from, to, false, before);
+            }
+            case InstallSnapshotRequest m ->
+                MessageFields.snapshot(term, from, to, m.getSnapshotIndex(), m.getSnapshotTerm());
+            case InstallSnapshotResponse _ -> {
+                // It requests the next part of the snapshot, and acknowledges nothing.
+                yield MessageFields.appendEntriesResponse(term, from, to, false, 0);
+            }
+            default -> null;
+        };
     }
 }

@@ -180,7 +180,7 @@ final class RatisServer implements ThreadedServer {
 
     @Override
     public void transfer(String to) throws IOException {
-        var unused = server.transferLeadershipAsync(new TransferLeadershipRequest(
+        var _ = server.transferLeadershipAsync(new TransferLeadershipRequest(
                 client,
                 RaftPeerId.valueOf(environment.name()),
                 group.getGroupId(),
@@ -209,20 +209,24 @@ final class RatisServer implements ThreadedServer {
 
     @Override
     public Reply receive(Object request) throws IOException {
-        if (request instanceof AppendEntriesRequestProto append) {
-            AppendEntriesReplyProto reply = server.appendEntries(append);
-            return new Reply(reply, RatisMessages.answer(append, reply));
-        } else if (request instanceof InstallSnapshotRequestProto snapshot) {
-            InstallSnapshotReplyProto reply = server.installSnapshot(snapshot);
-            if (snapshot.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
-                installed = TermIndex.valueOf(snapshot.getSnapshotChunk().getTermIndex());
+        return switch (request) {
+            case AppendEntriesRequestProto append -> {
+                AppendEntriesReplyProto reply = server.appendEntries(append);
+                yield new Reply(reply, RatisMessages.answer(append, reply));
             }
-            return new Reply(reply, RatisMessages.answer(snapshot, reply));
-        } else if (request instanceof RequestVoteRequestProto vote) {
-            RequestVoteReplyProto reply = server.requestVote(vote);
-            return new Reply(reply, vote.getPreVote() ? null : RatisMessages.answer(vote, reply));
-        }
-        return new Reply(server.startLeaderElection((StartLeaderElectionRequestProto) request), null);
+            case InstallSnapshotRequestProto snapshot -> {
+                InstallSnapshotReplyProto reply = server.installSnapshot(snapshot);
+                if (snapshot.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+                    installed = TermIndex.valueOf(snapshot.getSnapshotChunk().getTermIndex());
+                }
+                yield new Reply(reply, RatisMessages.answer(snapshot, reply));
+            }
+            case RequestVoteRequestProto vote -> {
+                RequestVoteReplyProto reply = server.requestVote(vote);
+                yield new Reply(reply, vote.getPreVote() ? null : RatisMessages.answer(vote, reply));
+            }
+            default -> new Reply(server.startLeaderElection((StartLeaderElectionRequestProto) request), null);
+        };
     }
 
     // State -----------------------------------------------------------------------------------------------------------

@@ -116,14 +116,12 @@ public class TinyRaft implements Port {
         if (message.term() > term) {
             become("Follower", message.term(), null);
         }
-        if (message instanceof RequestVote m) {
-            return requestVote(m);
-        } else if (message instanceof RequestVoteResponse m) {
-            return requestVoteResponse(m);
-        } else if (message instanceof AppendEntries m) {
-            return appendEntries(m);
-        }
-        return appendEntriesResponse((AppendEntriesResponse) message);
+        return switch (message) {
+            case RequestVote m -> requestVote(m);
+            case RequestVoteResponse m -> requestVoteResponse(m);
+            case AppendEntries m -> appendEntries(m);
+            case AppendEntriesResponse m -> appendEntriesResponse(m);
+        };
     }
 
     private Answer requestVote(RequestVote m) {

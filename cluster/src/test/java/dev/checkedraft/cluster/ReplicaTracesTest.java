@@ -110,7 +110,7 @@ class ReplicaTracesTest {
             NodeIdentity owner = new NodeIdentity("raft", IDS.get(node), IDS);
             Store disk = traced
                     ? SqliteStore.open(data(node), owner, false)
-                    : memory.computeIfAbsent(node, unused -> new MemoryStore());
+                    : memory.computeIfAbsent(node, _ -> new MemoryStore());
             Store store = new CrashingStore(disk, random, crashes);
             NodeTrace trace = traced
                     ? NodeTrace.open(data(node), IDS, Voters.of(IDS), store, new TraceOptions(20_000, maxBytes, false))

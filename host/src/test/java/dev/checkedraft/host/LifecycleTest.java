@@ -262,7 +262,7 @@ class LifecycleTest {
         RaftHost host = hosts.start(hosts.builder("a").log(line -> fail("a logger may throw")), new Tally() {
             @Override
             public String query(String question, Table table) {
-                var unused = ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 0, TimeUnit.SECONDS);
+                var _ = ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 0, TimeUnit.SECONDS);
                 return "";
             }
         });

@@ -195,7 +195,7 @@ class SimulatedHostTest {
         CompletableFuture<?> busy = host.write("a").thenAccept(reply -> {});
         host.run();
         assertEquals(Reason.BUSY, Hosts.reason(busy));
-        CompletableFuture<?> unused = host.write("a").thenAccept(reply -> assertEquals("b", reply));
+        var _ = host.write("a").thenAccept(reply -> assertEquals("b", reply));
         assertFailsWith("expected: <b>", host::run);
     }
 

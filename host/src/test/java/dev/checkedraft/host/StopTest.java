@@ -94,8 +94,7 @@ class StopTest {
     void stoppedCompletesOnTheExecutorOnceTheDirectoryIsFree() throws Exception {
         node.executor = task -> new Thread(task, "executor").start();
         BlockingQueue<String> threads = new LinkedBlockingQueue<>();
-        CompletableFuture<?> unused =
-                host.stopped().thenRun(() -> threads.add(Thread.currentThread().getName()));
+        var _ = host.stopped().thenRun(() -> threads.add(Thread.currentThread().getName()));
         node.loop.stop();
         assertEquals("executor", threads.take());
         assertEquals("1", checkpointedCount());
@@ -188,7 +187,7 @@ class StopTest {
             permits.acquireUninterruptibly();
             node.environment.replicaClock.addAndGet(NodeSettings.TICK.toNanos());
         };
-        CompletableFuture<String> unused = host.read("hang");
+        var _ = host.read("hang");
         node.hang.awaitHit();
         List<CompletableFuture<String>> writes =
                 Stream.generate(() -> host.write("x")).limit(40).toList();
@@ -262,7 +261,7 @@ class StopTest {
         };
         FutureTask<String> callback =
                 new FutureTask<>(() -> Thread.currentThread().getName());
-        CompletableFuture<?> unused = host.stopped().thenRun(callback);
+        var _ = host.stopped().thenRun(callback);
         node.loop.stop();
         assertTrue(callback.get().startsWith("callbacks of a"), callback.get());
     }

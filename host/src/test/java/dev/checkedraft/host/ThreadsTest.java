@@ -51,7 +51,7 @@ class ThreadsTest {
             RaftHost host = hosts.startAll(new Tally());
             CompletableFuture<Boolean> released = new CompletableFuture<>();
             for (int k = 0; k < 8; k++) {
-                CompletableFuture<?> unused = host.write("x").thenRunAsync(released::join, Runnable::run);
+                var _ = host.write("x").thenRunAsync(released::join, Runnable::run);
             }
             assertThrows(
                     CompletionException.class,

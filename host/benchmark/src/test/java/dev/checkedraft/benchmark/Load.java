@@ -72,7 +72,7 @@ final class Load {
     private void send(Runnable onSuccess, Runnable onFailure) {
         sent.incrementAndGet();
         // Unlike whenComplete, handle creates no second exception for each refusal.
-        var unused = request.get().handle((reply, failure) -> {
+        var _ = request.get().handle((reply, failure) -> {
             (failure == null ? onSuccess : onFailure).run();
             return (failure == null ? succeeded : failed).incrementAndGet();
         });

@@ -28,7 +28,7 @@ public final class InvalidInputs {
     public static @Nullable String accepted(RaftNode node) {
         for (Invalid input : inputs(node)) {
             try {
-                Ready unused = input.call.get();
+                var _ = input.call.get();
                 return input.message == null ? input.what : input.what + ", " + input.message;
             } catch (InvalidInputException e) {
                 // The node rejected the input, as it must.

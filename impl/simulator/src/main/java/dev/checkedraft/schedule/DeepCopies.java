@@ -61,16 +61,16 @@ public final class DeepCopies {
     }
 
     private static @Nullable Object ofField(@Nullable Object value) {
-        if (value instanceof String text) {
-            return of(text);
-        } else if (value instanceof Entry entry) {
-            return of(entry);
-        } else if (value instanceof List<?> list) {
-            List<@Nullable Object> copies = new ArrayList<>(list.size());
-            list.forEach(element -> copies.add(ofField(element)));
-            return copies;
-        }
-        return value;
+        return switch (value) {
+            case String text -> of(text);
+            case Entry entry -> of(entry);
+            case List<?> list -> {
+                List<@Nullable Object> copies = new ArrayList<>(list.size());
+                list.forEach(element -> copies.add(ofField(element)));
+                yield copies;
+            }
+            case null, default -> value;
+        };
     }
 
     /** Copies a server's durable state, as a disk does. */

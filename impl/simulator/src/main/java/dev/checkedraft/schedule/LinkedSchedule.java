@@ -80,16 +80,20 @@ public record LinkedSchedule(Setup setup, List<Item> items) {
      * @param sends whether its node sent anything
      */
     public static @Nullable Decision timeless(Decision decision, boolean elects, boolean sends) {
-        if (decision instanceof Tick tick) {
-            return timeless(tick, elects, sends);
-        } else if (decision instanceof CrashDuring crash && crash.input() instanceof Tick tick) {
-            Input input = timeless(tick, elects, sends);
-            return input == null ? new Crash(tick.node()) : new CrashDuring(input, crash.sent());
-        } else if (decision instanceof CrashWithin crash && crash.input() instanceof Tick tick) {
-            Input input = timeless(tick, elects, sends);
-            return input == null ? new Crash(tick.node()) : new CrashWithin(input, crash.deeds(), crash.kept());
-        }
-        return decision;
+        return switch (decision) {
+            case Tick tick -> timeless(tick, elects, sends);
+            case CrashDuring crash
+            when crash.input() instanceof Tick tick -> {
+                Input input = timeless(tick, elects, sends);
+                yield input == null ? new Crash(tick.node()) : new CrashDuring(input, crash.sent());
+            }
+            case CrashWithin crash
+            when crash.input() instanceof Tick tick -> {
+                Input input = timeless(tick, elects, sends);
+                yield input == null ? new Crash(tick.node()) : new CrashWithin(input, crash.deeds(), crash.kept());
+            }
+            default -> decision;
+        };
     }
 
     private static @Nullable Input timeless(Tick tick, boolean elects, boolean sends) {

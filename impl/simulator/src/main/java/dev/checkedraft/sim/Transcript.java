@@ -262,18 +262,18 @@ public final class Transcript {
     }
 
     private String content(Message message) {
-        if (message instanceof RequestVote m) {
-            return "log ends " + m.lastLogIndex() + "/" + m.lastLogTerm();
-        } else if (message instanceof RequestVoteResponse m) {
-            return m.voteGranted() ? "granted" : "refused";
-        } else if (message instanceof AppendEntries m) {
-            return "after " + m.prevLogIndex() + "/" + m.prevLogTerm() + " " + log(m.entries()) + ", commit index "
-                    + m.leaderCommit();
-        } else if (message instanceof AppendEntriesResponse m) {
-            return m.success() ? "matches up to " + m.matchIndex() : "refused after " + m.matchIndex();
-        }
-        return message.kind().ownFields().stream()
-                .map(field -> field + " " + message.fields().get(field))
-                .collect(Collectors.joining(", "));
+        return switch (message) {
+            case RequestVote m -> "log ends " + m.lastLogIndex() + "/" + m.lastLogTerm();
+            case RequestVoteResponse m -> m.voteGranted() ? "granted" : "refused";
+            case AppendEntries m ->
+                "after " + m.prevLogIndex() + "/" + m.prevLogTerm() + " " + log(m.entries()) + ", commit index "
+                        + m.leaderCommit();
+            case AppendEntriesResponse m ->
+                m.success() ? "matches up to " + m.matchIndex() : "refused after " + m.matchIndex();
+            default ->
+                message.kind().ownFields().stream()
+                        .map(field -> field + " " + message.fields().get(field))
+                        .collect(Collectors.joining(", "));
+        };
     }
 }

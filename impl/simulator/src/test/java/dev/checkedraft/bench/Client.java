@@ -29,7 +29,7 @@ final class Client {
 
     private void sendNext() {
         if (sent < total) {
-            var unused = cluster.replicate(sent++).whenComplete((result, problem) -> completed(problem));
+            var _ = cluster.replicate(sent++).whenComplete((result, problem) -> completed(problem));
         }
     }
 

@@ -61,7 +61,7 @@ final class MicroRaftCluster implements BenchmarkCluster {
             nodes.put(endpoints.get(k), node);
         }
         nodes.values().forEach(node -> {
-            var unused = node.start();
+            var _ = node.start();
         });
     }
 

@@ -346,16 +346,20 @@ final class CheckCommand implements Callable<Integer> {
         String counts = String.format(
                 Locale.ROOT, "%,d states generated%s, %.1f s", result.generated(), distinct, result.seconds());
         String outcome;
-        if (result.outcome() instanceof CheckOutcome.Ok) {
-            outcome = "every property holds";
-        } else if (result.outcome() instanceof CheckOutcome.Violation violation) {
-            outcome = violation.kind() + " " + violation.property() + " is violated";
-            outcome += model.kind() == Model.Kind.WITNESS ? ", as expected: the situation is reachable" : "";
-        } else if (result.outcome() instanceof CheckOutcome.Undecided undecided) {
-            outcome = undecided.reason();
-            outcome += undecided.equals(CheckOutcome.Undecided.OUT_OF_MEMORY) ? ": increase --heap of raft check" : "";
-        } else {
-            return model.name() + ": " + ((CheckOutcome.Failure) result.outcome()).message();
+        switch (result.outcome()) {
+            case CheckOutcome.Ok _ -> outcome = "every property holds";
+            case CheckOutcome.Violation violation -> {
+                outcome = violation.kind() + " " + violation.property() + " is violated";
+                outcome += model.kind() == Model.Kind.WITNESS ? ", as expected: the situation is reachable" : "";
+            }
+            case CheckOutcome.Undecided undecided -> {
+                outcome = undecided.reason();
+                outcome +=
+                        undecided.equals(CheckOutcome.Undecided.OUT_OF_MEMORY) ? ": increase --heap of raft check" : "";
+            }
+            case CheckOutcome.Failure failure -> {
+                return model.name() + ": " + failure.message();
+            }
         }
         return model.name() + ": " + outcome + " (" + counts + ")";
     }

@@ -22,7 +22,8 @@ public final class ExitCode {
     public static final int FAULT = 70;
 
     /** Invalid input takes precedence over a failure, and a failure over a missing verdict. */
-    static final Comparator<Integer> BY_WEIGHT = Comparator.comparing(List.of(OK, UNDECIDED, FAILED, USAGE)::indexOf);
+    static final Comparator<Integer> BY_WEIGHT =
+            Comparator.comparingInt(List.of(OK, UNDECIDED, FAILED, USAGE)::indexOf);
 
     private ExitCode() {}
 

@@ -89,7 +89,7 @@ public final class LiveValidation {
                 new ExecutorCompletionService<>(task -> Daemons.start("validates a run", task));
         poll();
         for (List<TraceSource> run : runs) {
-            Future<TraceReport> unused = reports.submit(() -> validate(run));
+            var _ = reports.submit(() -> validate(run));
         }
         for (int left = runs.size(); left > 0; ) {
             Future<TraceReport> report = reports.poll(POLL_NANOS, TimeUnit.NANOSECONDS);

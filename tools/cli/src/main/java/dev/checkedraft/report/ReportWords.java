@@ -58,28 +58,30 @@ final class ReportWords {
     TraceReport ofTrace() {
         Verdict verdict = judgement.verdict();
         Grading grading = grading(RuleVerdict.UNLESS_GAP);
-        if (verdict instanceof Verdict.Unsafe unsafe) {
-            unsafe(unsafe, grading);
-            return report(null);
-        } else if (verdict instanceof Verdict.Diverged diverged) {
-            Explanation why = Explanation.of(diverged.divergence());
-            explanation = why;
-            headline(Kind.DIVERGED, why.headline());
-            fields.putAll(why.fields());
-            if (judgement.outcome() == Acceptance.Outcome.PASSED
-                    && !judgement.unusedEdits().isEmpty()) {
-                addEditNote();
-                details += "\n  " + judgement.unusedEdits();
+        switch (verdict) {
+            case Verdict.Unsafe unsafe -> {
+                unsafe(unsafe, grading);
+                return report(null);
             }
-        } else if (verdict instanceof Verdict.Rejected rejected) {
-            rejected(rejected);
-        } else if (verdict instanceof Verdict.Undecided open) {
-            String events = Plurals.of(open.evidence().events(), "events");
-            headline(Kind.UNDECIDED, open.where() + ": undecided after " + events + ": " + open.limit());
-            fields.putAll(TraceReport.fields(open.where()));
-            fields.put("limit", open.limit());
-        } else {
-            accepted(verdict.evidence());
+            case Verdict.Diverged diverged -> {
+                Explanation why = Explanation.of(diverged.divergence());
+                explanation = why;
+                headline(Kind.DIVERGED, why.headline());
+                fields.putAll(why.fields());
+                if (judgement.outcome() == Acceptance.Outcome.PASSED
+                        && !judgement.unusedEdits().isEmpty()) {
+                    addEditNote();
+                    details += "\n  " + judgement.unusedEdits();
+                }
+            }
+            case Verdict.Rejected rejected -> rejected(rejected);
+            case Verdict.Undecided open -> {
+                String events = Plurals.of(open.evidence().events(), "events");
+                headline(Kind.UNDECIDED, open.where() + ": undecided after " + events + ": " + open.limit());
+                fields.putAll(TraceReport.fields(open.where()));
+                fields.put("limit", open.limit());
+            }
+            case Verdict.Accepted _ -> accepted(verdict.evidence());
         }
         Violation failing = grading == null ? null : grading.failing();
         if (grading == null) {

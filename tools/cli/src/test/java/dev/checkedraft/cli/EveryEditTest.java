@@ -130,7 +130,7 @@ class EveryEditTest {
     private static Stream<OpDefNode> definitions(String module) {
         return Nodes.definitions(SHIPPED.module(module)).stream()
                 .filter(one -> one.getSource().getLocation().source().equals(module))
-                .sorted(Comparator.comparing(one -> one.getLocation().beginLine()));
+                .sorted(Comparator.comparingInt(one -> one.getLocation().beginLine()));
     }
 
     /** The commands that pass, and name each edit, when all definitions of a module are wrong at once. */

@@ -170,21 +170,17 @@ final class HostileCommands {
 
     /** Returns the text as it is, in UTF-16 or compressed, the latter two possibly mutated. */
     private byte[] saved(byte[] text) throws IOException {
-        switch (random.nextInt(12)) {
-            case 0 -> {
-                return mutated(new String(text, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_16));
-            }
+        return switch (random.nextInt(12)) {
+            case 0 -> mutated(new String(text, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.UTF_16));
             case 1 -> {
                 ByteArrayOutputStream packed = new ByteArrayOutputStream();
                 try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
                     out.write(text);
                 }
-                return mutated(packed.toByteArray());
+                yield mutated(packed.toByteArray());
             }
-            default -> {
-                return text;
-            }
-        }
+            default -> text;
+        };
     }
 
     private Command several() throws IOException {

@@ -202,18 +202,18 @@ class ThreeCheckersTest {
     }
 
     private static TlaValue value(Object value) {
-        if (value instanceof Entry entry) {
-            TlaValue held = entry.isNoOp() ? new TlaValue.Atom("NoOp") : value(entry.value());
-            return new TlaValue.Struct(Map.of("term", value(entry.term()), "value", held));
-        } else if (value instanceof Optional<?> vote) {
-            return vote.map(ThreeCheckersTest::value).orElse(new TlaValue.Atom("Nil"));
-        } else if (value instanceof List<?> servers) {
-            return new TlaValue.Set(
-                    servers.stream().map(ThreeCheckersTest::value).collect(Collectors.toSet()));
-        } else if (value instanceof Boolean flag) {
-            return new TlaValue.Bool(flag);
-        }
-        return value instanceof Long number ? new TlaValue.Int(number.intValue()) : new TlaValue.Str(value.toString());
+        return switch (value) {
+            case Entry entry -> {
+                TlaValue held = entry.isNoOp() ? new TlaValue.Atom("NoOp") : value(entry.value());
+                yield new TlaValue.Struct(Map.of("term", value(entry.term()), "value", held));
+            }
+            case Optional<?> vote -> vote.map(ThreeCheckersTest::value).orElse(new TlaValue.Atom("Nil"));
+            case List<?> servers ->
+                new TlaValue.Set(servers.stream().map(ThreeCheckersTest::value).collect(Collectors.toSet()));
+            case Boolean flag -> new TlaValue.Bool(flag);
+            default ->
+                value instanceof Long number ? new TlaValue.Int(number.intValue()) : new TlaValue.Str(value.toString());
+        };
     }
 
     private static State initial(Evaluator tlc) {

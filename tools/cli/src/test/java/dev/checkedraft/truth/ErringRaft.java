@@ -220,46 +220,46 @@ final class ErringRaft {
     }
 
     private @Nullable Message act(Input input) {
-        switch (input.event) {
+        return switch (input.event) {
             case "Restart" -> {
                 term = input.disk.term;
                 vote = input.disk.vote;
                 log = input.disk.log;
                 commit = habits.contains(Habit.KEEPS_COMMIT_INDEX) ? Math.min(commit, log.size()) : 0;
                 become("Follower");
-                return null;
+                yield null;
             }
             case "StartElection" -> {
                 term++;
                 vote = id;
                 become("Candidate");
                 votes.add(id);
-                return message("RequestVote", "", "lastLogIndex", log.size(), "lastLogTerm", lastTerm(log));
+                yield message("RequestVote", "", "lastLogIndex", log.size(), "lastLogTerm", lastTerm(log));
             }
             case "Propose" -> {
                 log = join(log, List.of(new Entry(Math.max(1, term), input.argument)));
-                return null;
+                yield null;
             }
             case "ChangeVoters" -> {
                 Voters next = Voters.of(List.of(input.argument.split(" ")));
                 log = join(log, List.of(new Entry(Math.max(1, term), Entry.NO_OP, next)));
-                return null;
+                yield null;
             }
             case "SendAppendEntries" -> {
                 int previous = Math.min(input.next, log.size());
-                return message("AppendEntries", input.argument, "prevLogIndex", previous)
+                yield message("AppendEntries", input.argument, "prevLogIndex", previous)
                         .with("prevLogTerm", termAt(log, previous))
                         .with("entries", slice(log, previous, previous + input.count))
                         .with("leaderCommit", commit);
             }
             case "SendHeartbeat" -> {
                 int known = Math.min(commit, match.getOrDefault(input.argument, 0));
-                return message("Heartbeat", input.argument, "leaderCommit", known);
+                yield message("Heartbeat", input.argument, "leaderCommit", known);
             }
-            default -> { // a fetch, which acknowledges the whole log
-                return message("AppendEntriesResponse", input.argument, "success", true, "matchIndex", log.size());
-            }
-        }
+            default ->
+                // a fetch, which acknowledges the whole log
+                message("AppendEntriesResponse", input.argument, "success", true, "matchIndex", log.size());
+        };
     }
 
     private void become(String newRole) {

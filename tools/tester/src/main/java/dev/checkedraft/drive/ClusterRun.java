@@ -285,14 +285,11 @@ public final class ClusterRun implements Cluster {
 
     /** The optional feature that this input requires. */
     public static Extra requiredOption(ForPorts input) {
-        if (input instanceof Transfer) {
-            return Extra.TRANSFER;
-        } else if (input instanceof Read) {
-            return Extra.READS;
-        } else if (input instanceof Compact) {
-            return Extra.SNAPSHOTS;
-        }
-        throw new IllegalStateException("no optional feature for " + input);
+        return switch (input) {
+            case Transfer _ -> Extra.TRANSFER;
+            case Read _ -> Extra.READS;
+            case Compact _ -> Extra.SNAPSHOTS;
+        };
     }
 
     /**

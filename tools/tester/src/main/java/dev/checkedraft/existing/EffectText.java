@@ -55,30 +55,31 @@ final class EffectText {
     }
 
     private static String text(Deed effect) {
-        if (effect instanceof Written written) {
-            String changes = String.join(", ", written.changes());
-            return "writes "
-                    + (changes.isEmpty()
-                            ? PortText.nativeText(written.record, written.text)
-                            : changes + PortText.remark(written.text));
-        } else if (effect instanceof Deeds.Changed changed) {
-            return "has in-memory log " + PortText.value(changed.log());
-        } else if (effect instanceof Sent sent) {
-            return "sends " + sent;
-        } else if (effect instanceof Applied applied) {
-            String value = applied.value().isEmpty() ? "a no-op" : ShortText.of(applied.value());
-            return "applies " + value + " at index " + applied.index();
-        } else if (effect instanceof Deeds.Skipped skipped) {
-            return "skips index " + skipped.index();
-        } else if (effect instanceof Told read) {
-            String index = read.index() == null ? "" : " with index " + read.index();
-            return read.event().label() + " " + ShortText.of(read.read()) + index;
-        } else if (effect instanceof Deeds.Handles handles) {
-            return "handles " + PortText.nativeText(handles.message(), "");
-        } else if (effect instanceof Deeds.Synced synced) {
-            String file = synced.file();
-            return file == null ? "syncs" : "syncs " + ShortText.of(file);
-        }
-        return effect instanceof Deeds.Ended ? "shuts itself down" : "";
+        return switch (effect) {
+            case Written written -> {
+                String changes = String.join(", ", written.changes());
+                yield "writes "
+                        + (changes.isEmpty()
+                                ? PortText.nativeText(written.record, written.text)
+                                : changes + PortText.remark(written.text));
+            }
+            case Deeds.Changed changed -> "has in-memory log " + PortText.value(changed.log());
+            case Sent sent -> "sends " + sent;
+            case Applied applied -> {
+                String value = applied.value().isEmpty() ? "a no-op" : ShortText.of(applied.value());
+                yield "applies " + value + " at index " + applied.index();
+            }
+            case Deeds.Skipped skipped -> "skips index " + skipped.index();
+            case Told read -> {
+                String index = read.index() == null ? "" : " with index " + read.index();
+                yield read.event().label() + " " + ShortText.of(read.read()) + index;
+            }
+            case Deeds.Handles handles -> "handles " + PortText.nativeText(handles.message(), "");
+            case Deeds.Synced synced -> {
+                String file = synced.file();
+                yield file == null ? "syncs" : "syncs " + ShortText.of(file);
+            }
+            default -> effect instanceof Deeds.Ended ? "shuts itself down" : "";
+        };
     }
 }

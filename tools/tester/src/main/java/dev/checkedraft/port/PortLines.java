@@ -114,17 +114,17 @@ public final class PortLines {
     }
 
     private static Answer handleOptionalInput(Port node, String kind, JsonFields input) throws ProtocolException {
-        if (node instanceof FullPort full && kind.equals("changeVoters")) {
-            return full.changeVoters(RaftFields.voters(input.object(kind), "voters"));
-        } else if (node instanceof FullPort full && kind.equals("transfer")) {
-            return full.transfer(input.object(kind).string("to"));
-        } else if (node instanceof FullPort full && kind.equals("read")) {
-            return full.read(input.object(kind).number("id", 0));
-        } else if (node instanceof FullPort full && kind.equals("compact")) {
-            return full.compact(input.object(kind).number("index", 1));
+        String expected = "an input has one field: start, tick, electionTimeout, heartbeat, message or propose";
+        if (!(node instanceof FullPort full)) {
+            throw new ProtocolException(expected);
         }
-        throw new ProtocolException(
-                "an input has one field: start, tick, electionTimeout, heartbeat, message or propose");
+        return switch (kind) {
+            case "changeVoters" -> full.changeVoters(RaftFields.voters(input.object(kind), "voters"));
+            case "transfer" -> full.transfer(input.object(kind).string("to"));
+            case "read" -> full.read(input.object(kind).number("id", 0));
+            case "compact" -> full.compact(input.object(kind).number("index", 1));
+            default -> throw new ProtocolException(expected);
+        };
     }
 
     private static Answer start(Port node, JsonFields start) throws ProtocolException {

@@ -67,34 +67,32 @@ public final class PortText {
     }
 
     private static String withoutQuotes(@Nullable Object json) {
-        if (json instanceof Map<?, ?> object) {
-            return object.entrySet().stream()
-                    .map(field -> field.getKey() + " " + withoutQuotes(field.getValue()))
-                    .collect(Collectors.joining(", ", "{", "}"));
-        } else if (json instanceof List<?> array) {
-            return array.stream().map(PortText::withoutQuotes).collect(Collectors.joining(", ", "[", "]"));
-        } else if (json instanceof String string) {
-            String shown = string.contains(" ") ? string : ShortText.of(string, MAX_TOKEN_LENGTH);
-            return string.isEmpty() ? "\"\"" : shown;
-        }
-        return PortJson.write(json);
+        return switch (json) {
+            case Map<?, ?> object ->
+                object.entrySet().stream()
+                        .map(field -> field.getKey() + " " + withoutQuotes(field.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            case List<?> array ->
+                array.stream().map(PortText::withoutQuotes).collect(Collectors.joining(", ", "[", "]"));
+            case String string -> {
+                String shown = string.contains(" ") ? string : ShortText.of(string, MAX_TOKEN_LENGTH);
+                yield string.isEmpty() ? "\"\"" : shown;
+            }
+            case null, default -> PortJson.write(json);
+        };
     }
 
     public static String value(@Nullable Object value) {
-        if (value instanceof Entry entry) {
-            return EntryText.of(entry);
-        } else if (value instanceof List<?> list) {
-            return list.stream().map(PortText::value).collect(Collectors.joining(", ", "[", "]"));
-        } else if (value instanceof LogChange change) {
-            return "from index " + change.from() + " " + value(change.entries());
-        } else if (value instanceof Snapshot snapshot) {
-            return "a snapshot up to index " + snapshot.index() + " of term " + snapshot.term() + " with the voters "
-                    + snapshot.voters();
-        } else if (value instanceof Optional<?> optional) {
-            return optional.isPresent() ? value(optional.get()) : "nobody";
-        } else if (value instanceof String string) {
-            return ShortText.of(string);
-        }
-        return ShortText.of(PortJson.write(value));
+        return switch (value) {
+            case Entry entry -> EntryText.of(entry);
+            case List<?> list -> list.stream().map(PortText::value).collect(Collectors.joining(", ", "[", "]"));
+            case LogChange change -> "from index " + change.from() + " " + value(change.entries());
+            case Snapshot snapshot ->
+                "a snapshot up to index " + snapshot.index() + " of term " + snapshot.term() + " with the voters "
+                        + snapshot.voters();
+            case Optional<?> optional -> optional.isPresent() ? value(optional.get()) : "nobody";
+            case String string -> ShortText.of(string);
+            case null, default -> ShortText.of(PortJson.write(value));
+        };
     }
 }

@@ -161,26 +161,24 @@ final class TlcCoverage {
     }
 
     private static String value(Object value) {
-        if (value == null) {
-            return "Nothing";
-        } else if (value instanceof Map<?, ?> map) {
-            return map.entrySet().stream()
-                    .map(field -> field.getKey() + " |-> " + value(field.getValue()))
-                    .collect(Collectors.joining(", ", "[", "]"));
-        } else if (value instanceof List<?> list) {
-            return list.stream().map(TlcCoverage::value).collect(Collectors.joining(", ", "<<", ">>"));
-        } else if (value instanceof Entry entry) {
-            return "[term |-> " + entry.term() + ", value |-> " + value(entry.value()) + "]";
-        } else if (value instanceof Boolean flag) {
-            return flag ? "TRUE" : "FALSE";
-        } else if (value instanceof String string) {
-            // TLC's parser only reads ASCII strings, so others are represented by their code points.
-            return "\""
-                    + (string.matches("[A-Za-z0-9 ]*")
-                            ? string
-                            : Arrays.toString(string.codePoints().toArray()))
-                    + "\"";
-        }
-        return String.valueOf(value);
+        return switch (value) {
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(field -> field.getKey() + " |-> " + value(field.getValue()))
+                        .collect(Collectors.joining(", ", "[", "]"));
+            case List<?> list -> list.stream().map(TlcCoverage::value).collect(Collectors.joining(", ", "<<", ">>"));
+            case Entry entry -> "[term |-> " + entry.term() + ", value |-> " + value(entry.value()) + "]";
+            case Boolean flag -> flag ? "TRUE" : "FALSE";
+            case String string -> {
+                // TLC's parser only reads ASCII strings, so others are represented by their code points.
+                yield "\""
+                        + (string.matches("[A-Za-z0-9 ]*")
+                                ? string
+                                : Arrays.toString(string.codePoints().toArray()))
+                        + "\"";
+            }
+            case null -> "Nothing";
+            default -> String.valueOf(value);
+        };
     }
 }

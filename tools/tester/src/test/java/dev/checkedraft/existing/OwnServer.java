@@ -300,14 +300,11 @@ final class OwnServer implements RaftServer {
                 && !question.read().isEmpty()) {
             did.read(TraceAction.CONFIRM_READ, question.read());
         }
-        if (message instanceof Message core) {
-            did.sent(carried, MessageFields.of(core));
-        } else if (message instanceof InstallSnapshot install && packet.snapshot() != null) {
-            did.sentAndAsks(carried, fields(install));
-        } else if (message instanceof InstallSnapshot useOfCopy) {
-            did.sent(carried, fields(useOfCopy));
-        } else {
-            did.sent(carried, packet.to());
+        switch (message) {
+            case Message core -> did.sent(carried, MessageFields.of(core));
+            case InstallSnapshot install when packet.snapshot() != null -> did.sentAndAsks(carried, fields(install));
+            case InstallSnapshot useOfCopy -> did.sent(carried, fields(useOfCopy));
+            case null, default -> did.sent(carried, packet.to());
         }
     }
 

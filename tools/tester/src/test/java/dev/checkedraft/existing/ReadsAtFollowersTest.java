@@ -134,21 +134,22 @@ class ReadsAtFollowersTest {
 
         @Override
         public void receive(Object message) {
-            if (message instanceof Ask ask) {
-                if (leads()) {
-                    begin(ask.from, ask.read);
+            switch (message) {
+                case Ask ask -> {
+                    if (leads()) {
+                        begin(ask.from, ask.read);
+                    }
                 }
-            } else if (message instanceof Confirm confirm) {
-                if (confirm.isResponse) {
-                    confirmed(confirm.from, confirm.term, confirm.read);
-                } else if (confirm.term == number("currentTerm")) {
-                    did.read(TraceAction.CONFIRM_READ, confirm.read);
-                    did.sent(new Confirm(config.id(), confirm.term, confirm.read, true), confirm.from);
+                case Confirm confirm -> {
+                    if (confirm.isResponse) {
+                        confirmed(confirm.from, confirm.term, confirm.read);
+                    } else if (confirm.term == number("currentTerm")) {
+                        did.read(TraceAction.CONFIRM_READ, confirm.read);
+                        did.sent(new Confirm(config.id(), confirm.term, confirm.read, true), confirm.from);
+                    }
                 }
-            } else if (message instanceof Index index) {
-                waiting.replace(index.read, bug == Bug.NO_WAIT ? 0 : index.index);
-            } else {
-                super.receive(message);
+                case Index index -> waiting.replace(index.read, bug == Bug.NO_WAIT ? 0 : index.index);
+                default -> super.receive(message);
             }
             waiting.entrySet().removeIf(read -> read.getValue() <= number("commitIndex") && answer(read.getKey()));
         }

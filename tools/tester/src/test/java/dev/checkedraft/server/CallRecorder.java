@@ -76,13 +76,12 @@ final class CallRecorder {
     }
 
     private static String token(Object value) {
-        if (value instanceof Packet packet) {
-            return Tokens.hex(packet.encode());
-        } else if (value instanceof byte[] bytes) {
-            return Tokens.hex(bytes);
-        } else if (value instanceof Collection<?> names) {
-            return Tokens.list(names, CallRecorder::token);
-        }
-        return value instanceof Long number ? Long.toUnsignedString(number) : Tokens.ofName((String) value);
+        return switch (value) {
+            case Packet packet -> Tokens.hex(packet.encode());
+            case byte[] bytes -> Tokens.hex(bytes);
+            case Collection<?> names -> Tokens.list(names, CallRecorder::token);
+            case null, default ->
+                value instanceof Long number ? Long.toUnsignedString(number) : Tokens.ofName((String) value);
+        };
     }
 }

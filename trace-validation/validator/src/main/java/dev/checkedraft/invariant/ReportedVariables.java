@@ -369,16 +369,14 @@ final class ReportedVariables {
 
     /** Converts a number, a boolean, a server name, an optional vote, or a list of servers. */
     private static TlaValue value(@Nullable Object value) {
-        if (value instanceof Boolean flag) {
-            return new TlaValue.Bool(flag);
-        } else if (value instanceof String server) {
-            return Literal.server(server);
-        } else if (value instanceof Optional<?> vote) {
-            return vote.isPresent() ? value(vote.get()) : Literal.NIL;
-        } else if (value instanceof List<?> servers) {
-            return set(servers.stream().map(ReportedVariables::value).toList());
-        }
-        return number(value);
+        return switch (value) {
+            case Boolean flag -> new TlaValue.Bool(flag);
+            case String server -> Literal.server(server);
+            case Optional<?> vote -> vote.isPresent() ? value(vote.get()) : Literal.NIL;
+            case List<?> servers ->
+                set(servers.stream().map(ReportedVariables::value).toList());
+            case null, default -> number(value);
+        };
     }
 
     private static TlaValue number(@Nullable Object value) {

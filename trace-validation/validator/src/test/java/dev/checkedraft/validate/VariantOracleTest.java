@@ -465,21 +465,21 @@ class VariantOracleTest {
     }
 
     private static String json(TlaValue value) {
-        if (value instanceof TlaValue.Struct record) {
-            return new TreeMap<>(record.fields())
-                    .entrySet().stream()
-                            .map(field -> '"' + field.getKey() + "\":" + json(field.getValue()))
-                            .collect(Collectors.joining(",", "{", "}"));
-        } else if (value instanceof TlaValue.Set set) {
-            return set.elements().stream()
-                    .map(VariantOracleTest::json)
-                    .sorted()
-                    .toList()
-                    .toString();
-        } else if (value instanceof TlaValue.Bool flag) {
-            return String.valueOf(flag.value());
-        }
-        return value instanceof TlaValue.Atom atom ? '"' + atom.name() + '"' : value.toString();
+        return switch (value) {
+            case TlaValue.Struct record ->
+                new TreeMap<>(record.fields())
+                        .entrySet().stream()
+                                .map(field -> '"' + field.getKey() + "\":" + json(field.getValue()))
+                                .collect(Collectors.joining(",", "{", "}"));
+            case TlaValue.Set set ->
+                set.elements().stream()
+                        .map(VariantOracleTest::json)
+                        .sorted()
+                        .toList()
+                        .toString();
+            case TlaValue.Bool flag -> String.valueOf(flag.value());
+            default -> value instanceof TlaValue.Atom atom ? '"' + atom.name() + '"' : value.toString();
+        };
     }
 
     /** The compiled replay can load only one spec in each class loader. */

@@ -91,7 +91,7 @@ final class Arrows {
         Channel channel = new Channel(type.label(), from, to);
         SentMessage message = new SentMessage(number, channel, fields);
         sent.add(message);
-        Deque<SentMessage> recent = channels.computeIfAbsent(channel, unused -> new ArrayDeque<>());
+        Deque<SentMessage> recent = channels.computeIfAbsent(channel, _ -> new ArrayDeque<>());
         recent.addFirst(message);
         if (recent.size() > MAX_RECENT) {
             recent.removeLast().fields = Map.of();

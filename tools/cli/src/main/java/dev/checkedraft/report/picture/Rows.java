@@ -42,26 +42,29 @@ final class Rows {
         ServerState server = servers.get(lane);
         List<Mark> marks = new ArrayList<>(fromVerdict);
         TraceAction action = event.action();
-        if (action == TraceAction.RESTART) {
-            // A Restart as a server's first event is its start, not a crash.
-            if (server.hasStarted) {
-                marks.add(new Mark(Mark.Kind.CRASH, "after a crash"));
+        switch (action) {
+            case RESTART -> {
+                // A Restart as a server's first event is its start, not a crash.
+                if (server.hasStarted) {
+                    marks.add(new Mark(Mark.Kind.CRASH, "after a crash"));
+                }
+                server.role = "Follower";
+                server.commit = 0;
+                if (event.state().get("log") instanceof LogChange log
+                        && log.from() - 1 + log.entries().size() >= server.length) {
+                    // The event reports the server's whole log, of which nothing was lost.
+                    server.length = 0;
+                }
             }
-            server.role = "Follower";
-            server.commit = 0;
-            if (event.state().get("log") instanceof LogChange log
-                    && log.from() - 1 + log.entries().size() >= server.length) {
-                // The event reports the server's whole log, of which nothing was lost.
+            case LOSE_DISK -> {
+                marks.add(new Mark(Mark.Kind.CRASH, "with an empty disk"));
+                server.role = "Follower";
+                server.term = 0;
+                server.commit = 0;
                 server.length = 0;
             }
-        } else if (action == TraceAction.LOSE_DISK) {
-            marks.add(new Mark(Mark.Kind.CRASH, "with an empty disk"));
-            server.role = "Follower";
-            server.term = 0;
-            server.commit = 0;
-            server.length = 0;
-        } else if (action == TraceAction.START_ELECTION) {
-            server.role = "Candidate";
+            case START_ELECTION -> server.role = "Candidate";
+            default -> {}
         }
         server.hasStarted = true;
         update(server, event.state(), marks);

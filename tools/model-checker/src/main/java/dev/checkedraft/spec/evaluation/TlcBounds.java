@@ -71,15 +71,14 @@ public final class TlcBounds {
         if (definition != null) {
             visit(definition.getBody(), polarity);
         }
-        if (node instanceof LetInNode let) {
-            visit(let.getBody(), polarity);
-        } else if (node instanceof SubstInNode instance) {
-            Stream.of(instance.getSubsts()).forEach(one -> visit(one.getExpr(), Polarity.MIXED));
-            visit(instance.getBody(), polarity);
-        } else if (node instanceof OpApplNode application) {
-            visitArguments(application, polarity);
-        } else {
-            Nodes.children(node).forEach(child -> visit(child, Polarity.MIXED));
+        switch (node) {
+            case LetInNode let -> visit(let.getBody(), polarity);
+            case SubstInNode instance -> {
+                Stream.of(instance.getSubsts()).forEach(one -> visit(one.getExpr(), Polarity.MIXED));
+                visit(instance.getBody(), polarity);
+            }
+            case OpApplNode application -> visitArguments(application, polarity);
+            default -> Nodes.children(node).forEach(child -> visit(child, Polarity.MIXED));
         }
     }
 

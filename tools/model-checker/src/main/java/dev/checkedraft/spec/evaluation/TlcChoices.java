@@ -229,17 +229,17 @@ public final class TlcChoices {
 
     /** A canonical text for a value: independent of TLC's order of strings and model values, which are all quoted. */
     private static String textOf(TlaValue value) {
-        if (value instanceof TlaValue.Set set) {
-            return sorted(set.elements().stream().map(TlcChoices::textOf));
-        } else if (value instanceof TlaValue.Tuple tuple) {
-            return tuple.elements().stream().map(TlcChoices::textOf).toList().toString();
-        } else if (value instanceof TlaValue.Struct struct) {
-            return sorted(struct.fields().entrySet().stream().map(pair -> pair.getKey() + textOf(pair.getValue())));
-        } else if (value instanceof TlaValue.Function function) {
-            return sorted(function.values().entrySet().stream()
-                    .map(pair -> textOf(pair.getKey()) + ":" + textOf(pair.getValue())));
-        }
-        return value instanceof TlaValue.Atom atom ? '"' + atom.name() + '"' : value.toString();
+        return switch (value) {
+            case TlaValue.Set set -> sorted(set.elements().stream().map(TlcChoices::textOf));
+            case TlaValue.Tuple tuple ->
+                tuple.elements().stream().map(TlcChoices::textOf).toList().toString();
+            case TlaValue.Struct struct ->
+                sorted(struct.fields().entrySet().stream().map(pair -> pair.getKey() + textOf(pair.getValue())));
+            case TlaValue.Function function ->
+                sorted(function.values().entrySet().stream()
+                        .map(pair -> textOf(pair.getKey()) + ":" + textOf(pair.getValue())));
+            default -> value instanceof TlaValue.Atom atom ? '"' + atom.name() + '"' : value.toString();
+        };
     }
 
     private static String sorted(Stream<String> texts) {

@@ -215,28 +215,28 @@ final class TypeCheck {
     }
 
     private Type typeByNodeKind(SemanticNode node, Map<Integer, Object> scope) {
-        if (node instanceof NumeralNode) {
-            return Type.of(Kind.NUMBER);
-        } else if (node instanceof StringNode string) {
-            return string(string);
-        } else if (node instanceof AtNode && scope.get(AT) instanceof Type old) {
-            ats++;
-            return old;
-        } else if (node instanceof LetInNode let) {
-            return type(let.getBody(), scope);
-        } else if (node instanceof LabelNode label) {
-            return type(label.getBody(), scope);
-        } else if (node instanceof SubstInNode instance) {
-            Map<Integer, Object> inner = new HashMap<>(scope);
-            for (Subst substitution : instance.getSubsts()) {
-                inner.put(substitution.getOp().getUid(), argument(substitution.getExpr(), scope));
+        return switch (node) {
+            case NumeralNode _ -> Type.of(Kind.NUMBER);
+            case StringNode string -> string(string);
+            case AtNode _
+            when scope.get(AT) instanceof Type old -> {
+                ats++;
+                yield old;
             }
-            return type(instance.getBody(), inner);
-        } else if (node instanceof OpApplNode application) {
-            return application(application, scope);
-        }
-        return rejectUnlessInSpec(
-                tree.text(node) + " is not supported: see the formula language in docs/INVARIANTS.md");
+            case LetInNode let -> type(let.getBody(), scope);
+            case LabelNode label -> type(label.getBody(), scope);
+            case SubstInNode instance -> {
+                Map<Integer, Object> inner = new HashMap<>(scope);
+                for (Subst substitution : instance.getSubsts()) {
+                    inner.put(substitution.getOp().getUid(), argument(substitution.getExpr(), scope));
+                }
+                yield type(instance.getBody(), inner);
+            }
+            case OpApplNode application -> application(application, scope);
+            default ->
+                rejectUnlessInSpec(
+                        tree.text(node) + " is not supported: see the formula language in docs/INVARIANTS.md");
+        };
     }
 
     private Type string(StringNode node) {

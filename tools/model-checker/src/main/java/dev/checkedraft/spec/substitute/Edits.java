@@ -309,7 +309,7 @@ public final class Edits {
 
     private static String names(Collection<Part> parts) {
         Map<String, List<String>> byModule = parts.stream()
-                .sorted(Comparator.comparing(Part::line).thenComparing(Part::name))
+                .sorted(Comparator.comparingInt(Part::line).thenComparing(Part::name))
                 .collect(Collectors.groupingBy(
                         Part::module,
                         TreeMap::new,

@@ -58,26 +58,26 @@ public final class Shape {
 
     private Shape add(SemanticNode node) {
         text.append(" (");
-        if (node instanceof OpApplNode application) {
-            addSymbol(application.getOperator());
-            addBoundNames(application);
-        } else if (node instanceof OpArgNode argument) {
-            addSymbol(argument.getOp());
-        } else if (node instanceof OpDefNode definition) {
-            addNames(" ==", List.of(definition.getParams()));
-        } else if (node instanceof LetInNode let) {
-            addNames("LET", List.of(let.getLets()));
-        } else if (node instanceof SubstInNode instance) {
-            text.append("WITH");
-            Stream.of(instance.getSubsts())
-                    .forEach(one -> text.append(' ').append(one.getOp().getName()));
-        } else if (node instanceof DecimalNode decimal) {
-            text.append(decimal);
-        } else if (node instanceof StringNode string) {
-            text.append('"').append(string.getRep()).append('"');
-        } else {
-            text.append(
-                    node instanceof NumeralNode ? node.getTreeNode().heirs()[0].getImage() : node.getKind());
+        switch (node) {
+            case OpApplNode application -> {
+                addSymbol(application.getOperator());
+                addBoundNames(application);
+            }
+            case OpArgNode argument -> addSymbol(argument.getOp());
+            case OpDefNode definition -> addNames(" ==", List.of(definition.getParams()));
+            case LetInNode let -> addNames("LET", List.of(let.getLets()));
+            case SubstInNode instance -> {
+                text.append("WITH");
+                Stream.of(instance.getSubsts())
+                        .forEach(one -> text.append(' ').append(one.getOp().getName()));
+            }
+            case DecimalNode decimal -> text.append(decimal);
+            case StringNode string -> text.append('"').append(string.getRep()).append('"');
+            default ->
+                text.append(
+                        node instanceof NumeralNode
+                                ? node.getTreeNode().heirs()[0].getImage()
+                                : node.getKind());
         }
         Nodes.children(node).forEach(this::add);
         text.append(')');

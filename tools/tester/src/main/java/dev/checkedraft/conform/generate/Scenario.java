@@ -235,8 +235,8 @@ public final class Scenario {
         int riskyCandidate = run.candidateWithoutLastValue();
         order.sort(Comparator.comparing((Integer node) -> node != riskyCandidate)
                 .thenComparing(node -> !(network.hasSlowDisks() && run.hasUnsyncedWrites(node)))
-                .thenComparing(node -> run.likelyVoters(node).size())
-                .thenComparing(node -> lastHeard[node]));
+                .thenComparingInt(node -> run.likelyVoters(node).size())
+                .thenComparingLong(node -> lastHeard[node]));
         for (int candidate : order) {
             Phase election = Phase.commitOneValue(Phase.withFirst(candidate, order), Election.NEW);
             boolean wins = electAndReplicate(election);

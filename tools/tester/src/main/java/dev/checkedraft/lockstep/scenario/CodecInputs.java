@@ -33,7 +33,7 @@ final class CodecInputs {
             for (String key : List.of("packets", "save")) {
                 for (String token : testCase.collect(key)) {
                     String kind = Formats.readHex(token).name();
-                    byKind.computeIfAbsent(kind, unused -> new ArrayList<>()).add(token);
+                    byKind.computeIfAbsent(kind, _ -> new ArrayList<>()).add(token);
                 }
             }
         }

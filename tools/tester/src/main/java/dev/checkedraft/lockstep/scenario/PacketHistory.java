@@ -70,7 +70,7 @@ final class PacketHistory {
     }
 
     private Deque<Field> sentTo(String recipient) {
-        return sent.computeIfAbsent(recipient, unused -> new ArrayDeque<>());
+        return sent.computeIfAbsent(recipient, _ -> new ArrayDeque<>());
     }
 
     private boolean addReceived(Field packet) {
@@ -119,7 +119,7 @@ final class PacketHistory {
     /** Stores a value unless its key already has one. Returns false if the key has a different value. */
     private static <K extends @NonNull Object, V extends @NonNull Object> boolean recordFact(
             Map<K, V> facts, K key, V value) {
-        return value.equals(facts.computeIfAbsent(key, unused -> value));
+        return value.equals(facts.computeIfAbsent(key, _ -> value));
     }
 
     private boolean mayAnswerEarlierIncarnation(Field response) {

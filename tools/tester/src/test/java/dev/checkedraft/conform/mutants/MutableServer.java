@@ -245,18 +245,15 @@ public abstract class MutableServer implements RaftServer {
     }
 
     private @Nullable MessageFields describe(String to, long itsTerm, Body body) {
-        if (body instanceof Vote m && !m.isPreVote) {
-            return MessageFields.requestVote(itsTerm, id, to, m.lastIndex, m.lastTerm);
-        } else if (body instanceof Voted m && !m.isPreVote) {
-            return MessageFields.requestVoteResponse(itsTerm, id, to, m.granted);
-        } else if (body instanceof Append m) {
-            return MessageFields.appendEntries(itsTerm, id, to, m.prevIndex, m.prevTerm, m.entries, m.commit);
-        } else if (body instanceof Install m) {
-            return MessageFields.snapshot(itsTerm, id, to, m.snapshot.index, m.snapshot.term);
-        } else if (body instanceof Appended m) {
-            return MessageFields.appendEntriesResponse(itsTerm, id, to, m.success, m.success ? m.index : 0);
-        }
-        return body instanceof Heartbeat m ? MessageFields.heartbeat(itsTerm, id, to, m.commit) : null;
+        return switch (body) {
+            case Vote m when !m.isPreVote -> MessageFields.requestVote(itsTerm, id, to, m.lastIndex, m.lastTerm);
+            case Voted m when !m.isPreVote -> MessageFields.requestVoteResponse(itsTerm, id, to, m.granted);
+            case Append m -> MessageFields.appendEntries(itsTerm, id, to, m.prevIndex, m.prevTerm, m.entries, m.commit);
+            case Install m -> MessageFields.snapshot(itsTerm, id, to, m.snapshot.index, m.snapshot.term);
+            case Appended m -> MessageFields.appendEntriesResponse(itsTerm, id, to, m.success, m.success ? m.index : 0);
+            case null, default ->
+                body instanceof Heartbeat m ? MessageFields.heartbeat(itsTerm, id, to, m.commit) : null;
+        };
     }
 
     /** Gives the next entry to the state machine. */

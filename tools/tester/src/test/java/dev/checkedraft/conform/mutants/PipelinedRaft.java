@@ -273,29 +273,31 @@ public class PipelinedRaft extends MutableServer {
     }
 
     private void handleCurrent(Message m) {
-        if (m.body() instanceof Voted response) {
-            if (response.granted() && response.isPreVote() && m.term() == term + 1 && !preVotes.isEmpty()) {
-                countPreVote(m.from());
-            } else if (response.granted() && !response.isPreVote() && role == Role.Candidate) {
-                countVote(m.from());
+        switch (m.body()) {
+            case Voted response -> {
+                if (response.granted() && response.isPreVote() && m.term() == term + 1 && !preVotes.isEmpty()) {
+                    countPreVote(m.from());
+                } else if (response.granted() && !response.isPreVote() && role == Role.Candidate) {
+                    countVote(m.from());
+                }
             }
-        } else if (m.body() instanceof Appended response) {
-            if (role == Role.Leader) {
-                handleAppended(m.from(), response);
+            case Appended response -> {
+                if (role == Role.Leader) {
+                    handleAppended(m.from(), response);
+                }
             }
-        } else if (m.body() instanceof Confirm request) {
-            confirms(request.read());
-            send(m.from(), term, new Confirmed(request.round()));
-        } else if (m.body() instanceof Confirmed response) {
-            confirmed.merge(m.from(), response.round(), Math::max);
-        } else if (m.body() instanceof AskIndex request) {
-            if (asked.add(request.read())) {
-                beginRead(request.read(), m.from());
+            case Confirm request -> {
+                confirms(request.read());
+                send(m.from(), term, new Confirmed(request.round()));
             }
-        } else if (m.body() instanceof ReadIndex response) {
-            waiting.replace(response.read(), response.index());
-        } else {
-            follow(m);
+            case Confirmed response -> confirmed.merge(m.from(), response.round(), Math::max);
+            case AskIndex request -> {
+                if (asked.add(request.read())) {
+                    beginRead(request.read(), m.from());
+                }
+            }
+            case ReadIndex response -> waiting.replace(response.read(), response.index());
+            default -> follow(m);
         }
     }
 

@@ -39,24 +39,23 @@ final class TlcPlainValues {
     }
 
     static Object toJava(Value value) {
-        if (value instanceof IntValue number) {
-            return (long) number.val;
-        } else if (value instanceof BoolValue flag) {
-            return flag.val;
-        } else if (value instanceof StringValue text) {
-            return text.val.toString();
-        } else if (value instanceof ModelValue atom) {
-            return new Stepper.Atom(atom.val.toString());
-        } else if (value instanceof RecordValue record) {
-            Map<String, Object> fields = new HashMap<>();
-            for (int k = 0; k < record.names.length; k++) {
-                fields.put(record.names[k].toString(), toJava(record.values[k]));
+        return switch (value) {
+            case IntValue number -> (long) number.val;
+            case BoolValue flag -> flag.val;
+            case StringValue text -> text.val.toString();
+            case ModelValue atom -> new Stepper.Atom(atom.val.toString());
+            case RecordValue record -> {
+                Map<String, Object> fields = new HashMap<>();
+                for (int k = 0; k < record.names.length; k++) {
+                    fields.put(record.names[k].toString(), toJava(record.values[k]));
+                }
+                yield fields;
             }
-            return fields;
-        }
-        return value instanceof SetEnumValue set
-                ? Set.copyOf(allToJava(set.elems.toArray()))
-                : allToJava(((TupleValue) value).elems);
+            default ->
+                value instanceof SetEnumValue set
+                        ? Set.copyOf(allToJava(set.elems.toArray()))
+                        : allToJava(((TupleValue) value).elems);
+        };
     }
 
     private static List<Object> allToJava(Value[] values) {

@@ -104,7 +104,7 @@ final class Constants {
         List<OpDeclNode> open =
                 new ArrayList<>(List.of(spec.tool.getRootModule().getConstantDecls()));
         open.sort(Comparator.comparing((OpDeclNode one) -> !one.getName().equals("Server"))
-                .thenComparing(OpDeclNode::getUid));
+                .thenComparingInt(OpDeclNode::getUid));
         while (!open.isEmpty()) {
             OpDeclNode next = open.stream()
                     .filter(one -> range(one, open).isPresent())

@@ -77,26 +77,25 @@ record Disjunct(
 
     /** The subformulas that a step can satisfy, as opposed to conditions and values. */
     static List<SemanticNode> parts(SemanticNode node) {
-        if (node instanceof LetInNode let) {
-            return List.of(let.getBody());
-        } else if (node instanceof SubstInNode instance) {
-            return List.of(instance.getBody());
-        } else if (node instanceof LabelNode label) {
-            return List.of(label.getBody());
-        }
-        return switch (Nodes.operator(node)) {
-            case "$ConjList",
-                    "\\land",
-                    "$DisjList",
-                    "\\lor",
-                    "$BoundedExists",
-                    "$BoundedForall",
-                    "$Case",
-                    "$SquareAct",
-                    "$AngleAct" -> List.of(Nodes.arguments(node));
-            case "$IfThenElse", "=>", "$Pair" ->
-                Stream.of(Nodes.arguments(node)).skip(1).toList();
-            default -> List.of();
+        return switch (node) {
+            case LetInNode let -> List.of(let.getBody());
+            case SubstInNode instance -> List.of(instance.getBody());
+            case LabelNode label -> List.of(label.getBody());
+            default ->
+                switch (Nodes.operator(node)) {
+                    case "$ConjList",
+                            "\\land",
+                            "$DisjList",
+                            "\\lor",
+                            "$BoundedExists",
+                            "$BoundedForall",
+                            "$Case",
+                            "$SquareAct",
+                            "$AngleAct" -> List.of(Nodes.arguments(node));
+                    case "$IfThenElse", "=>", "$Pair" ->
+                        Stream.of(Nodes.arguments(node)).skip(1).toList();
+                    default -> List.of();
+                };
         };
     }
 

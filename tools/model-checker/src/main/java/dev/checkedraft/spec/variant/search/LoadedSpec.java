@@ -70,7 +70,7 @@ final class LoadedSpec {
     private static List<UniqueString> names(OpDeclNode[] declarations) {
         return Stream.of(declarations)
                 .filter(variable -> !isOfProof(variable))
-                .sorted(Comparator.comparing(OpDeclNode::getUid))
+                .sorted(Comparator.comparingInt(OpDeclNode::getUid))
                 .map(OpDeclNode::getName)
                 .toList();
     }

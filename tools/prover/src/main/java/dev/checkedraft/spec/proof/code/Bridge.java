@@ -48,30 +48,32 @@ record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins ori
     Value toJava(Translation value, TypeMirror type) {
         new Subset(source).checkType(type);
         Values values = machine.values;
-        if (value instanceof Scalar vote && vote.kind().equals(Kinds.VOTE)) {
-            Term isNil = Term.equal(vote.term(), NIL);
-            Function<Term, Term> isFor = server -> Term.equal(vote.term(), Term.apply("for", NIL.sort(), server));
-            Term voted = values.defined("voted", "Server", server -> Term.or(isNil, isFor.apply(server)));
-            return values.ite(isNil, NULL, new Prim(voted));
-        } else if (value instanceof Scalar scalar && scalar.kind() instanceof Kind.Basic) {
-            return new Prim(normal(scalar.term()));
-        } else if (value instanceof Translation.Set set) {
-            return new Members(server -> set.has(new Scalar(server, Kinds.SERVER)));
-        } else if (value instanceof Translation.Tuple tuple) {
-            return tuple.parts().stream()
-                    .map(part -> new Seq(ONE, k -> toJava(part, element(type))))
-                    .reduce(Value.EMPTY, new Sequences(values)::joined);
-        } else if (value instanceof Mapping function) {
-            Translation.Interval positions = function.domain().interval();
-            Function<Scalar, Value> at = key -> toJava(function.at().apply(key), element(type));
-            return positions != null && positions.low().equals(ONE)
-                    ? new Seq(normal(positions.high()), k -> at.apply(new Scalar(k, Kinds.INT)))
-                    : new Table(server -> {
-                        Scalar key = new Scalar(server, Kinds.SERVER);
-                        return values.ite(function.domain().has(key), at.apply(key), NULL);
-                    });
-        }
-        return object(((Translation.Rec) value).fields(), type);
+        return switch (value) {
+            case Scalar vote
+            when vote.kind().equals(Kinds.VOTE) -> {
+                Term isNil = Term.equal(vote.term(), NIL);
+                Function<Term, Term> isFor = server -> Term.equal(vote.term(), Term.apply("for", NIL.sort(), server));
+                Term voted = values.defined("voted", "Server", server -> Term.or(isNil, isFor.apply(server)));
+                yield values.ite(isNil, NULL, new Prim(voted));
+            }
+            case Scalar scalar when scalar.kind() instanceof Kind.Basic -> new Prim(normal(scalar.term()));
+            case Translation.Set set -> new Members(server -> set.has(new Scalar(server, Kinds.SERVER)));
+            case Translation.Tuple tuple ->
+                tuple.parts().stream()
+                        .map(part -> new Seq(ONE, k -> toJava(part, element(type))))
+                        .reduce(Value.EMPTY, new Sequences(values)::joined);
+            case Mapping function -> {
+                Translation.Interval positions = function.domain().interval();
+                Function<Scalar, Value> at = key -> toJava(function.at().apply(key), element(type));
+                yield positions != null && positions.low().equals(ONE)
+                        ? new Seq(normal(positions.high()), k -> at.apply(new Scalar(k, Kinds.INT)))
+                        : new Table(server -> {
+                            Scalar key = new Scalar(server, Kinds.SERVER);
+                            return values.ite(function.domain().has(key), at.apply(key), NULL);
+                        });
+            }
+            default -> object(((Translation.Rec) value).fields(), type);
+        };
     }
 
     private Value object(Map<String, Translation> given, TypeMirror type) {

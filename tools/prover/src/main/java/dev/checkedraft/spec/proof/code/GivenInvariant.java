@@ -192,17 +192,19 @@ final class GivenInvariant implements Loop.Invariant {
 
     /** The cases of {@link #shaped} for a list, a map and a set. Any other shape is returned unchanged. */
     private Value shapedCollection(Value shape, Value found, Part part) {
-        if (shape instanceof Seq list) {
-            Value element = list.at(machine.values.symbols.variable("k", Kinds.INT));
-            Term size = term(sizeOf(found), Term.INT, part.field("size"));
-            return new Seq(size, k -> shaped(element, NEVER, elementOf(found, k), part.at(k)));
-        } else if (shape instanceof Table map) {
-            Value element = map.get().apply(machine.values.symbols.variable("server", Kinds.SERVER));
-            return new Table(server -> shaped(element, NEVER, mapValueOf(found, server), part.at(server)));
-        } else if (shape instanceof Members) {
-            return new Members(server -> term(hasMember(found, server), Term.BOOL, part.at(server)));
-        }
-        return shape;
+        return switch (shape) {
+            case Seq list -> {
+                Value element = list.at(machine.values.symbols.variable("k", Kinds.INT));
+                Term size = term(sizeOf(found), Term.INT, part.field("size"));
+                yield new Seq(size, k -> shaped(element, NEVER, elementOf(found, k), part.at(k)));
+            }
+            case Table map -> {
+                Value element = map.get().apply(machine.values.symbols.variable("server", Kinds.SERVER));
+                yield new Table(server -> shaped(element, NEVER, mapValueOf(found, server), part.at(server)));
+            }
+            case Members _ -> new Members(server -> term(hasMember(found, server), Term.BOOL, part.at(server)));
+            default -> shape;
+        };
     }
 
     /** The term in {@code found} if it has this sort; otherwise the unconstrained symbol for {@code part}. */

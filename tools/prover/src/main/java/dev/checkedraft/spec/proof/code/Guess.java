@@ -217,18 +217,17 @@ final class Guess implements Loop.Invariant {
 
     /** The SMT terms in a value. For a list or map, this includes the terms of one representative element. */
     private List<Term> terms(Value value) {
-        if (value instanceof Prim prim) {
-            return List.of(prim.term());
-        } else if (value instanceof Either either) {
-            return Lists.join(List.of(either.condition()), Lists.join(terms(either.yes()), terms(either.no())));
-        } else if (value instanceof Rec rec) {
-            return rec.fields().values().stream()
-                    .flatMap(field -> terms(field).stream())
-                    .toList();
-        } else if (value instanceof Seq list) {
-            return Lists.join(List.of(list.size()), terms(list.at(list.size())));
-        }
-        return value instanceof Table map ? terms(map.get().apply(anyServer)) : List.of();
+        return switch (value) {
+            case Prim prim -> List.of(prim.term());
+            case Either either ->
+                Lists.join(List.of(either.condition()), Lists.join(terms(either.yes()), terms(either.no())));
+            case Rec rec ->
+                rec.fields().values().stream()
+                        .flatMap(field -> terms(field).stream())
+                        .toList();
+            case Seq list -> Lists.join(List.of(list.size()), terms(list.at(list.size())));
+            default -> value instanceof Table map ? terms(map.get().apply(anyServer)) : List.of();
+        };
     }
 
     private static void collect(Term term, Predicate<Term> isWanted, Set<Term> parts) {
@@ -432,18 +431,15 @@ final class Guess implements Loop.Invariant {
 
     /** Instantiates a value from a trial run for iteration {@code j}. */
     private Value inIteration(Value value, Term j) {
-        if (value instanceof Prim prim) {
-            return new Prim(inIteration(prim.term(), j));
-        } else if (value instanceof Keyed keyed) {
-            return new Keyed(keyed.type(), inIteration(keyed.key(), j), keyed.content());
-        } else if (value instanceof Either either) {
-            return values.ite(
-                    inIteration(either.condition(), j), inIteration(either.yes(), j), inIteration(either.no(), j));
-        } else if (value instanceof Seq seq) {
-            return new Seq(inIteration(seq.size(), j), k -> inIteration(seq.at(k), j));
-        } else if (value instanceof Rec rec) {
-            return rec.map((name, field) -> inIteration(field, j));
-        }
-        return value;
+        return switch (value) {
+            case Prim prim -> new Prim(inIteration(prim.term(), j));
+            case Keyed keyed -> new Keyed(keyed.type(), inIteration(keyed.key(), j), keyed.content());
+            case Either either ->
+                values.ite(
+                        inIteration(either.condition(), j), inIteration(either.yes(), j), inIteration(either.no(), j));
+            case Seq seq -> new Seq(inIteration(seq.size(), j), k -> inIteration(seq.at(k), j));
+            case Rec rec -> rec.map((name, field) -> inIteration(field, j));
+            default -> value;
+        };
     }
 }

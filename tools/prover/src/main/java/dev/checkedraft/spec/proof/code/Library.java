@@ -284,7 +284,7 @@ final class Library {
                 collection,
                 one -> machine.content(one) instanceof Members set ? set : sequences.members(elements(one)));
         // Membership is evaluated lazily. Evaluate it once now, to reject elements that are not server names.
-        Term unused = members.has().apply(values.symbols.variable("server", Kinds.SERVER));
+        var _ = members.has().apply(values.symbols.variable("server", Kinds.SERVER));
         return members;
     }
 
@@ -308,7 +308,7 @@ final class Library {
             case "forEach(Consumer)" ->
                 machine.each(a, action -> {
                     forEach(list, element -> {
-                        Value unused = ((Lambda) action).body().apply(List.of(element));
+                        var _ = ((Lambda) action).body().apply(List.of(element));
                     });
                     return UNKNOWN;
                 });

@@ -93,19 +93,16 @@ record ExpressionPrinter(
     }
 
     String print(SemanticNode node, Scope scope) {
-        if (node instanceof NumeralNode number && number.useVal()) {
-            return "(" + number.val() + " : Int)";
-        } else if (node instanceof StringNode string
-                && string.getRep().toString().matches("\\w*")) {
-            return "\"" + string.getRep() + "\"";
-        } else if (node instanceof AtNode) {
-            return scope.at();
-        } else if (node instanceof LetInNode let && let.getLevel() < LevelConstants.TemporalLevel) {
-            return let(let, scope);
-        } else if (node instanceof OpApplNode use) {
-            return builtIn(use).isEmpty() ? named(use, scope) : operator(use, scope);
-        }
-        throw unknown(node, "this kind of expression (" + node.getClass().getSimpleName() + ")");
+        return switch (node) {
+            case NumeralNode number when number.useVal() -> "(" + number.val() + " : Int)";
+            case StringNode string when string.getRep().toString().matches("\\w*") -> "\"" + string.getRep() + "\"";
+            case AtNode _ -> scope.at();
+            case LetInNode let when let.getLevel() < LevelConstants.TemporalLevel -> let(let, scope);
+            case OpApplNode use -> builtIn(use).isEmpty() ? named(use, scope) : operator(use, scope);
+            default ->
+                throw unknown(
+                        node, "this kind of expression (" + node.getClass().getSimpleName() + ")");
+        };
     }
 
     /** The Lean binders for the parameters of the definition {@code owner}, with their types from {@code types.txt}. */

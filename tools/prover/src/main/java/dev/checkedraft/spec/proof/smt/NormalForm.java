@@ -79,32 +79,38 @@ public final class NormalForm {
     @SuppressWarnings("ReferenceEquality") // equal arguments are different operands
     private static void split(
             Term term, List<Variable> variables, List<Term> others, boolean finely, List<Term> clauses) {
-        if (term instanceof Quantified quantified && quantified.forall()) {
-            if (!quantified.triggers().isEmpty() && others.isEmpty() && variables.isEmpty()) {
-                clauses.add(quantified);
-                return;
-            }
-            Quantified apart = quantified.avoiding(variables);
-            split(apart.body(), Lists.join(variables, apart.variables()), others, finely, clauses);
-        } else if (term instanceof Apply apply && apply.is("and")) {
-            apply.arguments().forEach(part -> split(part, variables, others, finely, clauses));
-        } else if (term instanceof Apply apply && apply.is("or")) {
-            for (Term part : apply.arguments()) {
-                boolean splits = isForall(part)
-                        || (Term.applies(part, "and")
-                                && (Term.contains(part, NormalForm::isForall)
-                                        || hasValue(part, variables)
-                                        || (finely && !othersQuantify(apply, part))));
-                if (splits) {
-                    List<Term> rest = new ArrayList<>(others);
-                    apply.arguments().stream().filter(other -> other != part).forEach(rest::add);
-                    split(part, variables, rest, finely, clauses);
+        switch (term) {
+            case Quantified quantified
+            when quantified.forall() -> {
+                if (!quantified.triggers().isEmpty() && others.isEmpty() && variables.isEmpty()) {
+                    clauses.add(quantified);
                     return;
                 }
+                Quantified apart = quantified.avoiding(variables);
+                split(apart.body(), Lists.join(variables, apart.variables()), others, finely, clauses);
             }
-            clauses.add(clause(variables, Lists.join(others, apply.arguments())));
-        } else {
-            clauses.add(clause(variables, Lists.join(others, List.of(term))));
+            case Apply apply
+            when apply.is("and") -> apply.arguments().forEach(part -> split(part, variables, others, finely, clauses));
+            case Apply apply
+            when apply.is("or") -> {
+                for (Term part : apply.arguments()) {
+                    boolean splits = isForall(part)
+                            || (Term.applies(part, "and")
+                                    && (Term.contains(part, NormalForm::isForall)
+                                            || hasValue(part, variables)
+                                            || (finely && !othersQuantify(apply, part))));
+                    if (splits) {
+                        List<Term> rest = new ArrayList<>(others);
+                        apply.arguments().stream()
+                                .filter(other -> other != part)
+                                .forEach(rest::add);
+                        split(part, variables, rest, finely, clauses);
+                        return;
+                    }
+                }
+                clauses.add(clause(variables, Lists.join(others, apply.arguments())));
+            }
+            default -> clauses.add(clause(variables, Lists.join(others, List.of(term))));
         }
     }
 

@@ -258,15 +258,14 @@ public final class ActionPath {
     // ------------------------------------------------------------------------------------------------------- walking
 
     private void walk(SemanticNode node, Environment env, Position at) {
-        if (node instanceof LetInNode let) {
-            walk(let.getBody(), Environment.let(let, env), at);
-        } else if (node instanceof SubstInNode instance) {
-            walk(instance.getBody(), Environment.substituted(instance, env), at);
-        } else if (node instanceof OpApplNode application && mentionsAssignedState(application, env)) {
-            walk(application, env, at);
-        } else {
-            constrain(null, node, at);
-            guard(condition(node, true, env), at);
+        switch (node) {
+            case LetInNode let -> walk(let.getBody(), Environment.let(let, env), at);
+            case SubstInNode instance -> walk(instance.getBody(), Environment.substituted(instance, env), at);
+            case OpApplNode application when mentionsAssignedState(application, env) -> walk(application, env, at);
+            default -> {
+                constrain(null, node, at);
+                guard(condition(node, true, env), at);
+            }
         }
     }
 

@@ -39,15 +39,15 @@ public record Conjunct(Supplier<Term> condition, SemanticNode node, Environment 
     }
 
     private void split(Translator translator, List<Conjunct> parts) {
-        if (node instanceof LetInNode let) {
-            new Conjunct(condition, let.getBody(), Environment.let(let, env)).split(translator, parts);
-        } else if (node instanceof SubstInNode instance) {
-            new Conjunct(condition, instance.getBody(), Environment.substituted(instance, env))
-                    .split(translator, parts);
-        } else if (node instanceof OpApplNode application && !(env.find(application.getOperator()) instanceof Lazy)) {
-            split(application, translator, parts);
-        } else {
-            parts.add(this);
+        switch (node) {
+            case LetInNode let ->
+                new Conjunct(condition, let.getBody(), Environment.let(let, env)).split(translator, parts);
+            case SubstInNode instance ->
+                new Conjunct(condition, instance.getBody(), Environment.substituted(instance, env))
+                        .split(translator, parts);
+            case OpApplNode application
+            when !(env.find(application.getOperator()) instanceof Lazy) -> split(application, translator, parts);
+            default -> parts.add(this);
         }
     }
 

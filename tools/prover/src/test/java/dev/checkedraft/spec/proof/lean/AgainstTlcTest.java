@@ -110,7 +110,7 @@ class AgainstTlcTest {
         return IntStream.range(OF_SPECS.size(), FORMULAS.size())
                 .filter(k -> evaluation.printed(k).contains(fault.get(0)))
                 .mapToObj(k -> new Column(evaluation.printed(k).replace(fault.get(0), fault.get(1)), k, fault))
-                .sorted(Comparator.comparing(column -> column.lean.length()))
+                .sorted(Comparator.comparingInt(column -> column.lean.length()))
                 .limit(PLANTED)
                 .toList();
     }

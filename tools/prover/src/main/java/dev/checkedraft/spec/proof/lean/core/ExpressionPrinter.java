@@ -93,31 +93,28 @@ final class ExpressionPrinter {
 
     /** Prints the kinds of expression whose values are never null or borrowed. */
     private String plain(Tree tree) {
-        if (tree instanceof LiteralTree literal) {
-            return VariablePrinter.constant(literal.getValue());
-        } else if (tree instanceof BinaryTree operation) {
-            return binary(operation);
-        } else if (tree instanceof UnaryTree not && tree.getKind() == Tree.Kind.LOGICAL_COMPLEMENT) {
-            return fill("(!#)", code(not.getExpression()));
-        } else if (tree instanceof TypeCastTree cast && sources.type(tree).getKind() == TypeKind.INT) {
-            return fill("(Jdk.wrapInt #)", code(cast.getExpression()));
-        } else if (tree instanceof InstanceOfTree test) {
-            return instanceOf(test);
-        } else if (tree instanceof ArrayAccessTree cell) {
-            return fill(
-                    "(← Jdk.get # #)",
-                    content(cell.getExpression()).code(),
-                    readOnly(cell.getIndex()).code());
-        } else if (tree instanceof NewArrayTree array && array.getInitializers() == null) {
-            return newArray(sources.type(tree), code(array.getDimensions().get(0)));
-        } else if (tree instanceof NewClassTree creation && creation.getClassBody() == null) {
-            return new CallPrinter(block).creation(creation);
-        } else if (tree instanceof LambdaExpressionTree lambda) {
-            return lambda(lambda);
-        } else if (tree instanceof MemberReferenceTree reference) {
-            return methodReference(reference);
-        }
-        throw Unsupported.syntax(tree);
+        return switch (tree) {
+            case LiteralTree literal -> VariablePrinter.constant(literal.getValue());
+            case BinaryTree operation -> binary(operation);
+            case UnaryTree not
+            when tree.getKind() == Tree.Kind.LOGICAL_COMPLEMENT -> fill("(!#)", code(not.getExpression()));
+            case TypeCastTree cast
+            when sources.type(tree).getKind() == TypeKind.INT -> fill("(Jdk.wrapInt #)", code(cast.getExpression()));
+            case InstanceOfTree test -> instanceOf(test);
+            case ArrayAccessTree cell ->
+                fill(
+                        "(← Jdk.get # #)",
+                        content(cell.getExpression()).code(),
+                        readOnly(cell.getIndex()).code());
+            case NewArrayTree array
+            when array.getInitializers() == null ->
+                newArray(sources.type(tree), code(array.getDimensions().get(0)));
+            case NewClassTree creation
+            when creation.getClassBody() == null -> new CallPrinter(block).creation(creation);
+            case LambdaExpressionTree lambda -> lambda(lambda);
+            case MemberReferenceTree reference -> methodReference(reference);
+            default -> throw Unsupported.syntax(tree);
+        };
     }
 
     private Operand conditional(ConditionalExpressionTree tree) {

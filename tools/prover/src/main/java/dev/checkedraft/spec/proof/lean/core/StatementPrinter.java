@@ -49,34 +49,34 @@ final class StatementPrinter {
     }
 
     private void statement(StatementTree tree) {
-        if (tree instanceof BlockTree statements) {
-            statements.getStatements().forEach(this::print);
-        } else if (tree instanceof VariableTree variable) {
-            declaration(variable);
-        } else if (tree instanceof ExpressionStatementTree statement) {
-            new WritePrinter(block).print(statement.getExpression());
-        } else if (tree instanceof IfTree branch) {
-            block.nest(
-                    "if " + expressions.code(branch.getCondition()) + " then", () -> print(branch.getThenStatement()));
-            StatementTree otherwise = branch.getElseStatement();
-            if (otherwise != null) {
-                block.nest("else", () -> print(otherwise));
+        switch (tree) {
+            case BlockTree statements -> statements.getStatements().forEach(this::print);
+            case VariableTree variable -> declaration(variable);
+            case ExpressionStatementTree statement -> new WritePrinter(block).print(statement.getExpression());
+            case IfTree branch -> {
+                block.nest(
+                        "if " + expressions.code(branch.getCondition()) + " then",
+                        () -> print(branch.getThenStatement()));
+                StatementTree otherwise = branch.getElseStatement();
+                if (otherwise != null) {
+                    block.nest("else", () -> print(otherwise));
+                }
             }
-        } else if (tree instanceof ReturnTree exit && !block.isConstructor()) {
-            TypeMirror type = block.method.getReturnType();
-            Tree result = exit.getExpression();
-            block.emit("return " + (result == null ? "()" : expressions.code(result, type, isNullable(type))));
-        } else if (tree instanceof ThrowTree exit && exit.getExpression() instanceof NewClassTree exception) {
-            throwing(exception);
-        } else if (tree instanceof EnhancedForLoopTree loop) {
-            forEach(loop);
-        } else if (tree instanceof ForLoopTree loop && loop.getCondition() != null) {
-            loop.getInitializer().forEach(this::print);
-            loop(loop.getCondition(), loop.getStatement(), loop.getUpdate());
-        } else if (tree instanceof WhileLoopTree loop) {
-            loop(loop.getCondition(), loop.getStatement(), List.of());
-        } else {
-            throw Unsupported.syntax(tree);
+            case ReturnTree exit
+            when !block.isConstructor() -> {
+                TypeMirror type = block.method.getReturnType();
+                Tree result = exit.getExpression();
+                block.emit("return " + (result == null ? "()" : expressions.code(result, type, isNullable(type))));
+            }
+            case ThrowTree exit when exit.getExpression() instanceof NewClassTree exception -> throwing(exception);
+            case EnhancedForLoopTree loop -> forEach(loop);
+            case ForLoopTree loop
+            when loop.getCondition() != null -> {
+                loop.getInitializer().forEach(this::print);
+                loop(loop.getCondition(), loop.getStatement(), loop.getUpdate());
+            }
+            case WhileLoopTree loop -> loop(loop.getCondition(), loop.getStatement(), List.of());
+            default -> throw Unsupported.syntax(tree);
         }
     }
 
@@ -126,20 +126,23 @@ final class StatementPrinter {
      * toString} cannot reach the heap. It could throw, which is one reason for the {@link Checksums}.
      */
     private void message(Tree tree) {
-        if (tree instanceof ParenthesizedTree inner) {
-            message(inner.getExpression());
-        } else if (tree instanceof BinaryTree concatenation
-                && !sources.type(tree).getKind().isPrimitive()) {
-            message(concatenation.getLeftOperand());
-            message(concatenation.getRightOperand());
-        } else if (tree instanceof ConditionalExpressionTree choice) {
-            block.nest(
-                    "if " + expressions.code(choice.getCondition()) + " then",
-                    () -> message(choice.getTrueExpression()));
-            block.nest("else", () -> message(choice.getFalseExpression()));
-        } else {
-            types.value(sources.type(tree));
-            block.discard(expressions.print(tree));
+        switch (tree) {
+            case ParenthesizedTree inner -> message(inner.getExpression());
+            case BinaryTree concatenation
+            when !sources.type(tree).getKind().isPrimitive() -> {
+                message(concatenation.getLeftOperand());
+                message(concatenation.getRightOperand());
+            }
+            case ConditionalExpressionTree choice -> {
+                block.nest(
+                        "if " + expressions.code(choice.getCondition()) + " then",
+                        () -> message(choice.getTrueExpression()));
+                block.nest("else", () -> message(choice.getFalseExpression()));
+            }
+            default -> {
+                types.value(sources.type(tree));
+                block.discard(expressions.print(tree));
+            }
         }
     }
 }

@@ -118,14 +118,14 @@ final class VariablePrinter {
     }
 
     static String constant(@Nullable Object value) {
-        if (value instanceof String text) {
-            return "(" + Arrays.toString(text.chars().toArray()) + " : Jdk.Str)";
-        } else if (value instanceof Integer || value instanceof Long) {
-            return "(" + value + " : Int)";
-        } else if (value instanceof Boolean) {
-            return value.toString();
-        }
-        throw new Unsupported(value == null ? "a static field that is not a constant" : "a constant of this type");
+        return switch (value) {
+            case String text -> "(" + Arrays.toString(text.chars().toArray()) + " : Jdk.Str)";
+            case Integer _, Long _ -> "(" + value + " : Int)";
+            case Boolean _ -> value.toString();
+            case null, default ->
+                throw new Unsupported(
+                        value == null ? "a static field that is not a constant" : "a constant of this type");
+        };
     }
 
     private static boolean isThis(Tree tree) {

@@ -32,24 +32,25 @@ final class WritePrinter {
     }
 
     void print(Tree tree) {
-        if (tree instanceof AssignmentTree assignment && assignment.getVariable() instanceof ArrayAccessTree cell) {
-            require(block.local(target(cell.getExpression())) != null, "modifying an array in a field");
-            String index = expressions.code(cell.getIndex());
-            String value = expressions.code(assignment.getExpression());
-            update(cell.getExpression(), array -> fill("(← Jdk.set # # #)", array, index, value));
-        } else if (tree instanceof AssignmentTree assignment) {
-            assign(assignment.getVariable(), assignment.getExpression());
-        } else if (tree instanceof CompoundAssignmentTree assignment) {
-            String old = expressions.code(assignment.getVariable());
-            store(
-                    assignment.getVariable(),
-                    expressions.arithmetic(tree, old, expressions.code(assignment.getExpression())));
-        } else if (tree instanceof UnaryTree step) {
-            store(step.getExpression(), expressions.arithmetic(tree, expressions.code(step.getExpression()), "1"));
-        } else if (tree instanceof MethodInvocationTree call) {
-            call(call);
-        } else {
-            throw Unsupported.syntax(tree);
+        switch (tree) {
+            case AssignmentTree assignment
+            when assignment.getVariable() instanceof ArrayAccessTree cell -> {
+                require(block.local(target(cell.getExpression())) != null, "modifying an array in a field");
+                String index = expressions.code(cell.getIndex());
+                String value = expressions.code(assignment.getExpression());
+                update(cell.getExpression(), array -> fill("(← Jdk.set # # #)", array, index, value));
+            }
+            case AssignmentTree assignment -> assign(assignment.getVariable(), assignment.getExpression());
+            case CompoundAssignmentTree assignment -> {
+                String old = expressions.code(assignment.getVariable());
+                store(
+                        assignment.getVariable(),
+                        expressions.arithmetic(tree, old, expressions.code(assignment.getExpression())));
+            }
+            case UnaryTree step ->
+                store(step.getExpression(), expressions.arithmetic(tree, expressions.code(step.getExpression()), "1"));
+            case MethodInvocationTree call -> call(call);
+            default -> throw Unsupported.syntax(tree);
         }
     }
 
