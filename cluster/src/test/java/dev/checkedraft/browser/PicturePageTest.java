@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.Rectangle;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the page that shows a validated run: drawing, stepping, filtering and links. */
 @Tag("browser") // a browser
@@ -92,7 +92,7 @@ class PicturePageTest {
         List<ObjectNode> lines = new ArrayList<>();
         run.forEach(line -> lines.add(line.deepCopy()));
         lines.stream()
-                .filter(line -> line.path("event").asText().equals(action))
+                .filter(line -> line.path("event").asString().equals(action))
                 .findFirst()
                 .ifPresent(change);
         return lines;
@@ -116,7 +116,7 @@ class PicturePageTest {
                 "role[i] = Leader",
                 withChange(
                         "Propose",
-                        event -> event.put("node", event.path("node").asText().equals("n1") ? "n2" : "n1")),
+                        event -> event.put("node", event.path("node").asString().equals("n1") ? "n2" : "n1")),
                 "no such message was sent",
                 withChange(
                         "HandleRequestVoteResponse",
@@ -164,7 +164,7 @@ class PicturePageTest {
         assertEquals(1, selectedEvent(browser));
         browser.press("jj", Keys.ARROW_DOWN, "k");
         assertEquals(3, selectedEvent(browser));
-        assertTrue(browser.text("#event").contains(run.get(3).path("event").asText()), browser.text("#event"));
+        assertTrue(browser.text("#event").contains(run.get(3).path("event").asString()), browser.text("#event"));
         browser.press(Keys.END);
         assertEquals(last, selectedEvent(browser));
         browser.find("#slider").sendKeys(Keys.HOME, Keys.ARROW_RIGHT);

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport.Verdict;
 import dev.checkedraft.conform.Conformance;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.support.ReflectionSupport;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Injects the bugs of {@code example-bugs.txt} into the examples, and checks that the tests which users copy find them. */
 class InjectedBugsTest {
@@ -216,17 +216,17 @@ class InjectedBugsTest {
             new ObjectMapper().readTree(file.toFile()).get("bugs").forEach(bugs::add);
         }
         for (JsonNode bug : bugs) {
-            if (bug.get("id").asText().equals(id)) {
+            if (bug.get("id").asString().equals(id)) {
                 for (JsonNode edit : bug.get("edits")) {
-                    String file = edit.get("file").asText();
+                    String file = edit.get("file").asString();
                     String text = sources.getOrDefault(file, Files.readString(CORE.resolve(file)));
                     sources.put(
                             file,
                             EditedClasses.replaceOnce(
                                     file,
                                     text,
-                                    edit.get("find").asText(),
-                                    edit.get("replace").asText()));
+                                    edit.get("find").asString(),
+                                    edit.get("replace").asString()));
                 }
             }
         }

@@ -1,6 +1,5 @@
 package dev.checkedraft.cluster.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.torture.ProcessFaults.Violation;
 import java.net.http.HttpClient;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks the nodes' reported status: those that have applied the same entries have equal rows, and the leader has the
@@ -49,11 +49,11 @@ final class NodeStateCheck {
     }
 
     private void check(JsonNode state) throws Violation {
-        long applied = state.path("applied").asLong();
+        long applied = state.path("applied").asLong(0);
         JsonNode other = seen.putIfAbsent(applied, state);
         if (other != null && !other.path("digest").equals(state.path("digest"))) {
-            throw new Violation(state.path("id").asText() + " and "
-                    + other.path("id").asText() + " have applied the same " + applied
+            throw new Violation(state.path("id").asString("") + " and "
+                    + other.path("id").asString("") + " have applied the same " + applied
                     + " entries, and their keys or sessions differ");
         }
     }
@@ -64,7 +64,7 @@ final class NodeStateCheck {
         while (true) {
             List<JsonNode> states = fetchAndCheck();
             long different = states.stream()
-                    .map(state -> state.path("applied").asLong())
+                    .map(state -> state.path("applied").asLong(0))
                     .distinct()
                     .count();
             if (states.size() == urls.size() && different == 1) {
@@ -81,16 +81,16 @@ final class NodeStateCheck {
     /** Checks that the leader, if there is one, has these voters. */
     void checkVoters(Set<String> expected) throws InterruptedException, Violation {
         JsonNode leader = fetchAndCheck().stream()
-                .filter(state -> state.path("role").asText().equals("Leader"))
-                .max(Comparator.comparingLong(state -> state.path("currentTerm").asLong()))
+                .filter(state -> state.path("role").asString("").equals("Leader"))
+                .max(Comparator.comparingLong(state -> state.path("currentTerm").asLong(0)))
                 .orElse(null);
         if (leader == null) {
             return;
         }
         Set<String> voters = new TreeSet<>();
-        leader.path("voters").forEach(set -> set.forEach(voter -> voters.add(voter.asText())));
+        leader.path("voters").forEach(set -> set.forEach(voter -> voters.add(voter.asString(""))));
         if (!voters.equals(expected)) {
-            throw new Violation(leader.path("id").asText() + " has the voters " + voters + ", but " + expected
+            throw new Violation(leader.path("id").asString("") + " has the voters " + voters + ", but " + expected
                     + " were requested last");
         }
     }

@@ -51,7 +51,7 @@ class ClusterVotersTest {
     private static List<String> voters(KvResponse answer) {
         assertEquals(200, answer.status(), answer::toString);
         List<String> voters = new ArrayList<>();
-        answer.body().path("voters").forEach(voter -> voters.add(voter.asText()));
+        answer.body().path("voters").forEach(voter -> voters.add(voter.asString()));
         return voters;
     }
 

@@ -1,7 +1,5 @@
 package dev.checkedraft.cluster.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.NodeProcess;
@@ -21,6 +19,9 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Measures a cluster of three processes after many writes to few keys: how soon it answers after {@code kill -9}, and
@@ -66,7 +67,7 @@ final class HistoryBenchmark {
             return new JsonMapper()
                     .readTree(http.send(request, HttpResponse.BodyHandlers.ofString())
                             .body());
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             return null;
         }
     }
@@ -75,7 +76,7 @@ final class HistoryBenchmark {
         while (true) {
             for (Member member : members) {
                 JsonNode status = status(member);
-                if (status != null && status.path("role").asText().equals("Leader")) {
+                if (status != null && status.path("role").asString().equals("Leader")) {
                     return member;
                 }
             }

@@ -205,7 +205,7 @@ class TlsTest {
         KvClient plain = new KvClient(KvClient.http(), List.of(members.get(0).url()), Duration.ofSeconds(60));
         KvClient.KvResponse answer = plain.put("a", "2");
         assertEquals(400, answer.status());
-        assertEquals("expected https", answer.body().path("error").asText());
+        assertEquals("expected https", answer.body().path("error").asString());
     }
 
     /** Certificates expire. If all nodes had to restart for new ones, the cluster would have no quorum meanwhile. */

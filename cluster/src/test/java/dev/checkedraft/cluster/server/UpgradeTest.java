@@ -3,8 +3,6 @@ package dev.checkedraft.cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.OnlineValidation;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Opens what released versions have left of a cluster of three, of which n2 was stopped and the others were killed. Each
@@ -95,7 +95,7 @@ class UpgradeTest {
         }
         KvClient client = new KvClient(http, members.stream().map(Member::url).toList(), Duration.ofMinutes(1));
         for (Map.Entry<String, JsonNode> key : expected.get("keys").properties()) {
-            assertEquals(key.getValue().asText(), client.get(key.getKey()).value());
+            assertEquals(key.getValue().asString(), client.get(key.getKey()).value());
         }
         TestNodes.await(() ->
                 nodes.stream().map(node -> node.status().applied()).distinct().count() == 1);
@@ -127,7 +127,7 @@ class UpgradeTest {
             })
     void opensDataAndContinuesTraces(String sample) throws IOException, InterruptedException {
         JsonNode expected = unpack(sample);
-        check(directory, expected, expected.get("digest").textValue());
+        check(directory, expected, expected.get("digest").stringValue());
         if (expected.hasNonNull("voters")) {
             assertEquals(
                     expected.get("voters").get(0),

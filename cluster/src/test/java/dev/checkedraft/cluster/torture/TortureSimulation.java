@@ -1,7 +1,5 @@
 package dev.checkedraft.cluster.torture;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.cluster.KvClient.KvResponse;
 import dev.checkedraft.cluster.kv.CommandResult;
 import dev.checkedraft.cluster.kv.KvStore;
@@ -50,6 +48,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Simulates torture in one thread, without processes, sockets and clock: the same nodes, stores, planted faults and
@@ -415,11 +414,7 @@ final class TortureSimulation {
         }
 
         private static KvResponse answer(CommandResult outcome) {
-            try {
-                return new KvResponse(outcome.status(), new JsonMapper().readTree(outcome.json()));
-            } catch (JsonProcessingException e) {
-                throw new IllegalArgumentException(e);
-            }
+            return new KvResponse(outcome.status(), new JsonMapper().readTree(outcome.json()));
         }
     }
 }

@@ -1,8 +1,5 @@
 package dev.checkedraft.text;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
@@ -18,13 +15,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * Writes values as JSON, in the same form for traces, ports and the cluster: whole numbers, strings, booleans, null,
  * optionals, collections, maps and public records. Throws {@link IllegalArgumentException} for any other value.
  */
 public final class JsonWriter {
-    private static final JsonFactory JSON = new JsonFactory();
+    /** Leaves the streams open, and escapes characters beyond U+FFFF in UTF-8 output, as saved traces do. */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+            .recyclerPool(JsonRecyclerPools.threadLocalPool())
+            .build();
 
     /** A value that converts itself to a writable value on demand, so that the converted form is not kept in memory. */
     public interface Convertible {
@@ -36,22 +46,25 @@ public final class JsonWriter {
     /** Formats a value on one line. */
     public static String text(@Nullable Object value) {
         StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
             write(json, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (JacksonException e) {
+            throw new UncheckedIOException(JsonErrors.asIoException(e));
         }
         return text.toString();
     }
 
     /** Writes a value on one line, in UTF-8, and leaves the stream open. */
     public static void write(OutputStream out, Object value) throws IOException {
-        try (JsonGenerator json = JSON.createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), out)) {
             write(json, value);
+        } catch (JacksonException e) {
+            throw JsonErrors.asIoException(e);
         }
     }
 
-    public static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+    /** Writes a value with the caller's generator, whose {@link JacksonException} the caller must handle. */
+    public static void write(JsonGenerator json, @Nullable Object value) {
         if (value == null) {
             json.writeNull();
         } else if (value instanceof Long || value instanceof Integer || value instanceof LongAdder) {
@@ -67,15 +80,15 @@ public final class JsonWriter {
         } else if (value instanceof Entry entry) {
             Voters voters = entry.voters();
             json.writeStartObject();
-            json.writeNumberField("term", entry.term());
-            json.writeFieldName(voters == null ? "value" : "voters");
+            json.writeNumberProperty("term", entry.term());
+            json.writeName(voters == null ? "value" : "voters");
             write(json, voters == null ? entry.value() : voters);
             json.writeEndObject();
         } else if (value instanceof LogChange log) {
             // Written field by field, because log changes are too frequent in traces for reflection.
             json.writeStartObject();
-            json.writeNumberField("from", log.from());
-            json.writeFieldName("entries");
+            json.writeNumberProperty("from", log.from());
+            json.writeName("entries");
             write(json, log.entries());
             json.writeEndObject();
         } else if (value instanceof Voters voters) {
@@ -83,7 +96,7 @@ public final class JsonWriter {
         } else if (value instanceof Map<?, ?> map) {
             json.writeStartObject();
             for (Map.Entry<?, ?> field : map.entrySet()) {
-                json.writeFieldName(String.valueOf(field.getKey()));
+                json.writeName(String.valueOf(field.getKey()));
                 write(json, field.getValue());
             }
             json.writeEndObject();

@@ -3,7 +3,6 @@ package dev.checkedraft.trace;
 import static dev.checkedraft.trace.TraceHeader.ANY_RAFT;
 import static dev.checkedraft.trace.TraceHeader.MEMBERS;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.MessageKind.FieldType;
 import dev.checkedraft.core.Voters;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JsonToken;
 
 /** Parses each line after the header as an event. */
 final class EventParser extends StateParser {
@@ -144,7 +144,7 @@ final class EventParser extends StateParser {
     }
 
     @Override
-    TraceFormatException unknownKey(String key, ObjectFormat<?> format) throws IOException {
+    TraceFormatException unknownKey(String key, ObjectFormat<?> format) {
         return format == EVENT && key.equals("format")
                 ? problem("a second header: use one file per run, or one per server with --merge; a server that"
                         + " restarts continues its trace with a Restart event")

@@ -3,7 +3,6 @@ package dev.checkedraft.trace;
 import static dev.checkedraft.trace.TraceHeader.ANY_RAFT;
 import static dev.checkedraft.trace.TraceHeader.MEMBERS;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
@@ -18,6 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
 
 /** Parses the first line of a trace as its header. */
 final class HeaderParser extends StateParser {
@@ -126,7 +127,7 @@ final class HeaderParser extends StateParser {
     boolean hasFormat(String format) {
         try {
             return format.equals(lookAhead(() -> string("the format's name"), "format"));
-        } catch (IOException e) {
+        } catch (IOException | JacksonException e) {
             return false;
         }
     }
@@ -158,7 +159,7 @@ final class HeaderParser extends StateParser {
     }
 
     private String format() throws IOException {
-        if (is(JsonToken.VALUE_STRING) && in.getText().equals(MessageLogHeader.FORMAT)) {
+        if (is(JsonToken.VALUE_STRING) && in.getString().equals(MessageLogHeader.FORMAT)) {
             throw problem("expected a trace, found a message log: only validate accepts one, and not together with"
                     + " traces, --follow, --by-the-book, --without or --html");
         }
@@ -230,7 +231,7 @@ final class HeaderParser extends StateParser {
      * The error for an unknown key, with a better message if the key needs a later version or the line is no header.
      */
     @Override
-    TraceFormatException unknownKey(String key, ObjectFormat<?> format) throws IOException {
+    TraceFormatException unknownKey(String key, ObjectFormat<?> format) {
         if (format == HEADER && HEADER.since(key) > version) {
             return problem("expected \"version\":" + HEADER.since(key) + " in a header with \"" + key + "\"");
         }
@@ -365,12 +366,12 @@ final class HeaderParser extends StateParser {
         Map<String, String> about = new LinkedHashMap<>();
         require(JsonToken.START_OBJECT, "an object with string values");
         while (in.nextToken() != JsonToken.END_OBJECT) {
-            String key = in.getText();
+            String key = in.getString();
             JsonToken token = in.nextToken();
             if (token == null || !token.isScalarValue() || (token == JsonToken.VALUE_NUMBER_FLOAT && in.isNaN())) {
                 throw expected("a string, a number, true, false or null");
             }
-            if (about.put(key, in.getText()) != null) {
+            if (about.put(key, in.getString()) != null) {
                 throw repeatedKey(key);
             }
             if (about.size() > MAX_ABOUT) {

@@ -1,12 +1,12 @@
 package dev.checkedraft.trace;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.MessageKind.FieldType;
 import dev.checkedraft.text.LineReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.core.JsonToken;
 
 /** Parses a line of a log of messages, and checks that it has the fields of its type. */
 final class MessageParser extends StateParser {
@@ -91,7 +91,7 @@ final class MessageParser extends StateParser {
     }
 
     @Override
-    TraceFormatException unknownKey(String key, ObjectFormat<?> format) throws IOException {
+    TraceFormatException unknownKey(String key, ObjectFormat<?> format) {
         return format == MESSAGE && key.equals("format")
                 ? problem("a second header: remove it, or give the files of one run to validate --merge")
                 : super.unknownKey(key, format);

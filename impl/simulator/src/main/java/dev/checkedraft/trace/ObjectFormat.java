@@ -1,11 +1,11 @@
 package dev.checkedraft.trace;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * A table of the keys that one kind of object in a trace may have, each at most once and in any order.
@@ -57,7 +57,7 @@ final class ObjectFormat<P extends LineParser> {
         parser.require(JsonToken.START_OBJECT, what);
         @Nullable Object[] values = new @Nullable Object[keys.length];
         JsonParser in = parser.in;
-        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+        for (String name = in.nextName(); name != null; name = in.nextName()) {
             int position = position(name);
             if (in.nextToken() != JsonToken.VALUE_NULL || LineParser.isNullAValue(name)) {
                 if (position < 0 || keys[position].since > parser.version) {

@@ -3,7 +3,6 @@ package dev.checkedraft.trace;
 import static dev.checkedraft.trace.TraceHeader.ANY_RAFT;
 import static dev.checkedraft.trace.TraceHeader.MEMBERS;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JsonToken;
 
 /** Parses the states of servers, for the header and for events. */
 abstract class StateParser extends TreeParser {
@@ -80,10 +80,10 @@ abstract class StateParser extends TreeParser {
     String timestamp() throws IOException {
         boolean isScalar =
                 is(JsonToken.VALUE_STRING) || is(JsonToken.VALUE_NUMBER_INT) || is(JsonToken.VALUE_NUMBER_FLOAT);
-        if (!isScalar || in.getText().length() > MAX_TIME) {
+        if (!isScalar || in.getString().length() > MAX_TIME) {
             throw expected("a number, or a string of at most " + MAX_TIME + " characters");
         }
-        return in.getText();
+        return in.getString();
     }
 
     String server() throws IOException {

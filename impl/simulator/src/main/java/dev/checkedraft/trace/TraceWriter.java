@@ -1,11 +1,7 @@
 package dev.checkedraft.trace;
 
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
+import dev.checkedraft.text.JsonErrors;
 import dev.checkedraft.text.JsonWriter;
-import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -13,24 +9,31 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonEncoding;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /**
  * Writes a trace as NDJSON in UTF-8: the header, then one event per line (see {@code docs/FORMAT.md}). The
  * same events always give the same bytes. Throws {@link UncheckedIOException} if writing fails.
  */
 public final class TraceWriter implements TraceSink, AutoCloseable {
-    /** Writes no separators between values, because this class writes the line ends. */
-    private static final JsonFactory JSON =
-            new JsonFactoryBuilder().rootValueSeparator("").build();
+    /**
+     * Writes no separators between values, because this class writes the line ends. Escapes characters beyond U+FFFF,
+     * so that a run keeps the bytes of its saved trace.
+     */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .rootValueSeparator("")
+            .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+            .build();
 
     private final JsonGenerator json;
 
     private TraceWriter(OutputStream out) {
-        try {
-            json = JSON.createGenerator(out, JsonEncoding.UTF8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        json = JSON.createGenerator(ObjectWriteContext.empty(), out, JsonEncoding.UTF8);
     }
 
     /** Continues a trace whose header is already written. Closing the writer closes {@code out}. */
@@ -62,8 +65,8 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
             field("initial", header.initial().isEmpty() ? null : header.initial());
             field("about", header.about());
             endLine();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (JacksonException e) {
+            throw new UncheckedIOException(JsonErrors.asIoException(e));
         }
     }
 
@@ -74,7 +77,7 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
         return sorted;
     }
 
-    private void endLine() throws IOException {
+    private void endLine() {
         json.writeEndObject();
         json.writeRaw('\n');
     }
@@ -83,8 +86,8 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
     public void flush() {
         try {
             json.flush();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (JacksonException e) {
+            throw new UncheckedIOException(JsonErrors.asIoException(e));
         }
     }
 
@@ -102,15 +105,15 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
             field("state", event.state().isEmpty() ? null : event.state());
             field("unknown", event.unknown().isEmpty() ? null : event.unknown());
             endLine();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (JacksonException e) {
+            throw new UncheckedIOException(JsonErrors.asIoException(e));
         }
     }
 
     /** Writes a key and its value, or nothing if the value is null. */
-    private void field(String key, @Nullable Object value) throws IOException {
+    private void field(String key, @Nullable Object value) {
         if (value != null) {
-            json.writeFieldName(key);
+            json.writeName(key);
             JsonWriter.write(json, value);
         }
     }
@@ -119,8 +122,8 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
     public void close() {
         try {
             json.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (JacksonException e) {
+            throw new UncheckedIOException(JsonErrors.asIoException(e));
         }
     }
 }

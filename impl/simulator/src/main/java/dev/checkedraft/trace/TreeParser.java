@@ -1,6 +1,5 @@
 package dev.checkedraft.trace;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.text.LineReader;
 import java.io.IOException;
 import java.util.Collection;
@@ -8,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JsonToken;
 
 /** Parses untyped JSON values for traces of an edited spec, where only the spec knows each value's type. */
 abstract class TreeParser extends LineParser {
@@ -33,7 +33,7 @@ abstract class TreeParser extends LineParser {
             }
             return (int) number;
         } else if (is(JsonToken.VALUE_STRING)) {
-            return in.getText();
+            return in.getString();
         }
         return is(JsonToken.VALUE_NULL) ? Optional.empty() : bool();
     }
@@ -62,8 +62,8 @@ abstract class TreeParser extends LineParser {
     /** Reads an object, without the keys for which {@code value} returns null. */
     private Map<String, Object> members(KeyedValue<String, @Nullable Object> value) throws IOException {
         Map<String, Object> members = new LinkedHashMap<>();
-        while (in.nextToken() == JsonToken.FIELD_NAME) {
-            String key = in.getText();
+        while (in.nextToken() == JsonToken.PROPERTY_NAME) {
+            String key = in.getString();
             in.nextToken();
             if (members.containsKey(key)) {
                 throw repeatedKey(key);

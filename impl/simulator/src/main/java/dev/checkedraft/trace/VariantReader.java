@@ -1,6 +1,5 @@
 package dev.checkedraft.trace;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.util.HashMap;
@@ -9,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JsonToken;
 
 /**
  * Reads a trace of an edited spec. It follows the same encoding rules as {@link TraceReader}, but takes its names from the
@@ -121,7 +121,7 @@ public final class VariantReader extends StateParser {
 
     /** Reads the event's server. A server whose name is a number may be written without quotation marks. */
     private String node() throws IOException {
-        return is(JsonToken.VALUE_NUMBER_INT) && servers.contains(in.getText()) ? in.getText() : server();
+        return is(JsonToken.VALUE_NUMBER_INT) && servers.contains(in.getString()) ? in.getString() : server();
     }
 
     /** Returns a copy of the error, with a note appended to its message. */

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 class TraceWriterTest {
     private static final List<String> SERVERS = List.of("a", "b");
@@ -156,8 +157,18 @@ class TraceWriterTest {
             }
         };
         TraceWriter writer = new TraceWriter(full, HEADER);
+        TraceEvent large = new TraceEvent(Action.PROPOSE, "a", null, null, "x".repeat(100_000), Map.of());
+        TraceHeader largeHeader = new TraceHeader(SERVERS, Set.of(), Map.of("note", "x".repeat(100_000)));
 
-        assertThrows(UncheckedIOException.class, writer::close);
+        for (Executable write : List.<Executable>of(
+                writer::close,
+                () -> new TraceWriter(full, HEADER).flush(),
+                () -> new TraceWriter(full, HEADER).accept(large),
+                () -> new TraceWriter(full, largeHeader))) {
+            assertEquals(
+                    "no space left on device",
+                    assertThrows(UncheckedIOException.class, write).getCause().getMessage());
+        }
     }
 
     @Test

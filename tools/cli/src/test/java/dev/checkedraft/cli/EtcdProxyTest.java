@@ -9,8 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,6 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Records three members of an unmodified etcd with examples/etcd/proxy.py, as its README.md describes. */
 @Tag("real-time") // processes, sockets and elections
@@ -119,7 +120,7 @@ class EtcdProxyTest {
                     return new ObjectMapper().readTree(response.body());
                 }
                 last = response.body();
-            } catch (IOException e) {
+            } catch (IOException | JacksonException e) {
                 last = e.toString();
             }
             Thread.sleep(300);
@@ -131,7 +132,7 @@ class EtcdProxyTest {
     private String put(int member) throws InterruptedException {
         return call(member, "kv/put", "{\"key\":\"aw==\",\"value\":\"dg==\"}")
                 .at("/header/member_id")
-                .asText();
+                .asString();
     }
 
     @BeforeEach
@@ -341,7 +342,7 @@ class EtcdProxyTest {
                 "json",
                 Files.write(log, withoutAcknowledgements).toString());
         JsonNode violation = new ObjectMapper().readTree(unsafe.out()).get("violation");
-        assertEquals("CommitRule", violation.get("rule").asText());
+        assertEquals("CommitRule", violation.get("rule").asString());
         assertTrue(violation.has("time"), violation::toString);
     }
 }

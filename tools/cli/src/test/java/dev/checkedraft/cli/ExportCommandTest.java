@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.report.tlaexport.TraceModule;
 import java.io.File;
 import java.io.IOException;
@@ -21,6 +19,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks the formats of {@code raft export}. */
 class ExportCommandTest {
@@ -99,9 +99,9 @@ class ExportCommandTest {
     @Test
     void exportsStatesAsItf() throws IOException {
         JsonNode itf = JSON.readTree(exported("itf"));
-        assertEquals("ITF", itf.at("/#meta/format").asText());
+        assertEquals("ITF", itf.at("/#meta/format").asString());
         Set<String> variables = new HashSet<>();
-        itf.get("vars").forEach(name -> variables.add(name.asText()));
+        itf.get("vars").forEach(name -> variables.add(name.asString()));
         assertEquals(
                 Set.of(
                         "currentTerm",
@@ -120,9 +120,9 @@ class ExportCommandTest {
             assertEquals(k, states.get(k).at("/#meta/index").asInt());
             assertEquals(
                     k == 0 ? null : String.valueOf(k),
-                    states.get(k).at("/#meta/event").textValue());
+                    states.get(k).at("/#meta/event").stringValue(null));
             Set<String> names = new HashSet<>();
-            states.get(k).fieldNames().forEachRemaining(names::add);
+            states.get(k).propertyNames().forEach(names::add);
             assertTrue(names.remove("#meta"));
             assertEquals(variables, names);
             JsonNode state = states.get(k);
@@ -138,14 +138,14 @@ class ExportCommandTest {
 
     /** The pairs of a function, with the server "end" first. */
     private static String byName(JsonNode pairs) {
-        return pairs.get(0).get(0).asText().equals("end")
+        return pairs.get(0).get(0).asString().equals("end")
                 ? pairs.toString()
                 : "[" + pairs.get(1) + "," + pairs.get(0) + "]";
     }
 
     private static void assertIsValue(JsonNode value) {
         if (value.isObject() && value.has("#bigint")) {
-            assertTrue(value.size() == 1 && value.get("#bigint").asText().matches("-?\\d+"), value.toString());
+            assertTrue(value.size() == 1 && value.get("#bigint").asString().matches("-?\\d+"), value.toString());
         } else if (value.isObject() && value.has("#map")) {
             assertEquals(1, value.size(), value.toString());
             value.get("#map").forEach(pair -> assertEquals(2, pair.size()));
@@ -153,11 +153,11 @@ class ExportCommandTest {
         } else if (value.isObject() && value.has("#set")) {
             assertEquals(1, value.size(), value.toString());
             value.get("#set").forEach(ExportCommandTest::assertIsValue);
-        } else if (value.isContainerNode()) {
-            value.fieldNames().forEachRemaining(name -> assertFalse(name.startsWith("#"), value.toString()));
+        } else if (value.isContainer()) {
+            value.propertyNames().forEach(name -> assertFalse(name.startsWith("#"), value.toString()));
             value.forEach(ExportCommandTest::assertIsValue);
         } else {
-            assertTrue(value.isTextual() || value.isBoolean(), value.toString());
+            assertTrue(value.isString() || value.isBoolean(), value.toString());
         }
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.delivery.Delivery;
 import dev.checkedraft.delivery.Delivery.Kind;
 import dev.checkedraft.delivery.Delivery.Layout;
@@ -38,6 +37,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
+import tools.jackson.databind.JsonNode;
 
 /** Checks {@code validate --follow} as a process that a signal stops, against plain validation of what was written. */
 @Tag("real-time") // processes, signals and polling
@@ -117,7 +117,7 @@ class FollowProcessTest {
         try (OutputStream in = raft.getOutputStream()) {
             in.write((RIGHT.get(0) + "\n" + RIGHT.get(1) + "\n").getBytes(StandardCharsets.UTF_8));
         }
-        assertEquals("accepted", nextReport().path("verdict").asText());
+        assertEquals("accepted", nextReport().path("verdict").asString());
     }
 
     private JsonNode nextReport() throws IOException {
@@ -131,7 +131,7 @@ class FollowProcessTest {
     private JsonNode lastReport() throws IOException, InterruptedException {
         JsonNode report = nextReport();
         assertTrue(raft.waitFor(MAX_WAIT.toSeconds(), TimeUnit.SECONDS));
-        assertEquals(EXIT_CODES.get(report.path("verdict").asText()), raft.exitValue(), report::toString);
+        assertEquals(EXIT_CODES.get(report.path("verdict").asString()), raft.exitValue(), report::toString);
         return report;
     }
 
@@ -237,7 +237,7 @@ class FollowProcessTest {
         try {
             assertEquals(
                     "stopped while more input was arriving",
-                    stop("TERM").path("limit").asText());
+                    stop("TERM").path("limit").asString());
         } finally {
             writer.destroyForcibly();
         }

@@ -3,9 +3,6 @@ package dev.checkedraft.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Checks {@code raft validate --go-on} and {@code --known}, which continue after a divergence. */
 class GoOnTest {
@@ -225,7 +225,7 @@ class GoOnTest {
     }
 
     @Test
-    void jsonHasKeyFound() throws IOException {
+    void jsonHasKeyFound() {
         ObjectNode before = json(validate("--format=json", trace));
         ObjectNode after = json(validate("--format=json", "--go-on", trace));
         JsonNode found = after.remove("found");
@@ -236,17 +236,17 @@ class GoOnTest {
         assertEquals(6, after.remove("evidence").get("events").asInt());
         assertEquals(before, after);
         assertEquals(2, found.size());
-        assertEquals(MATCH, found.get(0).get("name").asText());
+        assertEquals(MATCH, found.get(0).get("name").asString());
         assertEquals(1, found.get(0).get("count").asInt());
-        assertEquals(trace + ":7", found.get(0).get("first").asText());
+        assertEquals(trace + ":7", found.get(0).get("first").asString());
         assertEquals(before.get("headline"), found.get(0).get("headline"));
         assertEquals(false, found.get(0).get("known").asBoolean());
         ObjectNode known = json(validate("--format=json", "--known", MATCH, "--known", VOTE, "--known", RULE, trace));
-        assertEquals("accepted", known.get("verdict").asText());
+        assertEquals("accepted", known.get("verdict").asString());
         assertTrue(known.get("found").get(1).get("known").asBoolean(), known::toString);
     }
 
-    private static ObjectNode json(CommandRun run) throws IOException {
+    private static ObjectNode json(CommandRun run) {
         return (ObjectNode) new JsonMapper().readTree(run.out());
     }
 

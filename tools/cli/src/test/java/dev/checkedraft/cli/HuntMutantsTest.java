@@ -4,8 +4,6 @@ import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs {@code raft check hunt} on the unsafe mutants of Raft.tla. */
 @Tag("mutants") // takes a few minutes
@@ -27,14 +27,14 @@ class HuntMutantsTest {
         Map<String, Integer> exits = new TreeMap<>();
         Path manifest = SpecFiles.extract().find("mutants.json");
         for (JsonNode mutant : new ObjectMapper().readTree(manifest.toFile()).path("mutants")) {
-            String id = mutant.path("id").asText();
-            if (mutant.path("module").asText().equals("MCHunt") && !HARMLESS.contains(id)) {
+            String id = mutant.path("id").asString();
+            if (mutant.path("module").asString().equals("MCHunt") && !HARMLESS.contains(id)) {
                 Path spec = SpecFiles.extract().root();
                 for (JsonNode edit : mutant.path("edits")) {
                     EditedSpecs.edit(
-                            spec.resolve(edit.path("file").asText()),
-                            edit.path("find").asText(),
-                            edit.path("replace").asText());
+                            spec.resolve(edit.path("file").asString()),
+                            edit.path("find").asString(),
+                            edit.path("replace").asString());
                 }
                 exits.put(id, raft("check", "hunt", "--spec=" + spec).exit());
             }

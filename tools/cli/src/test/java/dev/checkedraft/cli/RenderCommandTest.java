@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +25,8 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Checks the page of {@code raft render}: its events, arrows and marks, and that text in a trace cannot inject HTML.
@@ -164,7 +164,7 @@ class RenderCommandTest {
         JsonNode rows = data(page).get("rows");
         assertFalse(rows.get(0).toString().contains("after a crash"), rows.toString());
         assertTrue(rows.get(3).toString().contains("after a crash"), rows.toString());
-        assertEquals("x\\u202ey", rows.get(2).get(2).asText());
+        assertEquals("x\\u202ey", rows.get(2).get(2).asString());
         assertFalse(page.contains("\u202e"), "in the page's own text");
     }
 
@@ -178,7 +178,7 @@ class RenderCommandTest {
         int sends = 0;
         int receipts = 0;
         for (JsonNode event : events) {
-            String action = event.get("event").asText();
+            String action = event.get("event").asString();
             sends += switch (action) {
                 case "StartElection" -> 2;
                 case "SendAppendEntries", "HandleRequestVote", "HandleAppendEntries" -> 1;
@@ -202,9 +202,9 @@ class RenderCommandTest {
             assertTrue(from < to && handling.add(to), arrow.toString());
             JsonNode message = events.get(to).get("msg");
             JsonNode sender = events.get(from);
-            JsonNode sent = sender.get(sender.get("event").asText().startsWith("Send") ? "msg" : "sent");
+            JsonNode sent = sender.get(sender.get("event").asString().startsWith("Send") ? "msg" : "sent");
             assertEquals(message.get("from"), sender.get("node"));
-            sent.fieldNames().forEachRemaining(name -> {
+            sent.propertyNames().forEach(name -> {
                 if (!Set.of("from", "to", "type").contains(name)) {
                     assertEquals(message.get(name), sent.get(name), arrow.toString());
                 }
@@ -279,7 +279,7 @@ class RenderCommandTest {
         for (String line : lines) {
             JsonNode event = JSON.readTree(line);
             if (value == null && event.has("value")) {
-                value = event.get("value").asText();
+                value = event.get("value").asString();
             }
             planted.add(
                     value == null

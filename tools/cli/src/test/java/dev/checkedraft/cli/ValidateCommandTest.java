@@ -1,6 +1,7 @@
 package dev.checkedraft.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.replay.Choice;
@@ -176,6 +177,13 @@ class ValidateCommandTest {
         CoverageFile.add(coverage, one, TraceSpec.BUILT_IN);
         assertEquals(one.plus(one), CoverageFile.add(coverage, one, TraceSpec.BUILT_IN));
         assertEquals(one.plus(one), Evidence.parse(Files.readString(coverage)));
+    }
+
+    @Test
+    void rejectsCoverageWithUnknownField() throws IOException {
+        String json = Evidence.NONE.json();
+        assertEquals(Evidence.NONE, Evidence.parse(json));
+        assertThrows(IOException.class, () -> Evidence.parse("{\"mood\":1," + json.substring(1)));
     }
 
     @Test

@@ -5,14 +5,14 @@ import static dev.checkedraft.cli.CommandRun.withInput;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks how {@code validate} grades divergences, and how it reports logs of messages. */
 class ValidateGradesTest {
@@ -101,7 +101,7 @@ class ValidateGradesTest {
         assertEquals(
                 List.of("diverged", "2", "unsafe", "CommitRule", "6"),
                 List.of("/verdict", "/line", "/grade", "/violation/rule", "/violation/line").stream()
-                        .map(path -> json.at(path).asText())
+                        .map(path -> json.at(path).asString())
                         .toList());
         assertTrue(Files.readString(xml).contains("type=\"unsafe\""), Files.readString(xml));
     }
@@ -125,8 +125,8 @@ class ValidateGradesTest {
         JsonNode json = new ObjectMapper()
                 .readTree(raft("validate", "--format", "json", "--merge", one, other)
                         .out());
-        assertEquals("unsafe", json.at("/verdict").asText());
-        assertEquals(one, json.at("/violation/shownBy/0/file").asText());
+        assertEquals("unsafe", json.at("/verdict").asString());
+        assertEquals(one, json.at("/violation/shownBy/0/file").asString());
     }
 
     @Test

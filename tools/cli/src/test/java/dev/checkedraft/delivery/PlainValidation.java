@@ -3,8 +3,6 @@ package dev.checkedraft.delivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,10 +10,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The oracle for traces that arrive in pieces: plain {@code raft validate} on one file with all that was written. */
 public final class PlainValidation {
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
 
     /**
      * What must not depend on how a trace arrives.
@@ -26,8 +30,8 @@ public final class PlainValidation {
         /** The result in a JSON report, with its line counted from the start of the file that it names. */
         public static Result of(JsonNode report) {
             return new Result(
-                    report.path("verdict").asText(),
-                    report.path("grade").asText(),
+                    report.path("verdict").asString(),
+                    report.path("grade").asString(),
                     report.path("evidence").path("events").asLong(),
                     report.path("line").asLong());
         }
@@ -42,12 +46,12 @@ public final class PlainValidation {
         this.options = List.of(options);
     }
 
-    public static JsonNode parse(String report) throws IOException {
+    public static JsonNode parse(String report) {
         return JSON.readTree(report);
     }
 
     /** The JSON reports of {@code raft validate} with these arguments. */
-    public List<JsonNode> reports(String... arguments) throws IOException {
+    public List<JsonNode> reports(String... arguments) {
         List<String> command = new ArrayList<>(List.of("validate", "--format=json"));
         command.addAll(options);
         command.addAll(List.of(arguments));
@@ -70,7 +74,7 @@ public final class PlainValidation {
     /** The result in a report on what a server has written. */
     public static Result of(JsonNode report, WritingServer server) {
         Result result = Result.of(report);
-        long line = result.line == 0 ? 0 : server.line(report.path("file").asText(), result.line);
+        long line = result.line == 0 ? 0 : server.line(report.path("file").asString(), result.line);
         return new Result(result.verdict, result.grade, result.events, line);
     }
 
@@ -90,7 +94,7 @@ public final class PlainValidation {
 
     private String assertAgrees(JsonNode followed, WritingServer server, boolean comparesGrade) throws IOException {
         Result result = of(followed, server);
-        String limit = followed.path("limit").asText();
+        String limit = followed.path("limit").asString();
         if (Stream.of("was truncated", "was rotated away", "was compressed or copied")
                 .anyMatch(limit::contains)) {
             assertTrue(server.mayHaveLostLines(), followed::toString);
@@ -121,7 +125,7 @@ public final class PlainValidation {
     private static boolean isWhole(String line) {
         try {
             return parse(line).isObject();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return false;
         }
     }

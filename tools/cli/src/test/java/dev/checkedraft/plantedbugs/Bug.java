@@ -1,13 +1,14 @@
 package dev.checkedraft.plantedbugs;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.mutation.EditedClasses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A bug that can be planted in the Java core.
@@ -70,10 +71,10 @@ record Bug(String id, String what, String breaks, List<Edit> edits) {
 
     private static List<Bug> read(String resource) throws IOException {
         try (InputStream in = Bug.class.getResourceAsStream(resource);
-                JsonParser parser = new JsonFactory().createParser(in)) {
+                JsonParser parser = new JsonFactory().createParser(ObjectReadContext.empty(), in)) {
             List<Bug> bugs = new ArrayList<>();
             expect(parser, JsonToken.START_OBJECT);
-            expect(parser, JsonToken.FIELD_NAME);
+            expect(parser, JsonToken.PROPERTY_NAME);
             expect(parser, JsonToken.START_ARRAY);
             while (parser.nextToken() == JsonToken.START_OBJECT) {
                 bugs.add(bug(parser));
@@ -87,7 +88,7 @@ record Bug(String id, String what, String breaks, List<Edit> edits) {
         String what = field(parser, "what");
         String breaks = field(parser, "breaks");
         List<Edit> edits = new ArrayList<>();
-        expect(parser, JsonToken.FIELD_NAME);
+        expect(parser, JsonToken.PROPERTY_NAME);
         expect(parser, JsonToken.START_ARRAY);
         while (parser.nextToken() == JsonToken.START_OBJECT) {
             edits.add(new Edit(field(parser, "file"), field(parser, "find"), field(parser, "replace")));
@@ -98,12 +99,12 @@ record Bug(String id, String what, String breaks, List<Edit> edits) {
     }
 
     private static String field(JsonParser parser, String name) throws IOException {
-        expect(parser, JsonToken.FIELD_NAME);
+        expect(parser, JsonToken.PROPERTY_NAME);
         if (!parser.currentName().equals(name)) {
             throw new IOException(parser.currentLocation() + ": \"" + name + "\" expected here");
         }
         expect(parser, JsonToken.VALUE_STRING);
-        return parser.getText();
+        return parser.getString();
     }
 
     private static void expect(JsonParser parser, JsonToken token) throws IOException {

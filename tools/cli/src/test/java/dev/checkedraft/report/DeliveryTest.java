@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.cli.CommandRun;
 import dev.checkedraft.delivery.Delivery;
 import dev.checkedraft.delivery.Delivery.Kind;
@@ -40,6 +39,7 @@ import net.jqwik.api.constraints.Size;
 import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
 import net.jqwik.api.statistics.Statistics;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks that how a trace arrives does not change its verdict. The server writes while the validator would wait, in the same
@@ -134,7 +134,7 @@ class DeliveryTest {
             TraceReport report = new RunValidation(List.of(source), JUDGE, Set.of()).reportLive();
             JsonNode expected = plain.reports(server.first().toString()).get(0);
             assertEquals(TraceReport.Kind.UNREADABLE, report.kind());
-            assertEquals(expected.path("problem").asText(), report.line());
+            assertEquals(expected.path("problem").asString(), report.line());
         }
     }
 
@@ -149,12 +149,12 @@ class DeliveryTest {
         assertEquals(file + " + -", reportedName(header, "--merge", file, "-"));
     }
 
-    private static String reportedName(String input, String... arguments) throws IOException {
+    private static String reportedName(String input, String... arguments) {
         String[] command = Stream.concat(Stream.of("validate", "--format=json"), Stream.of(arguments))
                 .toArray(String[]::new);
         return PlainValidation.parse(CommandRun.withInput(input, command).out())
                 .path("file")
-                .asText();
+                .asString();
     }
 
     /** Whether the user names the first part or the directory, and whatever other files are there. */
@@ -212,8 +212,8 @@ class DeliveryTest {
             ((FollowedTrace) source).close();
         }
         JsonNode expected = plain.reports(files.toArray(String[]::new)).get(0);
-        if (report.path("limit").asText().contains("waiting for another server")) {
-            assertEquals("diverged", expected.path("verdict").asText());
+        if (report.path("limit").asString().contains("waiting for another server")) {
+            assertEquals("diverged", expected.path("verdict").asString());
         } else {
             assertEquals(Result.of(expected), Result.of(report));
         }

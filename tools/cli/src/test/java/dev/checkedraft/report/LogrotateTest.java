@@ -3,7 +3,6 @@ package dev.checkedraft.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.delivery.PlainValidation;
 import dev.checkedraft.delivery.SampleTrace;
 import dev.checkedraft.explain.Judge;
@@ -24,6 +23,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks the verdict of {@code --follow} under each of logrotate's ways to rotate a file. The files change while the
@@ -127,12 +127,12 @@ class LogrotateTest {
     }
 
     private static void assertVerdict(String expected, JsonNode report) {
-        assertEquals(expected, report.path("verdict").asText(), report::toString);
+        assertEquals(expected, report.path("verdict").asString(), report::toString);
     }
 
     private static void assertUndecidedWithAdvice(JsonNode report) {
         assertVerdict("undecided", report);
-        assertTrue(report.path("limit").asText().contains("delaycompress"), report::toString);
+        assertTrue(report.path("limit").asString().contains("delaycompress"), report::toString);
     }
 
     @Test

@@ -3,9 +3,6 @@ package dev.checkedraft.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.Evidence;
@@ -26,6 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Checks the report of an unsafe trace, a verdict that no trace can have with the current spec, and of a divergence.
@@ -86,14 +85,14 @@ class TraceReportTest {
     }
 
     @Test
-    void jsonOfDivergenceHasSecondsAndEvidence() throws JsonProcessingException {
+    void jsonOfDivergenceHasSecondsAndEvidence() {
         TraceValidator validator =
                 TraceValidator.open(new TraceHeader(List.of("n1", "n2"), Set.of("currentTerm"), Map.of("seed", "1")));
         validator.feed(new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of("currentTerm", 1L)));
         validator.feed(new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of("currentTerm", 7L)));
         JsonNode json =
                 new JsonMapper().readTree(report(validator.verdict(), true).json());
-        assertEquals("diverged", json.path("verdict").asText());
+        assertEquals("diverged", json.path("verdict").asString());
         assertEquals(0.5, json.path("seconds").asDouble());
         assertEquals(1, json.path("evidence").path("events").asInt());
     }

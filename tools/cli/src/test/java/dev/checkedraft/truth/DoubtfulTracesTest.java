@@ -42,15 +42,15 @@ class DoubtfulTracesTest {
         sorted-by-skewed-clocks                   | use --merge
         sorted-by-skewed-clocks-without-responses | the responses of b
         """)
-    void isIncompleteAndSaysWhy(String name, String reason) throws IOException {
+    void isIncompleteAndSaysWhy(String name, String reason) {
         Result result = WaysIn.validate(file(name), FAIL_ON_UNSAFE);
         assertEquals(3, result.exit(), result::toString);
-        assertEquals("incomplete", result.json().path("grade").asText(), result::toString);
+        assertEquals("incomplete", result.json().path("grade").asString(), result::toString);
         assertTrue(result.json().path("unchecked").toString().contains(reason), result::toString);
     }
 
     @Test
-    void initialLeaderThatHasCommittedInItsTermShowsAllCommits() throws IOException {
+    void initialLeaderThatHasCommittedInItsTermShowsAllCommits() {
         Result result = WaysIn.validate(file("read-while-an-initial-entry-is-in-flight"), FAIL_ON_UNSAFE);
         assertEquals(0, result.exit(), result::toString);
     }
@@ -62,28 +62,28 @@ class DoubtfulTracesTest {
                 .replace("\"b\":1,", "\"b\":2,");
         Path written = Files.writeString(dir.resolve("t"), trace);
         Result result = WaysIn.validate(List.of(written.toString()), FAIL_ON_UNSAFE);
-        assertEquals("MatchIndexIsTrue", result.json().path("property").asText(), result::toString);
+        assertEquals("MatchIndexIsTrue", result.json().path("property").asString(), result::toString);
         assertEquals(1, result.exit(), result::toString);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"response-after-70-terms", "rejection-after-70-terms"})
-    void responseFromADroppedStateIsUndecided(String name) throws IOException {
+    void responseFromADroppedStateIsUndecided(String name) {
         Result result = WaysIn.validate(file(name), List.of());
         assertEquals(3, result.exit(), result::toString);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"response-of-another-type", "vote-never-cast", "vote-never-cast-with-no-op"})
-    void knownHabitExcusesNoOtherMessage(String name) throws IOException {
+    void knownHabitExcusesNoOtherMessage(String name) {
         Result result = WaysIn.validate(file(name), List.of("--known=HandleRequestVote: sent.term"));
         assertEquals(1, result.exit(), result::toString);
     }
 
     @Test
-    void messageMayFollowFromAnyDivergenceOfItsSender() throws IOException {
+    void messageMayFollowFromAnyDivergenceOfItsSender() {
         Result result = WaysIn.validate(file("second-divergence"), List.of("--go-on"));
-        assertTrue(result.json().at("/found/2/after").asText().endsWith(":4"), result::toString);
+        assertTrue(result.json().at("/found/2/after").asString().endsWith(":4"), result::toString);
     }
 
     @Test

@@ -53,7 +53,7 @@ final class GradeCheck {
         if (oracle.isBad()) {
             return oracle.harm.isEmpty() ? BREAKS_A_RULE : LOSES_DATA;
         }
-        String grade = complete.json().path("grade").asText("none");
+        String grade = complete.json().path("grade").asString("none");
         return complete.exit() == 0 && split.exit() != 0
                 ? "keeps the rules, but passes only as one file"
                 : "keeps the rules, and is graded " + grade;

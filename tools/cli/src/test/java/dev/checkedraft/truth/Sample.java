@@ -1,8 +1,6 @@
 package dev.checkedraft.truth;
 
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.truth.LabServer.Description;
 import java.io.IOException;
@@ -17,6 +15,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * One run in all forms in which it is judged: behind an adapter, as a trace, and as a log of messages. It is saved as JSON,
@@ -58,8 +59,10 @@ record Sample(Lab lab, Description description, String schedule, Grade failOn, L
         }
     }
 
-    private static final ObjectMapper JSON =
-            JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(Visibility.NONE))
+            .build();
 
     static Sample of(Random random) {
         LabRun run = LabRun.of(random);

@@ -349,8 +349,7 @@ class TruthTest {
     }
 
     /** Accepts all divergences and some rules, with and without {@code --fail-on}. */
-    private static void assertDoesNotPass(List<String> files, List<String> rules, String why, Random random)
-            throws IOException {
+    private static void assertDoesNotPass(List<String> files, List<String> rules, String why, Random random) {
         List<String> options =
                 new ArrayList<>(WaysIn.validate(files, List.of("--go-on")).acceptingDivergences());
         rules.forEach(rule -> options.add("--known=" + rule));

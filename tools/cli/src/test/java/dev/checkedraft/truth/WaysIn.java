@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.cli.CommandRun;
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.TraceAssertions;
@@ -26,6 +23,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Gives files to the commands and to the API as a user does, and reads nothing but what these print or return. */
 final class WaysIn {
@@ -37,7 +37,7 @@ final class WaysIn {
     /** The exit code of {@code validate}, and its report. */
     record Result(int exit, JsonNode json) {
         boolean isUnsafe() {
-            return json.path("grade").asText().equals("unsafe");
+            return json.path("grade").asString().equals("unsafe");
         }
 
         boolean needsWholeRecord() {
@@ -47,7 +47,7 @@ final class WaysIn {
 
         /** Options that accept each of its divergences. */
         List<String> acceptingDivergences() {
-            return json.path("found").findValuesAsText("name").stream()
+            return json.path("found").findValuesAsString("name").stream()
                     .distinct()
                     .map(name -> "--known=" + name)
                     .toList();
@@ -56,27 +56,27 @@ final class WaysIn {
         @Override
         public String toString() {
             return "exit code " + exit + ", "
-                    + json.<ObjectNode>deepCopy().without(List.of("evidence", "reasons", "before"));
+                    + ((ObjectNode) json.deepCopy()).without(List.of("evidence", "reasons", "before"));
         }
     }
 
     private WaysIn() {}
 
-    static Result validate(List<String> files, List<String> options) throws IOException {
+    static Result validate(List<String> files, List<String> options) {
         Result result = validateOrRefuse(files, options);
         assertNotEquals(2, result.exit, result::toString);
         return result;
     }
 
     /** Like {@link #validate}, for files in which a faulty server may have broken the format. */
-    static Result validateOrRefuse(List<String> files, List<String> options) throws IOException {
+    static Result validateOrRefuse(List<String> files, List<String> options) {
         List<String> line = new ArrayList<>(List.of("validate", "--format=json", FRONTIER));
         line.addAll(files.size() > 1 ? List.of("--merge") : List.of());
         line.addAll(options);
         line.addAll(files);
         CommandRun run = raft(line.toArray(String[]::new));
         Result result = new Result(run.exit(), JSON.readTree(run.out()));
-        assertFalse(result.exit != 0 && result.json.path("verdict").asText().equals("accepted"), result::toString);
+        assertFalse(result.exit != 0 && result.json.path("verdict").asString().equals("accepted"), result::toString);
         return result;
     }
 
@@ -94,7 +94,7 @@ final class WaysIn {
         assertEquals(
                 passes, CommandRun.withInput(text, "validate", FRONTIER, "-").exit() == 0, asFile);
         assertEquals(passes, follow(trace) == 0, asFile);
-        if (plain.json.path("limit").asText().contains("to decide, the trace must report")) {
+        if (plain.json.path("limit").asString().contains("to decide, the trace must report")) {
             return; // the other ways have no option for the limit
         }
         assertEquals(

@@ -1,7 +1,5 @@
 package dev.checkedraft.existing;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.emit.MessageFields;
@@ -15,7 +13,6 @@ import dev.checkedraft.port.ShortText;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /**
  * Parses an adapter's answers, {@code {"did":[effects],"state":{...}}}, as specified in docs/ADAPTERS.md. The
@@ -83,7 +83,7 @@ final class AnswerParser {
                 throw new ProtocolException("an answer must be a JSON object with the fields \"did\" and \"state\"");
             }
             boolean hasState = false;
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
+            while (json.nextToken() == JsonToken.PROPERTY_NAME) {
                 String field = json.currentName();
                 json.nextToken();
                 switch (field) {
@@ -112,12 +112,12 @@ final class AnswerParser {
             }
             RpcResponses.correctTerms(effects.recorded(), before, state);
             lastIdleLine = hasEffects ? "" : line;
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw PortJson.notJson(e);
         }
     }
 
-    private void readState(JsonParser json, String line) throws IOException, ProtocolException {
+    private void readState(JsonParser json, String line) throws ProtocolException {
         String text = PortJson.text(json, line);
         if (!text.equals(lastStateText)) {
             JsonFields fields = JsonFields.of(PortJson.read(text), "state");
@@ -166,7 +166,7 @@ final class AnswerParser {
     // Effects ---------------------------------------------------------------------------------------------------------
 
     /** Parses the {@code did} array, and returns whether it has any elements. */
-    private boolean readEffects(JsonParser json, String line, Deeds effects) throws IOException, ProtocolException {
+    private boolean readEffects(JsonParser json, String line, Deeds effects) throws ProtocolException {
         if (json.currentToken() != JsonToken.START_ARRAY) {
             throw new ProtocolException("\"did\" must be an array");
         }

@@ -1,7 +1,5 @@
 package dev.checkedraft.port;
 
-import com.fasterxml.jackson.core.JsonParser;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JsonParser;
 
 /** Typed access to the fields of a JSON object. A missing or mistyped field throws an exception with its path. */
 public final class JsonFields {
@@ -48,9 +47,9 @@ public final class JsonFields {
      *
      * @param asText the fields whose values are kept as raw JSON text
      */
-    public static JsonFields read(JsonParser json, String line, Set<String> asText, String path) throws IOException {
+    public static JsonFields read(JsonParser json, String line, Set<String> asText, String path) {
         Map<String, Object> object = new LinkedHashMap<>();
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
             json.nextToken();
             Object value = asText.contains(name) ? PortJson.text(json, line) : PortJson.value(json);
             if (value != null) {

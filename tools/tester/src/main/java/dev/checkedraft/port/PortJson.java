@@ -1,19 +1,9 @@
 package dev.checkedraft.port;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.io.SerializedString;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.text.JacksonVersion;
+import dev.checkedraft.text.JsonErrors;
 import dev.checkedraft.text.JsonWriter;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,6 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.io.SerializedString;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * Reads JSON as plain Java values: an object is a {@code Map} that keeps its order, an array a {@code List}, an integer
@@ -33,42 +33,37 @@ public final class PortJson {
     /** The maximum length of a number or field name. */
     private static final int MAX_TOKEN = 1000;
 
-    private static final JsonFactory JSON = factory();
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxNumberLength(MAX_TOKEN)
+                    .maxNameLength(MAX_TOKEN)
+                    .build())
+            .recyclerPool(JsonRecyclerPools.threadLocalPool()) // for speed: each line needs a parser's buffers
+            .build();
 
     private PortJson() {}
-
-    private static JsonFactory factory() {
-        JacksonVersion.check();
-        return JsonFactory.builder()
-                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxNestingDepth(MAX_DEPTH)
-                        .maxNumberLength(MAX_TOKEN)
-                        .maxNameLength(MAX_TOKEN)
-                        .build())
-                .build();
-    }
 
     /** Parses a line that consists of exactly one value. */
     public static @Nullable Object read(String line) throws ProtocolException {
         try (JsonParser parser = parser(line)) {
             return readSingleValue(parser, "an empty line");
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw notJson(e);
         }
     }
 
     /** Parses bytes that consist of exactly one value. */
     public static @Nullable Object read(byte[] json) throws ProtocolException {
-        try (JsonParser parser = JSON.createParser(json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
             return readSingleValue(parser, "expected JSON, found nothing");
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             throw notJson(e);
         }
     }
 
-    private static @Nullable Object readSingleValue(JsonParser parser, String ifEmpty)
-            throws IOException, ProtocolException {
+    private static @Nullable Object readSingleValue(JsonParser parser, String ifEmpty) throws ProtocolException {
         if (parser.nextToken() == null) {
             throw new ProtocolException(ifEmpty);
         }
@@ -81,36 +76,30 @@ public final class PortJson {
     }
 
     /** Converts a parser exception to a one-line protocol error. */
-    public static ProtocolException notJson(IOException e) {
+    public static ProtocolException notJson(JacksonException e) {
         if (e instanceof StreamConstraintsException) {
             return new ProtocolException("the JSON exceeds a limit: a nesting depth of " + MAX_DEPTH + ", or "
                     + MAX_TOKEN + " characters in a number or a field name");
         }
-        String where = "";
-        String problem = e.getMessage();
-        if (e instanceof JsonProcessingException json) {
-            where = json.getLocation() == null ? "" : column(json.getLocation().getColumnNr());
-            problem = json.getOriginalMessage();
-        }
+        String where = e.getLocation() == null ? "" : column(e.getLocation().getColumnNr());
         return new ProtocolException("not JSON" + where + ": "
-                + String.valueOf(problem).lines().findFirst().orElse(""));
+                + JsonErrors.describe(e).lines().findFirst().orElse(""));
     }
 
     private static String column(int column) {
         return column > 0 ? " at column " + column : "";
     }
 
-    /** Returns a streaming parser, for callers that read only some of the values and keep others as raw text. */
+    /**
+     * Returns a streaming parser, for callers that read only some of the values and keep others as raw text. The caller
+     * must catch the parser's unchecked {@link JacksonException}, which {@link #notJson} converts.
+     */
     public static JsonParser parser(String text) {
-        try {
-            return JSON.createParser(text);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.createParser(ObjectReadContext.empty(), text);
     }
 
     /** Skips the value at the parser's position and returns its raw text. */
-    public static String text(JsonParser json, String line) throws IOException {
+    public static String text(JsonParser json, String line) {
         int from = (int) json.currentTokenLocation().getCharOffset();
         json.skipChildren();
         json.finishToken();
@@ -119,11 +108,11 @@ public final class PortJson {
     }
 
     /** Reads the value at the parser's position. */
-    static @Nullable Object value(JsonParser parser) throws IOException {
+    static @Nullable Object value(JsonParser parser) {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 Map<String, @Nullable Object> object = new LinkedHashMap<>();
-                for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                for (String name = parser.nextName(); name != null; name = parser.nextName()) {
                     parser.nextToken();
                     object.put(name, value(parser));
                 }
@@ -139,12 +128,12 @@ public final class PortJson {
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser);
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
             case VALUE_NULL -> null;
-            default -> parser.getText();
+            default -> parser.getString();
         };
     }
 
     /** Reads 1.0 as 1, as JSON Schema does. Other non-integers keep their text, for the error message. */
-    private static Object number(JsonParser parser) throws IOException {
+    private static Object number(JsonParser parser) {
         if (parser.currentToken() == JsonToken.VALUE_NUMBER_FLOAT) {
             double number = parser.getDoubleValue();
             if (number == Math.rint(number) && Math.abs(number) <= (1L << 53)) {
@@ -153,7 +142,7 @@ public final class PortJson {
         } else if (parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
             return parser.getLongValue();
         }
-        return new SerializedString(parser.getText());
+        return new SerializedString(parser.getString());
     }
 
     /** Returns the equivalent of {@code read(write(value))}, without formatting and parsing text for the common types. */

@@ -1,12 +1,11 @@
 package dev.checkedraft.examples;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Random;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A kind of wrong value to put into a line of etcd's log. */
 enum WrongValue {
@@ -26,7 +25,7 @@ enum WrongValue {
     /**
      * Puts the wrong value into a random line before {@code end}, and returns the number of the line.
      */
-    int plant(List<String> log, int end, Random random) throws JsonProcessingException {
+    int plant(List<String> log, int end, Random random) {
         for (int tries = 0; tries < 100_000; tries++) {
             int line = 1 + random.nextInt(end - 1);
             ObjectNode entry = (ObjectNode) JSON.readTree(log.get(line - 1));
@@ -38,7 +37,7 @@ enum WrongValue {
         throw new IllegalArgumentException("no line for " + this);
     }
 
-    private boolean change(ObjectNode event, List<String> log, int line, Random random) throws JsonProcessingException {
+    private boolean change(ObjectNode event, List<String> log, int line, Random random) {
         ObjectNode state = (ObjectNode) event.get("state");
         JsonNode message = event.path("msg");
         return switch (this) {
@@ -47,11 +46,11 @@ enum WrongValue {
             case LENGTH -> add(event, "log", random);
             case VOTE -> {
                 String vote = Integer.toString(random.nextInt(4));
-                yield !vote.equals(state.put("vote", vote).get("vote").asText())
+                yield !vote.equals(state.put("vote", vote).get("vote").asString())
                         || !log.get(line - 1).contains(vote(vote));
             }
             case ACKNOWLEDGEMENT ->
-                message.path("type").asText().equals("MsgAppResp")
+                message.path("type").asString().equals("MsgAppResp")
                         && !message.path("reject").asBoolean()
                         && message.path("index").asInt() > 0
                         && ((ObjectNode) message)
@@ -63,13 +62,13 @@ enum WrongValue {
             }
             case LOST_VOTE -> {
                 boolean restarts = line > 2
-                        && event.path("name").asText().equals("BecomeFollower")
+                        && event.path("name").asString().equals("BecomeFollower")
                         && JSON.readTree(log.get(line - 3))
                                 .path("event")
                                 .path("name")
-                                .asText()
+                                .asString()
                                 .equals("InitState");
-                boolean voted = !state.path("vote").asText().equals("0");
+                boolean voted = !state.path("vote").asString().equals("0");
                 state.put("vote", "0");
                 yield restarts && voted;
             }

@@ -12,7 +12,6 @@ import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -68,7 +67,7 @@ class CompiledActionTest {
     /** Altered specs are compiled correctly too, so the compiler does not depend on the text of Raft.tla. */
     @Test
     @Tag("long") // TLC evaluates each step
-    void compiledMutantsAgreeWithTlc() throws IOException {
+    void compiledMutantsAgreeWithTlc() {
         int differ = 0;
         for (Map.Entry<String, SpecMutant> mutant : SpecMutant.all().entrySet()) {
             String text = mutant.getValue().raft();

@@ -1,6 +1,5 @@
 package dev.checkedraft.lean.core;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.kernel.Controls;
 import dev.checkedraft.kernel.Kernel;
 import java.lang.reflect.Field;
@@ -9,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Reads all of a kernel's fields by reflection, as {@code observeKernel} in {@code KernelReplay.lean} prints them. */
 final class KernelState {

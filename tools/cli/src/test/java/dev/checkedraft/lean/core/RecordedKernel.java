@@ -3,7 +3,6 @@ package dev.checkedraft.lean.core;
 import static dev.checkedraft.lean.core.LeanJson.object;
 import static dev.checkedraft.lean.core.LeanJson.variant;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.InvalidInputException;
 import dev.checkedraft.kernel.Controls;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A real Kernel with a clock. It records each call with what {@code KernelReplay.lean} must observe after it. Unlike a

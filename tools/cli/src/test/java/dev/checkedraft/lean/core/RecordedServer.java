@@ -3,8 +3,6 @@ package dev.checkedraft.lean.core;
 import static dev.checkedraft.lean.core.LeanJson.object;
 import static dev.checkedraft.lean.core.LeanJson.variant;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
@@ -20,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A real RaftNode with a caller and a disk. It records each event with what {@code Replay.lean} must observe after it. */
 final class RecordedServer {
@@ -63,7 +63,10 @@ final class RecordedServer {
             Object output = body.get();
             pending.add(output);
             outcome = encode(output);
-            count.accept(call.isTextual() ? call.asText() : call.fieldNames().next());
+            count.accept(
+                    call.isString()
+                            ? call.asString()
+                            : call.propertyNames().iterator().next());
         } catch (InvalidInputException e) {
             pending.add(null);
             outcome = variant("invalid input");

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.search.RunPart;
@@ -16,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The result of {@code raft verify} claims exactly what the run checked. */
 class OverviewTest {
@@ -122,7 +122,7 @@ class OverviewTest {
             for (String module : theorem.modules()) {
                 Path plan = Path.of("../spec/proof", module + (module.equals("RaftCode") ? "" : "Induction") + ".json");
                 for (JsonNode base : new ObjectMapper().readTree(plan.toFile()).path("inherits")) {
-                    String name = base.get("plan").asText().replace("Induction", "");
+                    String name = base.get("plan").asString().replace("Induction", "");
                     assertTrue(theorem.modules().contains(name), module + " builds on " + name);
                 }
             }

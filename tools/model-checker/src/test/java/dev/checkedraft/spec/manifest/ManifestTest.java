@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,6 +74,17 @@ class ManifestTest {
     void rejectsAnUnknownModeAndAnUnknownField() {
         assertThrows(IOException.class, () -> models("{\"models\": [" + MODEL.replace("check", "guess") + "]}"));
         assertThrows(IOException.class, () -> models("{\"models\": [" + MODEL.replace("violation", "maybe") + "]}"));
+    }
+
+    @Test
+    void locatesAnUnknownFieldAtTheEndOfItsObject() {
+        IOException error = assertThrows(IOException.class, () -> models("{\"mood\": 1,\n \"models\": []}"));
+        assertTrue(String.valueOf(error.getMessage()).contains("models.json:2:15: Unrecognized"), error::toString);
+    }
+
+    @Test
+    void reportsAMissingFileAsSuch() {
+        assertThrows(FileNotFoundException.class, () -> Models.read(directory.resolve("missing.json")));
     }
 
     @Test

@@ -1,8 +1,5 @@
 package dev.checkedraft.spec.manifest;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,6 +14,9 @@ import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Finds the models and mutants whose result can differ between two versions of the spec. A result depends on the entry
@@ -64,13 +64,13 @@ public final class SpecChange {
         for (JsonNode entries : new ObjectMapper().readTree(manifest.toFile())) {
             for (JsonNode entry : entries) {
                 Map<String, String> files = new TreeMap<>();
-                for (String config : entry.findValuesAsText("config")) {
+                for (String config : entry.findValuesAsString("config")) {
                     add(config, files);
                 }
-                for (String module : entry.findValuesAsText("module")) {
+                for (String module : entry.findValuesAsString("module")) {
                     add(module + ".tla", files);
                 }
-                checks.add(new Check(entry.get(nameKey).asText(), ((ObjectNode) entry).remove(DESCRIPTIONS), files));
+                checks.add(new Check(entry.get(nameKey).asString(), ((ObjectNode) entry).remove(DESCRIPTIONS), files));
             }
         }
     }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.ObjectMapper;
 
 class ClusterCheckTest {
     /** TLC shares no code with the prover, so this is also a second opinion on the theorems and lemmas. */
@@ -59,7 +59,7 @@ class ClusterCheckTest {
         for (String plan : List.of("ClusterInduction", "ClusterFactsInduction")) {
             claims.addAll(new ObjectMapper()
                     .readTree(SpecCopy.ORIGINAL.find(plan + ".json").toFile())
-                    .findValuesAsText("name"));
+                    .findValuesAsString("name"));
         }
         assertTrue(claims.contains("HandedOutStays"));
         assertNull(new ClusterCheck(SpecCopy.ORIGINAL, claims).ofAll(List.of()).search(50));

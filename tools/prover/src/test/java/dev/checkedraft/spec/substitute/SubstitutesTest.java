@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.invariant.FormulaProof;
@@ -22,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Checks that every substitute is valid for the spec in this checkout. */
 class SubstitutesTest {
@@ -112,15 +112,15 @@ class SubstitutesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Raft", "RaftMembership", "Cluster"})
-    void aProofCoversEveryPlanThatItBuildsOn(String module) throws IOException {
+    void aProofCoversEveryPlanThatItBuildsOn(String module) {
         Set<String> covered =
                 Fingerprint.parts(SPEC, Substitute.named(module + PROOF)).keySet();
         Deque<String> plans = new ArrayDeque<>(List.of(module + "FactsInduction"));
         while (!plans.isEmpty()) {
             String file = plans.remove() + ".json";
             JsonNode plan = new ObjectMapper().readTree(SPEC.read(file));
-            assertTrue(covered.containsAll(List.of(file, plan.path("module").asText() + ".tla")), file);
-            plan.path("inherits").forEach(base -> plans.add(base.path("plan").asText()));
+            assertTrue(covered.containsAll(List.of(file, plan.path("module").asString() + ".tla")), file);
+            plan.path("inherits").forEach(base -> plans.add(base.path("plan").asString()));
         }
     }
 }

@@ -1,13 +1,13 @@
 package dev.checkedraft.drive.transcript;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonStreamContext;
-import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.port.PortJson;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
 
 /**
  * Compresses a transcript by replacing an implementation's native messages and disk records with short aliases. The
@@ -29,7 +29,7 @@ final class Abbreviations {
         int copied = 0;
         try (JsonParser json = PortJson.parser(line)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
-                JsonStreamContext context = json.getParsingContext();
+                TokenStreamContext context = json.streamReadContext();
                 boolean beginsValue = token.isScalarValue() || token.isStructStart();
                 if (beginsValue && JSON_PATHS.contains(path(token.isStructStart() ? context.getParent() : context))) {
                     int from = (int) json.currentTokenLocation().getCharOffset();
@@ -40,17 +40,17 @@ final class Abbreviations {
                     copied = to;
                 }
             }
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return line;
         }
         return result.append(line, copied, line.length()).toString();
     }
 
-    private static String path(JsonStreamContext context) {
+    private static String path(TokenStreamContext context) {
         if (context.inRoot()) {
             return "";
         }
-        return path(context.getParent()) + (context.inArray() ? "[]" : "." + context.getCurrentName());
+        return path(context.getParent()) + (context.inArray() ? "[]" : "." + context.currentName());
     }
 
     /** A long value's alias: its prefix, which often shows its type, and a serial number. A short value is kept. */

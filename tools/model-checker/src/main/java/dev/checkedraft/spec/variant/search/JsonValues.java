@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.variant.search;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.checkedraft.spec.evaluation.TlcConversion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +26,7 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * Converts between the values of a spec and the JSON of one trace. A server or a client's value is a model value, as in a
@@ -243,7 +243,7 @@ final class JsonValues {
             fields(json).forEach((key, member) -> object.add(jsonToText(key) + ":" + jsonToText(member)));
             return object.toString();
         } else if (json instanceof String string) {
-            return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(string)) + '"';
+            return '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(string)) + '"';
         }
         return json.equals(NULL) ? "null" : json.toString();
     }

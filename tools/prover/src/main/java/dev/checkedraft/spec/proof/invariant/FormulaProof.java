@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.proof.invariant;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.spec.invariant.Formula;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.proof.Diagnosis;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Tries to prove a user's formulas. It generates a proof like those in {@code spec/proof}: a module with a theorem, and a
@@ -171,7 +171,7 @@ public final class FormulaProof {
             plan.put("definedAfter", Lists.join(after, Proof.stepClaims(folder, base, retry)));
         }
         plan.put("claims", entries);
-        new JsonMapper().writeValue(folder.resolve("proof/" + MODULE + ".json").toFile(), plan);
+        Files.write(folder.resolve("proof/" + MODULE + ".json"), new JsonMapper().writeValueAsBytes(plan));
         FormulaProof attempt = new FormulaProof(formulas, Proof.read(folder, MODULE), module);
         attempt.prove();
         return attempt;

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.manifest.Mutant;
 import dev.checkedraft.spec.manifest.Mutant.Edit;
 import dev.checkedraft.spec.manifest.Mutants;
@@ -23,6 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * No mutant that breaks safety is proved, and none of the edits that were written to deceive the other prover. Each must make a
@@ -116,12 +118,14 @@ class LeanMutantsTest {
                 }
             }
         }
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = JsonMapper.builder()
+                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build();
         for (JsonNode one : json.readTree(EditedSpec.resource("/dev/checkedraft/spec/proof/unsafe-edits.json"))
                 .get("edits")) {
             List<Edit> edits = List.of(json.treeToValue(one.get("edits"), Edit[].class));
             if (proof(edits).isPresent()) {
-                all.add(Arguments.of(one.get("id").asText(), edits));
+                all.add(Arguments.of(one.get("id").asString(), edits));
             }
         }
         return all;

@@ -1,12 +1,11 @@
 package dev.checkedraft.spec.proof.translation;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import tools.jackson.databind.ObjectMapper;
 
 /** A plan for Generated.tla that asks at random for all that helps the solver. None of it may make a false claim provable. */
 final class GeneratedPlan {
@@ -29,7 +28,7 @@ final class GeneratedPlan {
     }
 
     /** The plan for the claims about these formulas; those that are "" are left out. */
-    String json(List<Formula> formulas, List<String> claims) throws JsonProcessingException {
+    String json(List<Formula> formulas, List<String> claims) {
         List<Object> all = new ArrayList<>(List.of(Map.of("name", "TypeOK", "sort", "invariant")));
         for (int k = 0; k < claims.size(); k++) {
             if (!claims.get(k).isEmpty()) {

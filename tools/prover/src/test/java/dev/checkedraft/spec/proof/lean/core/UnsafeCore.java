@@ -1,12 +1,13 @@
 package dev.checkedraft.spec.proof.lean.core;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.proof.code.CoreSources;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A case from {@code unsafe-cores.json}: the core's sources with an injected bug. */
 record UnsafeCore(String what, Outcome outcome, String where, List<SourceEdit> edits) {
@@ -20,7 +21,10 @@ record UnsafeCore(String what, Outcome outcome, String where, List<SourceEdit> e
     }
 
     static List<UnsafeCore> with(Outcome outcome) throws IOException {
-        UnsafeCore[] all = new ObjectMapper().readValue(resource("unsafe-cores.json"), UnsafeCore[].class);
+        UnsafeCore[] all = JsonMapper.builder()
+                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build()
+                .readValue(resource("unsafe-cores.json"), UnsafeCore[].class);
         return Stream.of(all).filter(core -> core.outcome == outcome).toList();
     }
 

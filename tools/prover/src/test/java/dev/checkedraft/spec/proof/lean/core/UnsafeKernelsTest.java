@@ -3,7 +3,6 @@ package dev.checkedraft.spec.proof.lean.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.code.CoreSources;
 import dev.checkedraft.spec.proof.lean.LeanProject;
@@ -20,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Bugs that are injected into the safety kernel make the server's claim false, and break the lemma of their method. */
 @Tag("lean-mutants") // compiles most of the server's proof once
@@ -65,7 +66,10 @@ class UnsafeKernelsTest {
     }
 
     static List<UnsafeKernel> all() throws IOException {
-        return List.of(new ObjectMapper().readValue(UnsafeCore.resource("unsafe-kernels.json"), UnsafeKernel[].class));
+        return List.of(JsonMapper.builder()
+                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .build()
+                .readValue(UnsafeCore.resource("unsafe-kernels.json"), UnsafeKernel[].class));
     }
 
     static List<UnsafeKernel> refuted() throws IOException {
