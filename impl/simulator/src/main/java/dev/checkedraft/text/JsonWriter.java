@@ -65,55 +65,49 @@ public final class JsonWriter {
 
     /** Writes a value with the caller's generator, whose {@link JacksonException} the caller must handle. */
     public static void write(JsonGenerator json, @Nullable Object value) {
-        if (value == null) {
-            json.writeNull();
-        } else if (value instanceof Long || value instanceof Integer || value instanceof LongAdder) {
-            json.writeNumber(((Number) value).longValue());
-        } else if (value instanceof BigDecimal number) {
-            json.writeNumber(number);
-        } else if (value instanceof String string) {
-            json.writeString(string);
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
-        } else if (value instanceof Optional<?> optional) {
-            write(json, optional.isPresent() ? optional.get() : null);
-        } else if (value instanceof Entry entry) {
-            Voters voters = entry.voters();
-            json.writeStartObject();
-            json.writeNumberProperty("term", entry.term());
-            json.writeName(voters == null ? "value" : "voters");
-            write(json, voters == null ? entry.value() : voters);
-            json.writeEndObject();
-        } else if (value instanceof LogChange log) {
-            // Written field by field, because log changes are too frequent in traces for reflection.
-            json.writeStartObject();
-            json.writeNumberProperty("from", log.from());
-            json.writeName("entries");
-            write(json, log.entries());
-            json.writeEndObject();
-        } else if (value instanceof Voters voters) {
-            write(json, voters.sets());
-        } else if (value instanceof Map<?, ?> map) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                json.writeName(String.valueOf(field.getKey()));
-                write(json, field.getValue());
+        switch (value) {
+            case Long _, Integer _, LongAdder _ -> json.writeNumber(((Number) value).longValue());
+            case BigDecimal number -> json.writeNumber(number);
+            case String string -> json.writeString(string);
+            case Boolean flag -> json.writeBoolean(flag);
+            case Optional<?> optional -> write(json, optional.isPresent() ? optional.get() : null);
+            case Entry entry -> {
+                Voters voters = entry.voters();
+                json.writeStartObject();
+                json.writeNumberProperty("term", entry.term());
+                json.writeName(voters == null ? "value" : "voters");
+                write(json, voters == null ? entry.value() : voters);
+                json.writeEndObject();
             }
-            json.writeEndObject();
-        } else if (value instanceof Collection<?> elements) {
-            json.writeStartArray();
-            for (Object element : elements) {
-                write(json, element);
+            case LogChange log -> {
+                // Written field by field, because log changes are too frequent in traces for reflection.
+                json.writeStartObject();
+                json.writeNumberProperty("from", log.from());
+                json.writeName("entries");
+                write(json, log.entries());
+                json.writeEndObject();
             }
-            json.writeEndArray();
-        } else if (value instanceof SerializableString formatted) {
-            json.writeRawValue(formatted);
-        } else if (value instanceof Convertible convertible) {
-            write(json, convertible.asJson());
-        } else if (value instanceof Record) {
-            write(json, components(value));
-        } else {
-            throw new IllegalArgumentException("cannot write a value of " + value.getClass() + " as JSON");
+            case Voters voters -> write(json, voters.sets());
+            case Map<?, ?> map -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> field : map.entrySet()) {
+                    json.writeName(String.valueOf(field.getKey()));
+                    write(json, field.getValue());
+                }
+                json.writeEndObject();
+            }
+            case Collection<?> elements -> {
+                json.writeStartArray();
+                for (Object element : elements) {
+                    write(json, element);
+                }
+                json.writeEndArray();
+            }
+            case SerializableString formatted -> json.writeRawValue(formatted);
+            case Convertible convertible -> write(json, convertible.asJson());
+            case Record _ -> write(json, components(value));
+            case null -> json.writeNull();
+            default -> throw new IllegalArgumentException("cannot write a value of " + value.getClass() + " as JSON");
         }
     }
 

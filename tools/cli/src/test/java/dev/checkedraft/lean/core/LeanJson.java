@@ -21,22 +21,18 @@ final class LeanJson {
     private LeanJson() {}
 
     static JsonNode of(Object value) {
-        if (value instanceof JsonNode encoded) {
-            return encoded;
-        } else if (value instanceof String text) {
-            return of(text.chars().boxed().toList());
-        } else if (value instanceof Number number) {
-            return LongNode.valueOf(number.longValue());
-        } else if (value instanceof Boolean flag) {
-            return BooleanNode.valueOf(flag);
-        } else if (value instanceof Collection<?> list) {
-            return JSON.createArrayNode().addAll(list.stream().map(LeanJson::of).toList());
-        } else if (value instanceof Message message) {
-            return variant("of" + message.getClass().getSimpleName(), "value", components(message));
-        } else if (value instanceof Body body) {
-            return variant("ofBody" + body.getClass().getSimpleName(), "value", components(body));
-        }
-        return value instanceof Record ? components(value) : JSON.valueToTree(value);
+        return switch (value) {
+            case JsonNode encoded -> encoded;
+            case String text -> of(text.chars().boxed().toList());
+            case Number number -> LongNode.valueOf(number.longValue());
+            case Boolean flag -> BooleanNode.valueOf(flag);
+            case Collection<?> list ->
+                JSON.createArrayNode().addAll(list.stream().map(LeanJson::of).toList());
+            case Message message -> variant("of" + message.getClass().getSimpleName(), "value", components(message));
+            case Body body -> variant("ofBody" + body.getClass().getSimpleName(), "value", components(body));
+            case Record _ -> components(value);
+            case null, default -> JSON.valueToTree(value);
+        };
     }
 
     /** Like {@link #of}, but a message is a variant only if it is declared as an interface. */

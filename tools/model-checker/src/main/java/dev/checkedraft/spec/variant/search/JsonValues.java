@@ -173,14 +173,13 @@ final class JsonValues {
     /** The JSON of a number, Boolean, string or model value; null for any other. */
     @Nullable
     Object scalar(@Nullable Value value) {
-        if (value instanceof IntValue number) {
-            return number.val;
-        } else if (value instanceof BoolValue flag) {
-            return flag.val;
-        } else if (value instanceof ModelValue atom) {
-            return written.computeIfAbsent(atom, first -> TlcConversion.plain(atom.val.toString()));
-        }
-        return value instanceof StringValue text ? text.val.toString() : null;
+        return switch (value) {
+            case IntValue number -> number.val;
+            case BoolValue flag -> flag.val;
+            case ModelValue atom -> written.computeIfAbsent(atom, first -> TlcConversion.plain(atom.val.toString()));
+            case StringValue text -> text.val.toString();
+            case null, default -> null;
+        };
     }
 
     static boolean isScalar(Object json) {
@@ -236,16 +235,18 @@ final class JsonValues {
     }
 
     private static String jsonToText(Object json) {
-        if (json instanceof List) {
-            return items(json).stream().map(JsonValues::jsonToText).collect(Collectors.joining(",", "[", "]"));
-        } else if (json instanceof Map) {
-            StringJoiner object = new StringJoiner(",", "{", "}");
-            fields(json).forEach((key, member) -> object.add(jsonToText(key) + ":" + jsonToText(member)));
-            return object.toString();
-        } else if (json instanceof String string) {
-            return '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(string)) + '"';
-        }
-        return json.equals(NULL) ? "null" : json.toString();
+        return switch (json) {
+            case List<?> _ ->
+                items(json).stream().map(JsonValues::jsonToText).collect(Collectors.joining(",", "[", "]"));
+            case Map<?, ?> _ -> {
+                StringJoiner object = new StringJoiner(",", "{", "}");
+                fields(json).forEach((key, member) -> object.add(jsonToText(key) + ":" + jsonToText(member)));
+                yield object.toString();
+            }
+            case String string ->
+                '"' + new String(JsonStringEncoder.getInstance().quoteAsCharArray(string)) + '"';
+            default -> json.equals(NULL) ? "null" : json.toString();
+        };
     }
 
     @SuppressWarnings("unchecked") // see VariantReplay
