@@ -293,15 +293,13 @@ final class JRaftServer implements RaftServer {
         }
         RpcRequestClosure closure = new RpcRequestClosure(new ResponseContext(response -> answer(request, response)));
         step(() -> {
-            Message response;
-            switch (request.message) {
+            Message response = switch (request.message) {
                 case RequestVoteRequest vote ->
-                    response =
-                            vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
-                case AppendEntriesRequest append -> response = node.handleAppendEntriesRequest(append, closure);
-                case InstallSnapshotRequest snapshot -> response = node.handleInstallSnapshot(snapshot, closure);
-                default -> response = node.handleTimeoutNowRequest((TimeoutNowRequest) request.message, closure);
-            }
+                    vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
+                case AppendEntriesRequest append -> node.handleAppendEntriesRequest(append, closure);
+                case InstallSnapshotRequest snapshot -> node.handleInstallSnapshot(snapshot, closure);
+                default -> node.handleTimeoutNowRequest((TimeoutNowRequest) request.message, closure);
+            };
             if (response != null) {
                 closure.sendResponse(response);
             }

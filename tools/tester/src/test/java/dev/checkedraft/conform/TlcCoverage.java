@@ -169,14 +169,13 @@ final class TlcCoverage {
             case List<?> list -> list.stream().map(TlcCoverage::value).collect(Collectors.joining(", ", "<<", ">>"));
             case Entry entry -> "[term |-> " + entry.term() + ", value |-> " + value(entry.value()) + "]";
             case Boolean flag -> flag ? "TRUE" : "FALSE";
-            case String string -> {
-                // TLC's parser only reads ASCII strings, so others are represented by their code points.
-                yield "\""
+            // TLC's parser only reads ASCII strings, so others are represented by their code points.
+            case String string ->
+                "\""
                         + (string.matches("[A-Za-z0-9 ]*")
                                 ? string
                                 : Arrays.toString(string.codePoints().toArray()))
                         + "\"";
-            }
             case null -> "Nothing";
             default -> String.valueOf(value);
         };
