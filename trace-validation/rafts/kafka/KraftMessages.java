@@ -35,8 +35,7 @@ final class KraftMessages {
             }
             case FetchRequestData data -> {
                 // If the log ends with an entry of the leader's term, it matches the leader's up to there, and the
-                // fetch
-                // acknowledges it. Any other fetch acknowledges nothing.
+                // fetch acknowledges it. Any other fetch acknowledges nothing.
                 FetchRequestData.FetchPartition fetch =
                         data.topics().get(0).partitions().get(0);
                 long term = fetch.currentLeaderEpoch();

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the client against a server that replies with something other than a node's JSON. */
@@ -54,6 +55,12 @@ class KvClientTest {
     void truncatedReplyIsNoAnswer() throws InterruptedException {
         replyWith("{\"value\":\"a");
         assertNull(KvClient.getFrom(http, url, TIMEOUT));
+    }
+
+    @Test
+    @Tag("real-time")
+    void truncatedRepliesAreRetriedUntilTheDeadline() {
+        replyWith("{\"value\":\"a");
         KvClient client = new KvClient(http, List.of(url), Duration.ofSeconds(2));
         IOException error = assertThrows(KvClient.NoAnswerException.class, () -> client.get("a"));
         assertTrue(String.valueOf(error.getMessage()).contains("expected JSON"), error::toString);

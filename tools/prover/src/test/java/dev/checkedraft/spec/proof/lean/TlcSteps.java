@@ -71,7 +71,7 @@ final class TlcSteps {
                 script == null ? step < STEPS : !scripted(script, step, now).isEmpty();
                 step++) {
             seen.add(now);
-            List<TLCState> all = successors(now);
+            List<TLCState> all = new ArrayList<>(successors(now));
             TLCState next = script == null
                     ? progress(now, all)
                     : scripted(script, step, now).get(0);
