@@ -73,10 +73,8 @@ final class MicroRaftTraceFields {
             }
             case InstallSnapshotRequest m ->
                 MessageFields.snapshot(term, from, to, m.getSnapshotIndex(), m.getSnapshotTerm());
-            case InstallSnapshotResponse _ -> {
-                // It requests the next part of the snapshot, and acknowledges nothing.
-                yield MessageFields.appendEntriesResponse(term, from, to, false, 0);
-            }
+            // This response requests the next part of the snapshot, and acknowledges nothing.
+            case InstallSnapshotResponse _ -> MessageFields.appendEntriesResponse(term, from, to, false, 0);
             default -> null;
         };
     }
