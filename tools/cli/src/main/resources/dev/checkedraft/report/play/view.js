@@ -132,7 +132,7 @@
     row.append(button("Propose", `propose a value to ${who}`, `propose ${who} ${value}`));
     row.append(button("Heartbeat", `heartbeat of ${who}`, `heartbeat ${who}`));
     row.append(up ? button("Crash", `crash ${who}`, `crash ${who}`) : button("Restart", `restart ${who}`, `restart ${who}`));
-    row.append(button("Cut off", `cut all links of ${who}`, `partition ${who}`));
+    row.append(button("Cut off", `cut off ${who}`, `partition ${who}`));
     box.append(row);
     if (setup.voters && cluster.leads(node)) box.append(members(who, raft.voters[0]));
     const allowed = up ? "the spec allows: " + cluster.allowed(node).join(", ") : "down: in the spec, a crash and the restart are one step, Restart";
@@ -160,7 +160,7 @@
       if (k + 1 === node) return;
       const verb = cluster.isCut(node, k + 1) ? "heal" : "cut";
       const who = Play.name(node);
-      row.append(button(`${verb === "heal" ? "Heal" : "Cut"} to ${other}`, `${verb} the link from ${who} to ${other}`, `${verb} ${who} ${other}`));
+      row.append(button(`${verb === "heal" ? "Heal" : "Cut"} to ${other}`, `${verb} to ${other}: the link from ${who}`, `${verb} ${who} ${other}`));
     });
     return row;
   }
@@ -172,7 +172,8 @@
     const text = `${Play.name(packet.from)} \u2192 ${Play.name(packet.to)} ${packet.kind} ${packet.ordinal}: ${Play.messageText(packet.message)}`;
     const item = element("li");
     item.append(element("span", text + (packet.copies > 1 ? ` \u00d7${packet.copies}` : "") + blocked));
-    item.append(button(packet.copies ? "Deliver" : "Deliver again", "deliver " + text, "deliver " + about));
+    const deliver = packet.copies ? "Deliver" : "Deliver again";
+    item.append(button(deliver, `${deliver.toLowerCase()} ${text}`, "deliver " + about));
     if (packet.copies) item.append(button("Lose", "lose " + text, "drop " + about));
     item.append(button("Duplicate", "duplicate " + text, "duplicate " + about));
     return item;
