@@ -11,7 +11,6 @@ import dev.checkedraft.schedule.Decision.Recover;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Send;
 import java.util.Locale;
-import java.util.Set;
 
 /** The subset of Raft under test. Each level includes the previous one. */
 public enum Level {
@@ -22,35 +21,16 @@ public enum Level {
     /** Adds crashes and restarts from what was persisted. */
     ALL;
 
-    private static final Set<Class<?>> OF_REPLICATION =
-            Set.of(Propose.class, Append.class, Heartbeat.class, Send.class, CheckProgress.class, Recover.class);
-
-    private static final Set<Class<?>> OF_EVERY_LEVEL = Set.of(
-            Decision.Tick.class,
-            Decision.Timeout.class,
-            Decision.ChangeVoters.class,
-            Decision.Transfer.class,
-            Decision.Read.class,
-            Decision.Compact.class,
-            Decision.Deliver.class,
-            Decision.CrashWithin.class,
-            Decision.Drop.class,
-            Decision.Duplicate.class,
-            Decision.Cut.class,
-            Decision.Heal.class,
-            Decision.Partition.class,
-            Decision.HealAll.class);
-
     /** Whether runs at this level include a decision. True for any CrashWithin, whose generators check the level. */
     boolean includes(Decision decision) {
-        if (decision instanceof Crash || decision instanceof Restart || decision instanceof CrashDuring) {
-            return this == ALL;
-        } else if (OF_REPLICATION.contains(decision.getClass())) {
-            return this != ELECTION;
-        } else if (OF_EVERY_LEVEL.contains(decision.getClass())) {
-            return true;
-        }
-        throw new IllegalStateException("no level for " + decision);
+        return switch (decision) {
+            case Crash _, Restart _, CrashDuring _ -> this == ALL;
+            case Propose _, Append _, Heartbeat _, Send _, CheckProgress _, Recover _ -> this != ELECTION;
+            case Decision.Tick _, Decision.Timeout _, Decision.Deliver _, Decision.CrashWithin _ -> true;
+            case Decision.ChangeVoters _, Decision.Transfer _, Decision.Read _, Decision.Compact _ -> true;
+            case Decision.Drop _, Decision.Duplicate _ -> true;
+            case Decision.Cut _, Decision.Heal _, Decision.Partition _, Decision.HealAll _ -> true;
+        };
     }
 
     /** The level's name on the command line. */
