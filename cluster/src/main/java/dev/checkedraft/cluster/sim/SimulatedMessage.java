@@ -6,6 +6,7 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.PeerMessage.DigestRequest;
 import dev.checkedraft.host.message.PeerMessage.HasState;
 import dev.checkedraft.host.message.PeerMessage.NoState;
 import dev.checkedraft.host.message.PeerMessage.Outvoted;
@@ -51,23 +52,17 @@ record SimulatedMessage(Envelope envelope, Object content) implements Server.Car
      * same direction.
      */
     MessageKind kind() {
-        PeerMessage message = envelope.message();
         Message inSpec = inSpec();
         if (inSpec != null) {
             return inSpec.kind();
-        } else if (message instanceof RaftPacket) {
-            return Packets.kind(content);
-        } else if (message instanceof StateRequest) {
-            return MessageKind.REQUEST_VOTE;
-        } else if (message instanceof NoState || message instanceof HasState) {
-            return MessageKind.REQUEST_VOTE_RESPONSE;
         }
-        boolean isFromLeader = message instanceof SnapshotPart
-                || message instanceof SnapshotProbe
-                || message instanceof Reply
-                || message instanceof Outvoted
-                || message instanceof PeerMessage.DigestRequest;
-        return isFromLeader ? MessageKind.APPEND_ENTRIES : MessageKind.APPEND_ENTRIES_RESPONSE;
+        return switch (envelope.message()) {
+            case RaftPacket _ -> Packets.kind(content);
+            case StateRequest _ -> MessageKind.REQUEST_VOTE;
+            case NoState _, HasState _ -> MessageKind.REQUEST_VOTE_RESPONSE;
+            case SnapshotPart _, SnapshotProbe _, Reply _, Outvoted _, DigestRequest _ -> MessageKind.APPEND_ENTRIES;
+            default -> MessageKind.APPEND_ENTRIES_RESPONSE;
+        };
     }
 
     @Override

@@ -56,17 +56,14 @@ public final class ScheduleLimits {
 
     /** Adds a decision to the totals, and throws if one then exceeds its limit. */
     void add(Decision decision, int baseLog, int maxElectionTimeout) {
-        Decision input = decision instanceof CrashDuring during
-                ? during.input()
-                : decision instanceof CrashWithin within ? within.input() : decision;
-        if (input instanceof Propose propose) {
-            addEntries(propose.value(), 1, baseLog);
-        } else if (input instanceof Append append) {
-            addEntries(append.value(), append.count(), baseLog);
-        } else if (input instanceof Recover recover) {
-            addRecovery(recover.ticks(), maxElectionTimeout);
-        } else if (input instanceof CheckProgress progress) {
-            addRecovery(progress.ticks(), maxElectionTimeout);
+        switch (decision) {
+            case CrashDuring during -> add(during.input(), baseLog, maxElectionTimeout);
+            case CrashWithin within -> add(within.input(), baseLog, maxElectionTimeout);
+            case Propose propose -> addEntries(propose.value(), 1, baseLog);
+            case Append append -> addEntries(append.value(), append.count(), baseLog);
+            case Recover recover -> addRecovery(recover.ticks(), maxElectionTimeout);
+            case CheckProgress progress -> addRecovery(progress.ticks(), maxElectionTimeout);
+            default -> {}
         }
     }
 
