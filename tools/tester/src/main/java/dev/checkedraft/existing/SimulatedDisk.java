@@ -67,12 +67,11 @@ final class SimulatedDisk {
 
     /** Applies a write, an fsync or an in-memory log change. Ignores other effects. */
     void apply(Deeds.Deed effect) {
-        if (effect instanceof Written written) {
-            write(written);
-        } else if (effect instanceof Deeds.Changed changed) {
-            applyToLog(changed.log());
-        } else if (effect instanceof Deeds.Synced synced) {
-            sync(synced.file());
+        switch (effect) {
+            case Written written -> write(written);
+            case Deeds.Changed changed -> applyToLog(changed.log());
+            case Deeds.Synced synced -> sync(synced.file());
+            default -> {}
         }
     }
 

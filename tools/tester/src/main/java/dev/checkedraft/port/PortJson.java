@@ -147,30 +147,29 @@ public final class PortJson {
 
     /** Returns the equivalent of {@code read(write(value))}, without formatting and parsing text for the common types. */
     public static @Nullable Object copy(@Nullable Object value) throws ProtocolException {
-        if (value == null || value instanceof String || value instanceof Long || value instanceof Boolean) {
-            return value;
-        } else if (value instanceof Integer number) {
-            return number.longValue();
-        } else if (value instanceof Optional<?> optional) {
-            return optional.isPresent() ? copy(optional.get()) : null;
-        } else if (value instanceof Entry entry && entry.voters() == null) {
-            return object("term", entry.term(), "value", entry.value());
-        } else if (value instanceof LogChange log) {
-            return object("from", log.from(), "entries", copy(log.entries()));
-        } else if (value instanceof Map<?, ?> map) {
-            Map<String, @Nullable Object> object = new LinkedHashMap<>();
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                object.put(String.valueOf(field.getKey()), copy(field.getValue()));
+        return switch (value) {
+            case null -> null;
+            case String _, Long _, Boolean _ -> value;
+            case Integer number -> number.longValue();
+            case Optional<?> optional -> optional.isPresent() ? copy(optional.get()) : null;
+            case Entry entry when entry.voters() == null -> object("term", entry.term(), "value", entry.value());
+            case LogChange log -> object("from", log.from(), "entries", copy(log.entries()));
+            case Map<?, ?> map -> {
+                Map<String, @Nullable Object> object = new LinkedHashMap<>();
+                for (Map.Entry<?, ?> field : map.entrySet()) {
+                    object.put(String.valueOf(field.getKey()), copy(field.getValue()));
+                }
+                yield object;
             }
-            return object;
-        } else if (value instanceof Collection<?> elements) {
-            List<@Nullable Object> array = new ArrayList<>(elements.size());
-            for (Object element : elements) {
-                array.add(copy(element));
+            case Collection<?> elements -> {
+                List<@Nullable Object> array = new ArrayList<>(elements.size());
+                for (Object element : elements) {
+                    array.add(copy(element));
+                }
+                yield array;
             }
-            return array;
-        }
-        return read(write(value));
+            default -> read(write(value));
+        };
     }
 
     private static Object object(String first, long number, String second, @Nullable Object value) {

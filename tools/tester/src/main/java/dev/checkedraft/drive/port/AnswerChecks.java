@@ -17,6 +17,7 @@ import dev.checkedraft.port.ShortText;
 import dev.checkedraft.replay.safety.EditedChecks;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.ForPorts;
 import dev.checkedraft.schedule.Decision.Heartbeat;
 import dev.checkedraft.schedule.Decision.Input;
@@ -115,20 +116,16 @@ record AnswerChecks(ClusterRun run, String name, PortState state, Set<PortMessag
     /** The action that an answer names or, if it names none, implies. Throws if the input does not allow it. */
     private @Nullable Action resolveAction(Exchange exchange) {
         Input input = exchange.input();
-        MessageKind received = exchange.kind();
-        Action expected;
-        if (received != null) {
-            expected = received.handledBy();
-        } else if (input instanceof Propose || input instanceof ChangeVoters) {
-            expected = input instanceof Propose ? Action.PROPOSE : Action.CHANGE_VOTERS;
-        } else if (input instanceof Heartbeat || input instanceof ForPorts) {
-            expected = null;
-        } else if (input instanceof Tick || input instanceof Timeout) {
-            expected = Action.START_ELECTION;
-        } else {
-            throw new IllegalStateException("no action for " + input);
-        }
-        boolean isOptionMessage = received == null && !exchange.received().isNone();
+        Action expected = switch (input) {
+            case Deliver _ -> exchange.received().kind().handledBy();
+            case Propose _ -> Action.PROPOSE;
+            case ChangeVoters _ -> Action.CHANGE_VOTERS;
+            case Heartbeat _, ForPorts _ -> null;
+            case Tick _, Timeout _ -> Action.START_ELECTION;
+            default -> throw new IllegalStateException("no action for " + input);
+        };
+        boolean isOptionMessage =
+                exchange.kind() == null && !exchange.received().isNone();
         boolean isElectionOptional = exchange.isTick() || isOptionMessage;
         Action action = exchange.answer().action();
         if (!exchange.answer().saysAction()) {

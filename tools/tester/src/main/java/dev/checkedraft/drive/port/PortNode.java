@@ -195,20 +195,17 @@ final class PortNode extends DrivenNode {
             answer = ask("message", message.fields());
         } else if (nextVoters != null) {
             answer = ask("changeVoters", Map.of("voters", nextVoters.sets()));
-        } else if (input instanceof Propose propose) {
-            answer = ask("propose", Map.of("value", TestValues.expand(propose.value())));
-        } else if (input instanceof Transfer transfer) {
-            answer = ask("transfer", Map.of("to", NodeIds.name(transfer.to())));
-        } else if (input instanceof Read) {
-            answer = ask("read", Map.of("id", run.record().id));
-        } else if (input instanceof Compact) {
-            answer = ask("compact", Map.of("index", state.applied()));
-        } else if (input instanceof Tick) {
-            answer = ask("tick", Map.of());
-        } else if (input instanceof Timeout || input instanceof Heartbeat) {
-            answer = ask(input instanceof Timeout ? "electionTimeout" : "heartbeat", Map.of());
         } else {
-            throw new IllegalStateException("a port has no input for " + input);
+            answer = switch (input) {
+                case Propose propose -> ask("propose", Map.of("value", TestValues.expand(propose.value())));
+                case Transfer transfer -> ask("transfer", Map.of("to", NodeIds.name(transfer.to())));
+                case Read _ -> ask("read", Map.of("id", run.record().id));
+                case Compact _ -> ask("compact", Map.of("index", state.applied()));
+                case Tick _ -> ask("tick", Map.of());
+                case Timeout _ -> ask("electionTimeout", Map.of());
+                case Heartbeat _ -> ask("heartbeat", Map.of());
+                default -> throw new IllegalStateException("a port has no input for " + input);
+            };
         }
         run.recordAnswer(answer);
         return new Exchange(input, message, nextVoters, run.record().id, answer);
