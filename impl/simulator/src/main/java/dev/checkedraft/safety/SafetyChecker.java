@@ -302,7 +302,7 @@ public final class SafetyChecker implements StepChecker {
             }
             checkSurvival(now, "committed");
             for (int node = 1; node <= nodes; node++) {
-                Committed newest = committed.get(committed.size() - 1);
+                Committed newest = committed.getLast();
                 if (last[node].leads() && last[node].term() > newest.term && !logs.holds(node, newest.held)) {
                     incomplete(last[node], newest);
                 }
@@ -318,7 +318,7 @@ public final class SafetyChecker implements StepChecker {
         if (committed.isEmpty()) {
             return;
         }
-        SharedEntry newest = committed.get(committed.size() - 1).held;
+        SharedEntry newest = committed.getLast().held;
         String shortfall = shortfall(newest);
         if (shortfall != null) {
             violated(

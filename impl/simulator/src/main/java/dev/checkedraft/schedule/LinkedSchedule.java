@@ -8,7 +8,6 @@ import dev.checkedraft.schedule.Decision.Input;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -120,16 +119,14 @@ public record LinkedSchedule(Setup setup, List<Item> items) {
         Set<Integer> nodes = new HashSet<>();
         Set<Integer> senders = new HashSet<>();
         List<Item> causes = new ArrayList<>();
-        for (int k = items.size() - 1; k >= 0; k--) {
-            Item item = items.get(k);
+        for (Item item : items.reversed()) {
             if (causes.isEmpty() || nodes.contains(item.decision().node()) || senders.contains(item.id())) {
                 nodes.add(item.decision().node());
                 senders.add(item.sentBy());
                 causes.add(item);
             }
         }
-        Collections.reverse(causes);
-        return with(causes);
+        return with(causes.reversed());
     }
 
     /** The same schedule for a cluster without the given node; later nodes are renumbered. */

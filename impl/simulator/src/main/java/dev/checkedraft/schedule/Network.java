@@ -156,7 +156,7 @@ public final class Network<P extends Envelope<?>> {
         if (packet.copies == 0 || --packet.copies > 0) {
             return;
         }
-        P last = inFlight.remove(inFlight.size() - 1);
+        P last = inFlight.removeLast();
         if (last != packet) {
             inFlight.set(packet.slot, last);
             last.slot = packet.slot;

@@ -197,7 +197,7 @@ final class OptionChecker {
     }
 
     private static boolean isUpToDate(long lastLogIndex, long lastLogTerm, List<Entry> log) {
-        long lastTerm = log.isEmpty() ? 0 : log.get(log.size() - 1).term();
+        long lastTerm = log.isEmpty() ? 0 : log.getLast().term();
         return lastLogTerm == lastTerm ? lastLogIndex >= log.size() : lastLogTerm > lastTerm;
     }
 

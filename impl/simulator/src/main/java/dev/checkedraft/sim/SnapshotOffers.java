@@ -50,6 +50,6 @@ final class SnapshotOffers {
             Voters changed = entry.voters();
             voters = changed == null ? voters : changed;
         }
-        return new Snapshot(entries.size(), entries.get(entries.size() - 1).term(), voters);
+        return new Snapshot(entries.size(), entries.getLast().term(), voters);
     }
 }

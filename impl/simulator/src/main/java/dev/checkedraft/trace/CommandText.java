@@ -95,8 +95,7 @@ final class CommandText implements TraceSink {
     }
 
     private static LogSize size(long before, List<Entry> entries) {
-        return new LogSize(
-                before + entries.size(), entries.get(entries.size() - 1).term());
+        return new LogSize(before + entries.size(), entries.getLast().term());
     }
 
     /** The entries with their commands as text; null if they might not fit in a line. */

@@ -71,8 +71,7 @@ public record ReportedMessage(
             return field instanceof LogSize size ? size : null;
         }
         List<Entry> all = entriesIn(field);
-        return new LogSize(
-                all.size(), all.isEmpty() ? 0 : all.get(all.size() - 1).term());
+        return new LogSize(all.size(), all.isEmpty() ? 0 : all.getLast().term());
     }
 
     /** Returns this message with the given sender and receiver filled in where they are not reported. */

@@ -37,7 +37,7 @@ final class EventIndex {
 
     Event add(NodeEvent nodeEvent) {
         List<Event> nodeEvents = byNode.computeIfAbsent(nodeEvent.node, first -> new ArrayList<>());
-        Event event = new Event(nodeEvent, nodeEvents.isEmpty() ? null : nodeEvents.get(nodeEvents.size() - 1));
+        Event event = new Event(nodeEvent, nodeEvents.isEmpty() ? null : nodeEvents.getLast());
         nodeEvents.add(event);
         nodeEvent.sent.forEach(message -> senders.put(message, event));
         if (event.ledTerm() > 0) {
@@ -78,10 +78,9 @@ final class EventIndex {
     /** A server's last matching event; null if there is none. */
     @Nullable
     Event last(int node, Predicate<Event> matches) {
-        List<Event> nodeEvents = eventsOf(node);
-        for (int k = nodeEvents.size() - 1; k >= 0; k--) {
-            if (matches.test(nodeEvents.get(k))) {
-                return nodeEvents.get(k);
+        for (Event event : eventsOf(node).reversed()) {
+            if (matches.test(event)) {
+                return event;
             }
         }
         return null;

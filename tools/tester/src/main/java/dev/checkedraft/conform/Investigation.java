@@ -78,7 +78,7 @@ final class Investigation {
         // Search before shrinking, so that an interrupted test can still report the worst finding.
         List<FailedRun> all = withSearch(selected, unshrunk);
         // By default, the report has at most two findings: the worst and the earliest.
-        List<FailedRun> kept = showsAllFindings || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
+        List<FailedRun> kept = showsAllFindings || all.size() <= 2 ? all : List.of(all.getFirst(), all.getLast());
         // A finding that the search added is first in the list, and has already been shrunk.
         boolean searchSucceeded = all.size() > selected.size();
         finished.add(

@@ -118,8 +118,7 @@ final class RunPlanner {
     /** Executes a directed scenario, if there were other scenarios and they have passed. */
     private void addDirectedRun(List<RunResult> results, DirectedScenario directed, Rng rng)
             throws InterruptedException {
-        boolean hasPassed =
-                !results.isEmpty() && results.get(results.size() - 1).failure() == null;
+        boolean hasPassed = !results.isEmpty() && results.getLast().failure() == null;
         DirectedRun directedRun = hasPassed ? fit(directed, rng) : null;
         if (directedRun != null) {
             results.add(cluster.executeScenario(directedRun.setup, directedRun.scenario));

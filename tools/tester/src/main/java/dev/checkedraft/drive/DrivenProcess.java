@@ -140,7 +140,7 @@ public final class DrivenProcess implements AutoCloseable {
 
     /** The last line that the process answered in this run; empty if there is none. */
     public String lastAnswer() {
-        return answers.isEmpty() ? "" : answers.get(answers.size() - 1);
+        return answers.isEmpty() ? "" : answers.getLast();
     }
 
     /** The input and output of each process since the run began. */

@@ -145,7 +145,7 @@ final class RecoveryCheck {
         }
         return byLinkAndKind.values().stream()
                 .filter(messages -> messages.size() >= MIN_REPEATS)
-                .map(messages -> messages.get(messages.size() - 1))
+                .map(List::getLast)
                 .filter(last -> mustCommit(last.to()))
                 .sorted(Comparator.comparingLong(
                         last -> Math.min(run.commitIndex(last.from()), run.commitIndex(last.to()))))

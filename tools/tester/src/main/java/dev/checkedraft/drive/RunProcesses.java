@@ -66,7 +66,7 @@ final class RunProcesses {
         if (findings.all().isEmpty()) {
             return;
         }
-        Failure cause = findings.all().get(findings.all().size() - 1);
+        Failure cause = findings.all().getLast();
         // A process failure has been diagnosed already. Otherwise, examine the node behind the first finding.
         if (firstSuspectNode > 0 && !cause.kind().isOfTheProcess()) {
             String active = context.activeNode();

@@ -96,8 +96,7 @@ final class StallDiagnosis {
     /** Explains why a node lags, by comparing the leader's last AppendEntries to it with its log. */
     private String explainLastAppendEntries(int leader, int node) {
         String prefix = NodeIds.name(leader) + " sends " + NodeIds.name(node);
-        for (int k = cluster.messages().size() - 1; k >= 0; k--) {
-            NetworkMessage message = cluster.messages().get(k);
+        for (NetworkMessage message : cluster.messages().reversed()) {
             if (message.kind() == MessageKind.APPEND_ENTRIES && message.from() == leader && message.to() == node) {
                 ReportedMessage request = message.description;
                 long prevLogIndex = request == null ? 0 : Math.max(0, request.logIndex());

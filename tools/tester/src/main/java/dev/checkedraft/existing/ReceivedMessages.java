@@ -51,9 +51,9 @@ final class ReceivedMessages {
     }
 
     private @Nullable Sent lookUp(Handles handles) {
-        for (int k = received.size() - 1; k >= 0; k--) {
-            if (matches(received.get(k), handles.message())) {
-                return received.get(k);
+        for (Sent sent : received.reversed()) {
+            if (matches(sent, handles.message())) {
+                return sent;
             }
         }
         return null;

@@ -68,7 +68,7 @@ public final class DifferenceText {
             String when = "the next ";
             // "saved" is sent only while the two servers agree, since otherwise the port may have no pending Save.
             boolean savesAgree =
-                    hasSave(difference.answer()) == hasSave(testCase.answers().get(testCase.size() - 1));
+                    hasSave(difference.answer()) == hasSave(testCase.answers().getLast());
             for (int k = testCase.size(); k < extended.size(); k++) {
                 String input = extended.inputs().get(k);
                 if (input.equals("saved") && !(savesAgree && lines.isEmpty())) {

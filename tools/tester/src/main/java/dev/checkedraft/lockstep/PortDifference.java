@@ -120,6 +120,6 @@ public record PortDifference(TestCase testCase, String answer, ServerPort.@Nulla
     }
 
     private String lastCallName() {
-        return Line.of(testCase.inputs().get(testCase.size() - 1)).head();
+        return Line.of(testCase.inputs().getLast()).head();
     }
 }

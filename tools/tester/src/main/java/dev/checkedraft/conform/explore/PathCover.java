@@ -14,7 +14,6 @@ import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -51,7 +51,7 @@ public final class PathCover {
     private final LocalSteps local;
 
     /** The first occurrence of each transition, by {@link #key}. */
-    private final Map<Long, Edge> edges = new LinkedHashMap<>();
+    private final SequencedMap<Long, Edge> edges = new LinkedHashMap<>();
 
     private final Interner<NodeState> specStates;
     private final List<Renaming> renamings;
@@ -119,9 +119,7 @@ public final class PathCover {
     /** Builds paths until all transitions are covered, deepest first, since the paths to those cover many others. */
     private List<List<Move>> buildPaths() {
         List<List<Move>> paths = new ArrayList<>();
-        List<Edge> deepestFirst = new ArrayList<>(edges.values());
-        Collections.reverse(deepestFirst);
-        for (Edge edge : deepestFirst) {
+        for (Edge edge : edges.sequencedValues().reversed()) {
             if (!covered.contains(key(edge.nodeState(), edge.input()))) {
                 paths.add(new PathBuilder(edge).moves());
             }

@@ -133,7 +133,7 @@ public enum DirectedScenario {
      * receive its entries.
      */
     private static List<Phase> interruptedVote(List<Integer> servers) {
-        int rival = servers.get(servers.size() - 1);
+        int rival = servers.getLast();
         return List.of(
                 electionOnly(Phase.withFirst(rival, servers), Election.RESPONSES_HELD),
                 electionOnly(Phase.reverseFollowers(servers), Election.NEW),
@@ -189,7 +189,7 @@ public enum DirectedScenario {
      * that voter first.
      */
     private static List<Phase> changesDuringElection(List<Integer> servers) {
-        int candidate = servers.get(servers.size() - 1);
+        int candidate = servers.getLast();
         List<Integer> newVoterLast = new ArrayList<>(servers);
         Collections.rotate(newVoterLast.subList(1, servers.size()), -1);
         List<Request> removal = List.of(COMMIT, REMOVE_FARTHEST, VALUE);
@@ -207,7 +207,7 @@ public enum DirectedScenario {
      * election. The leader's next request to it may end before those entries, and carry a higher commit index.
      */
     private static List<Phase> staleSuffix(List<Integer> servers, Rng rng) {
-        List<Integer> rivalFirst = Phase.withFirst(servers.get(servers.size() - 1), servers);
+        List<Integer> rivalFirst = Phase.withFirst(servers.getLast(), servers);
         Replication replication = rng.oneOf(Replication.NOTHING, Replication.FULL_COMMIT);
         Fault oldRequest = new Fault(Kind.DUPLICATE_EXCHANGE, Trigger.CATCH_UP, Target.FARTHEST);
         return List.of(

@@ -137,7 +137,7 @@ record Phase(
     }
 
     int farthest() {
-        return servers.get(servers.size() - 1);
+        return servers.getLast();
     }
 
     List<Integer> followers() {

@@ -417,7 +417,7 @@ public final class Scenario {
 
     /** Lets the leader bring the last server of the group up to date, stopping early if {@code until} holds. */
     private void catchUp(List<Integer> group, BooleanSupplier until) {
-        int follower = group.get(group.size() - 1);
+        int follower = group.getLast();
         BooleanSupplier isDone = () -> until.getAsBoolean() || !hasLeader();
         if (exchange(group, isDone) && knowsLogs() && run.haveSameLog(phase.leader(), follower)) {
             return;

@@ -53,7 +53,7 @@ final class ScenarioPrefixes {
      * first is re-elected. Messages from its earlier term then arrive.
      */
     private List<Phase> figure8(int maxEntries) {
-        List<Integer> rivalOrder = Phase.withFirst(servers.get(servers.size() - 1), servers);
+        List<Integer> rivalOrder = Phase.withFirst(servers.getLast(), servers);
         Replication rivalReplication = rng.oneOf(Replication.NOTHING, Replication.MINORITY, Replication.MINORITY);
         Replication finalReplication =
                 maxEntries <= 2 && rng.chance(0.5) ? Replication.PARTIAL_COMMIT : Replication.FULL_COMMIT;
@@ -110,12 +110,10 @@ final class ScenarioPrefixes {
     /** Two successive leaders each start a membership change as soon as elected. Only the second change commits. */
     private List<Phase> competingChanges() {
         Request firstChange = rng.oneOf(Request.ADD_NEAREST, Request.REMOVE_FARTHEST, Request.REMOVE_FARTHEST);
-        List<Integer> reversed = new ArrayList<>(servers);
-        Collections.reverse(reversed);
         return List.of(
                 new Phase(servers, Election.NEW, List.of(firstChange), Replication.NOTHING, CatchUp.NOTHING),
                 new Phase(
-                        reversed,
+                        List.copyOf(servers.reversed()),
                         Election.NEW,
                         List.of(Request.REMOVE_FARTHEST, VALUE),
                         Replication.FULL_COMMIT,

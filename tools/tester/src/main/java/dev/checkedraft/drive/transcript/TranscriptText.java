@@ -142,7 +142,7 @@ public final class TranscriptText {
     }
 
     private RunTranscript readTranscript() {
-        String last = lines.get(lines.size() - 1);
+        String last = lines.getLast();
         if (isCutOff(last)) {
             throw truncated("its last line is incomplete. Copy the whole file, or add the line \"# end\" if the"
                     + " recorded response really ended there");

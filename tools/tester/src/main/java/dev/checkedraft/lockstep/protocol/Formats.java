@@ -121,8 +121,7 @@ public final class Formats {
 
     /** Reads the fields of the kind whose number was read last, and returns its name. */
     private String readKind(List<Layout> kinds, List<Field> parts) {
-        long kind =
-                corruption.isEmpty() ? Tokens.number(parts.get(parts.size() - 1).token()) : -1;
+        long kind = corruption.isEmpty() ? Tokens.number(parts.getLast().token()) : -1;
         if (kind < 0 || kind >= kinds.size()) {
             corruption = corruption.isEmpty() ? "no known kind" : corruption;
             return "packet";
