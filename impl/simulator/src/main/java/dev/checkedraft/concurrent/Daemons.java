@@ -6,15 +6,11 @@ public final class Daemons {
 
     /** Returns a daemon thread that has not been started. */
     public static Thread create(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().unstarted(task);
     }
 
     /** Starts a daemon thread, and returns it. */
     public static Thread start(String name, Runnable task) {
-        Thread thread = create(name, task);
-        thread.start();
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().start(task);
     }
 }

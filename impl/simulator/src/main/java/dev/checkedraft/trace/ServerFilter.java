@@ -125,13 +125,7 @@ final class ServerFilter {
             return others;
         }
         if (value instanceof List<?> names) {
-            List<Object> others = new ArrayList<>();
-            for (Object name : names) {
-                if (name != null && !isLeftOut(name)) {
-                    others.add(name);
-                }
-            }
-            return others;
+            return names.stream().filter(name -> !isLeftOut(name)).toList();
         }
         return value;
     }

@@ -120,7 +120,7 @@ public abstract class DrivenNode implements NodeView {
         List<Voters> possible = new ArrayList<>(List.of(voters()));
         if (run.hasOption(Extra.MEMBERS)) {
             List<Entry> log = log();
-            int committed = (int) Math.max(0, Math.min(commitIndex(), log.size()));
+            int committed = Math.clamp(commitIndex(), 0, log.size());
             possible.add(latestVoters(log.subList(0, committed), run.initialVoters));
             log.stream()
                     .skip(committed)

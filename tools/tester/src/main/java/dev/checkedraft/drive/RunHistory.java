@@ -7,6 +7,7 @@ import dev.checkedraft.port.ShortText;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -205,11 +206,7 @@ public final class RunHistory {
         List<Entry> before = logs.computeIfAbsent(node.number, first -> new ArrayList<>());
         List<Entry> after = node.log();
         if (!before.equals(after)) {
-            int commonPrefix = 0;
-            while (commonPrefix < Math.min(before.size(), after.size())
-                    && before.get(commonPrefix).equals(after.get(commonPrefix))) {
-                commonPrefix++;
-            }
+            int commonPrefix = Arrays.mismatch(before.toArray(), after.toArray());
             List<Entry> changed = List.copyOf(after.subList(commonPrefix, after.size()));
             current.log = new LogChange(commonPrefix + 1, changed);
             before.subList(commonPrefix, before.size()).clear();

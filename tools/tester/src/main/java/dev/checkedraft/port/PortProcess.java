@@ -294,7 +294,7 @@ public final class PortProcess implements Pipe {
 
     private PortException died(String input, String detail) throws InterruptedException {
         String cause;
-        if (process.waitFor(BUSY_MACHINE_DELAY.toMillis(), TimeUnit.MILLISECONDS)) {
+        if (process.waitFor(BUSY_MACHINE_DELAY)) {
             int code = process.exitValue();
             int signal = code - 128;
             cause = signal > 0 && signal <= MAX_SIGNAL ? "was killed by signal " + signal : "exited with code " + code;
@@ -337,7 +337,7 @@ public final class PortProcess implements Pipe {
     @Override
     public List<String> lastWords() throws InterruptedException {
         closeStdin();
-        process.waitFor((isHanging ? GRACE_PERIOD : BUSY_MACHINE_DELAY).toMillis(), TimeUnit.MILLISECONDS);
+        process.waitFor(isHanging ? GRACE_PERIOD : BUSY_MACHINE_DELAY);
         killed = true;
         // Kill through the handle, since Process.destroyForcibly() would close stderr before it was read.
         process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -379,7 +379,7 @@ public final class PortProcess implements Pipe {
         closeStdin();
         boolean ended = false;
         try {
-            ended = process.waitFor(GRACE_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            ended = process.waitFor(GRACE_PERIOD);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -64,8 +64,8 @@ public record FaultProfile(
      * order. Crashed nodes stay down, and links stay cut, for about as long as an election takes.
      */
     public static FaultProfile steady(double drop, double duplicate, double crash, double partition) {
-        double restart = Math.min(1, Math.max(0.002, 2 * crash));
-        double heal = Math.min(1, Math.max(0.002, 2 * partition));
+        double restart = Math.clamp(2 * crash, 0.002, 1);
+        double heal = Math.clamp(2 * partition, 0.002, 1);
         return new FaultProfile(drop, duplicate, crash, restart, partition, heal, 0.025, 0.1, 0, 0, 0, 0);
     }
 

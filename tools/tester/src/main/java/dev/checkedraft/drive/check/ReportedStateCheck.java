@@ -102,7 +102,7 @@ public final class ReportedStateCheck {
             checkLeader(node, state.currentTerm());
         }
         List<Entry> log = node.log();
-        int lastCommitted = (int) Math.max(0, Math.min(state.commitIndex(), log.size()));
+        int lastCommitted = Math.clamp(state.commitIndex(), 0, log.size());
         // Compare the last committed entry again, in case the log has changed.
         server.checkedUpTo = Math.min(server.checkedUpTo, Math.max(0, lastCommitted - 1));
         server.unwrittenRequests.removeIf(request -> request.lastIndex() <= node.snapshotEnd()

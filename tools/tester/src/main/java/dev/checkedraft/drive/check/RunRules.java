@@ -414,7 +414,7 @@ public final class RunRules implements Promises {
             monitor.send(term, new Position(request.lastTerm(), request.lastIndex()));
         }
         long index = request.logIndex();
-        int count = (int) Math.max(0, Math.min(request.entries().size(), upTo - index));
+        int count = Math.clamp(upTo - index, 0, request.entries().size());
         for (Entry entry : request.entries().subList(0, count)) {
             Position position = new Position(entry.term(), ++index);
             monitor.send(term, position);
