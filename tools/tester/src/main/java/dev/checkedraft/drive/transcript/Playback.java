@@ -6,12 +6,11 @@ import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
 import dev.checkedraft.port.ShortText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Plays back a transcript in place of real processes. An input that differs from the recording fails the run. */
@@ -21,7 +20,7 @@ public final class Playback implements Pipe.Launcher {
     private final RunTranscript transcript;
 
     /** The transcript positions of each {@code start} input. An input recurs if a restart finds the same disk. */
-    private final Map<String, int[]> startPositions;
+    private final Map<String, List<Integer>> startPositions = new HashMap<>();
 
     /** How often each {@code start} input has been played, over all replays of the schedule. */
     private final Map<String, Integer> timesPlayed = new HashMap<>();
@@ -30,18 +29,14 @@ public final class Playback implements Pipe.Launcher {
 
     public Playback(RunTranscript transcript) {
         this.transcript = transcript;
-        Map<String, IntStream.Builder> positions = new HashMap<>();
         for (int k = 0; k < transcript.exchanges().size(); k++) {
             Exchange exchange = transcript.exchanges().get(k);
             if (exchange.isStart()) {
-                positions
-                        .computeIfAbsent(exchange.input(), first -> IntStream.builder())
+                startPositions
+                        .computeIfAbsent(exchange.input(), first -> new ArrayList<>())
                         .add(k);
             }
         }
-        startPositions = positions.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, found -> found.getValue().build().toArray()));
     }
 
     @Override
@@ -79,11 +74,11 @@ public final class Playback implements Pipe.Launcher {
 
     /** The transcript position of this {@code start} input or, if it was not recorded, of the most similar input. */
     private int findStart(String input) {
-        int[] positions = startPositions.get(input);
+        List<Integer> positions = startPositions.get(input);
         if (positions != null) {
             int played = timesPlayed.getOrDefault(input, 0);
             timesPlayed.put(input, played + 1);
-            return positions[played % positions.length];
+            return positions.get(played % positions.size());
         }
         int closest = 0;
         int longest = -1;
