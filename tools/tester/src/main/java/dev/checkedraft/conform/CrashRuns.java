@@ -59,7 +59,7 @@ final class CrashRuns {
         int crashes = Math.min(byKind.size(), lacksStates ? CRASHES_WITHOUT_STATES : 1);
         for (int k = 0; k < crashes && last.failure() == null; k++) {
             List<Scheduler> sameKind = byKind.remove(rng.below(byKind.size()));
-            last = cluster.executeScenario(passed.setup(), sameKind.get(rng.below(sameKind.size())));
+            last = cluster.executeScenario(passed.setup(), rng.pick(sameKind));
             results.add(last);
         }
         return Collections.unmodifiableList(results);

@@ -94,7 +94,7 @@ final class ViolationSearch {
                 .computeIfAbsent(finding.name(), name -> new ArrayList<>());
         if (prefixes.size() == MAX_PREFIXES) {
             // Evict the longer of two random prefixes.
-            List<LinkedSchedule> pair = List.of(pick(prefixes), pick(prefixes));
+            List<LinkedSchedule> pair = List.of(rng.pick(prefixes), rng.pick(prefixes));
             prefixes.remove(
                     pair.get(pair.get(0).items().size() > pair.get(1).items().size() ? 0 : 1));
         }
@@ -191,7 +191,7 @@ final class ViolationSearch {
         runs++;
         List<List<LinkedSchedule>> corpus = new ArrayList<>(deviatingPrefixes.values());
         corpus.addAll(unsafePrefixes.values());
-        return strategy == 1 || corpus.isEmpty() ? newScenario() : extend(pick(pick(corpus)));
+        return strategy == 1 || corpus.isEmpty() ? newScenario() : extend(rng.pick(rng.pick(corpus)));
     }
 
     private @Nullable RunResult directedRun() throws InterruptedException {
@@ -210,7 +210,7 @@ final class ViolationSearch {
         boolean extendsUnsafe = !unsafePrefixes.isEmpty() && rng.chance(0.5);
         if (extendsUnsafe || (!deviatingPrefixes.isEmpty() && rng.chance(0.4))) {
             Map<String, List<LinkedSchedule>> corpus = extendsUnsafe ? unsafePrefixes : deviatingPrefixes;
-            LinkedSchedule prefix = pick(pick(List.copyOf(corpus.values())));
+            LinkedSchedule prefix = rng.pick(rng.pick(List.copyOf(corpus.values())));
             if (!prefersSmallerCluster(prefix.setup())) {
                 return extend(prefix);
             }
@@ -258,9 +258,5 @@ final class ViolationSearch {
                 .filter(finding -> finding.step() > afterStep)
                 .forEach(finding -> addPrefix(result, finding));
         return result;
-    }
-
-    private <T> T pick(List<T> choices) {
-        return choices.get(rng.below(choices.size()));
     }
 }

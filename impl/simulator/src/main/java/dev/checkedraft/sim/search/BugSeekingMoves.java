@@ -52,7 +52,7 @@ final class BugSeekingMoves {
         if (run.changesVoters() && rng.chance(0.15)) {
             run.changeVoters();
         } else {
-            moves.get(rng.below(moves.size())).run();
+            rng.pick(moves).run();
         }
     }
 

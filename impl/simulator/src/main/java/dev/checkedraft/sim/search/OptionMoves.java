@@ -251,7 +251,7 @@ final class OptionMoves {
     private void redeliverSnapshot() {
         List<Envelope<?>> sent = snapshotsSent();
         if (!sent.isEmpty()) {
-            Envelope<?> snapshot = sent.get(rng.below(sent.size()));
+            Envelope<?> snapshot = rng.pick(sent);
             if (rng.chance(0.3)) {
                 compact(snapshot.to());
             }

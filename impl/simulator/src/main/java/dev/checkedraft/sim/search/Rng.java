@@ -1,6 +1,7 @@
 package dev.checkedraft.sim.search;
 
 import dev.checkedraft.core.SplitMix64;
+import java.util.List;
 
 /** A seeded random number generator that gives the same numbers on every JDK. */
 public final class Rng {
@@ -30,5 +31,10 @@ public final class Rng {
     @SafeVarargs
     public final <T> T oneOf(T... options) {
         return options[below(options.length)];
+    }
+
+    /** Returns one of the elements, each with the same probability. */
+    public <T> T pick(List<T> elements) {
+        return elements.get(below(elements.size()));
     }
 }

@@ -104,7 +104,7 @@ public final class OverlappingChangeSteps implements Scheduler {
         run.step(new HealAll());
         runForTimeouts(run, progress, 1);
         if (hasSnapshots || rng.chance(0.5)) {
-            run.step(new Partition(List.of(leader, voters.get(rng.below(voters.size())))));
+            run.step(new Partition(List.of(leader, rng.pick(voters))));
         }
         run.step(new Timeout(leader));
         progress.rounds(2);

@@ -180,10 +180,6 @@ record Phase(
         return reversed;
     }
 
-    static <T> T pick(Rng rng, List<T> all) {
-        return all.get(rng.below(all.size()));
-    }
-
     static <T> List<T> shuffled(Rng rng, Collection<T> all) {
         List<T> list = new ArrayList<>(all);
         for (int k = list.size() - 1; k > 0; k--) {

@@ -69,9 +69,7 @@ public final class PortSteps implements Scheduler {
             needsLongValue = false;
             return new Propose(propose.node(), propose.value() + "+long");
         }
-        String suffix = hasUnusualValues && rng.chance(0.5)
-                ? "+" + TestValues.FREQUENT_KINDS.get(rng.below(TestValues.FREQUENT_KINDS.size()))
-                : "";
+        String suffix = hasUnusualValues && rng.chance(0.5) ? "+" + rng.pick(TestValues.FREQUENT_KINDS) : "";
         return new Propose(propose.node(), propose.value() + suffix);
     }
 }

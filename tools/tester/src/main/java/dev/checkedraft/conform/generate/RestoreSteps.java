@@ -43,7 +43,7 @@ public final class RestoreSteps {
     public void play() {
         for (int outage = 0; outage < OUTAGES; outage++) {
             commit(1 + rng.below(3), nodes);
-            int drawn = Phase.pick(rng, nodes);
+            int drawn = rng.pick(nodes);
             int laggard = run.leads(drawn) ? drawn % nodes.size() + 1 : drawn;
             List<Integer> others =
                     nodes.stream().filter(node -> node != laggard).toList();
@@ -77,8 +77,7 @@ public final class RestoreSteps {
     private void transfer(int laggard, List<Integer> others) {
         for (int k = 0; k < TRANSFER_STEPS; k++) {
             List<NetworkMessage> waiting = network.inFlight(message -> true);
-            NetworkMessage next =
-                    waiting.isEmpty() ? null : rng.chance(0.7) ? waiting.get(0) : Phase.pick(rng, waiting);
+            NetworkMessage next = waiting.isEmpty() ? null : rng.chance(0.7) ? waiting.get(0) : rng.pick(waiting);
             if (next == null) {
                 run.leaders().forEach(leader -> network.submit(new Tick(leader)));
             } else if (rng.chance(0.1)) {
@@ -99,7 +98,7 @@ public final class RestoreSteps {
         for (int leader : run.hasOption(Extra.MEMBERS) ? run.leaders() : List.<Integer>of()) {
             Set<Integer> voters = new TreeSet<>();
             run.voters(leader).get(0).forEach(name -> voters.add(NodeIds.number(name)));
-            int node = Phase.pick(rng, nodes);
+            int node = rng.pick(nodes);
             if (voters.add(node) || (node != leader && voters.size() > MIN_VOTERS && voters.remove(node))) {
                 network.submit(new ChangeVoters(leader, List.copyOf(voters)));
                 commit(0, group);

@@ -85,7 +85,7 @@ public final class Scenario {
         if (rng.chance(0.7)) {
             servers.sort(Comparator.comparing(voters::contains)); // non-voters come first
         }
-        int first = Phase.pick(rng, run.leaders().isEmpty() || rng.chance(0.5) ? voters : run.leaders());
+        int first = rng.pick(run.leaders().isEmpty() || rng.chance(0.5) ? voters : run.leaders());
         this.phase = generator.phase(Phase.withFirst(first, servers));
     }
 
@@ -449,7 +449,7 @@ public final class Scenario {
     private void sendSlices() {
         int leader = phase.leader();
         while (sendsSlices && nodes.size() > 1 && hasLeader() && rng.chance(0.5)) {
-            int to = Phase.pick(rng, phase.followers());
+            int to = rng.pick(phase.followers());
             int firstNew = run.messages().size();
             int prevLogIndex = rng.below(run.lastIndex(leader) + 1);
             network.submit(new Send(leader, to, prevLogIndex, rng.oneOf(0, 0, 1), run.commitIndex(leader)));

@@ -59,7 +59,7 @@ final class ScenarioElections {
             network.submit(new Heartbeat(candidate));
             network.exchange(false, List.of(candidate, highestTermNode), () -> !run.leads(candidate));
         } else if (phase.election() == Election.TRANSFERRED && !run.leaders().isEmpty()) {
-            int former = Phase.pick(rng, run.leaders());
+            int former = rng.pick(run.leaders());
             long term = run.currentTerm(candidate);
             network.submit(new Transfer(former, candidate));
             network.exchange(false, List.of(former, candidate), () -> run.currentTerm(candidate) > term);
