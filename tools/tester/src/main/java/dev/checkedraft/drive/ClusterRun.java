@@ -376,7 +376,7 @@ public final class ClusterRun implements Cluster {
         Input input = input(decision);
         boolean restarts = decision instanceof Restart;
         if (decision instanceof Recover recover) {
-            RecoveryCheck check = new RecoveryCheck(this, adapter.isPort(), recover.ticks(), this::executeSubstep);
+            RecoveryCheck check = new RecoveryCheck(this, recover.ticks(), this::executeSubstep);
             performRecovery(check::run, check::diagnose);
             return true;
         } else if (decision instanceof CheckProgress progress) {

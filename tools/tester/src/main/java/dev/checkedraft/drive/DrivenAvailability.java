@@ -101,7 +101,7 @@ public final class DrivenAvailability extends AvailabilityCheck {
 
     @Override
     protected @Nullable String recover(int ticks) {
-        RecoveryCheck check = new RecoveryCheck(run, isPort, ticks, steps);
+        RecoveryCheck check = new RecoveryCheck(run, ticks, steps);
         String missing = check.run();
         stalled = missing == null ? null : check;
         return missing;
@@ -109,7 +109,7 @@ public final class DrivenAvailability extends AvailabilityCheck {
 
     @Override
     protected @Nullable String commit(int ticks) {
-        RecoveryCheck check = new RecoveryCheck(run, isPort, ticks, steps);
+        RecoveryCheck check = new RecoveryCheck(run, ticks, steps);
         String missing = check.commitOn(up);
         stalled = missing == null ? null : check;
         return missing;

@@ -68,9 +68,9 @@ final class RecoveryCheck {
     private long proposedTerm = 0;
     private int proposedAfter = 0;
 
-    RecoveryCheck(ClusterRun run, boolean isPort, int ticks, Consumer<Decision> executor) {
+    RecoveryCheck(ClusterRun run, int ticks, Consumer<Decision> executor) {
         this.run = run;
-        this.isPort = isPort;
+        this.isPort = run.adapter.isPort();
         this.ticks = ticks;
         this.diagnosis = new StallDiagnosis(run);
         this.executor = diagnosis.observing(executor);
