@@ -5,6 +5,7 @@ import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.tlaexport.TlcVerdict;
 import dev.checkedraft.report.tlaexport.TraceModule;
 import dev.checkedraft.text.Plurals;
+import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.validate.SingleRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,29 +25,26 @@ final class TlcOnlyReport {
 
     /** Prints TLC's verdict on a trace; returns the exit code. */
     static int print(String trace, TlcVerdict verdict) {
-        if (verdict instanceof TlcVerdict.NoStep missing) {
-            System.out.printf(
-                    "%s:%d: diverged: TLC finds no step of RaftTrace.tla for event %d, %s of %s%n",
-                    trace,
-                    missing.line(),
-                    missing.number(),
-                    missing.event().action().label(),
-                    missing.event().node());
-            return ExitCode.FAILED;
-        }
-        if (verdict instanceof TlcVerdict.NoVerdict none) {
-            System.out.printf("%s: undecided: %s%n", trace, none.why());
-            return ExitCode.UNDECIDED;
-        }
-        if (verdict instanceof TlcVerdict.Explained explained) {
-            if (explained.events() == 0) {
-                System.out.printf("%s: undecided: %s%n", trace, SingleRun.NO_EVENTS);
+        switch (verdict) {
+            case TlcVerdict.NoStep(int number, long line, TraceEvent event) -> {
+                System.out.printf(
+                        "%s:%d: diverged: TLC finds no step of RaftTrace.tla for event %d, %s of %s%n",
+                        trace, line, number, event.action().label(), event.node());
+                return ExitCode.FAILED;
+            }
+            case TlcVerdict.NoVerdict(String why) -> {
+                System.out.printf("%s: undecided: %s%n", trace, why);
                 return ExitCode.UNDECIDED;
             }
-            System.out.printf(
-                    "%s: accepted by TLC: %s, each a step of RaftTrace.tla%n",
-                    trace, Plurals.of(explained.events(), "events"));
+            case TlcVerdict.Explained(int events) -> {
+                if (events == 0) {
+                    System.out.printf("%s: undecided: %s%n", trace, SingleRun.NO_EVENTS);
+                    return ExitCode.UNDECIDED;
+                }
+                System.out.printf(
+                        "%s: accepted by TLC: %s, each a step of RaftTrace.tla%n", trace, Plurals.of(events, "events"));
+                return ExitCode.OK;
+            }
         }
-        return ExitCode.OK;
     }
 }

@@ -235,19 +235,18 @@ public final class InvariantSearch {
     }
 
     private String describe(FormulaModel model, CheckResult result) {
-        if (result.outcome() instanceof CheckOutcome.Undecided undecided && !undecided.isOutOfTime()) {
-            return undecided.reason() + ".";
-        }
-        if (result.outcome() instanceof CheckOutcome.Failure failure) {
-            return "TLC cannot check it: " + formulas.located(failure.message());
-        }
-        return result.outcome() instanceof CheckOutcome.Ok
-                ? String.format(
-                        Locale.ROOT, "It holds in all %,d states with %s (TLC).", result.distinct(), model.bounds())
-                : String.format(
+        return switch (result.outcome()) {
+            case CheckOutcome.Undecided undecided when !undecided.isOutOfTime() -> undecided.reason() + ".";
+            case CheckOutcome.Failure failure -> "TLC cannot check it: " + formulas.located(failure.message());
+            case CheckOutcome.Ok _ ->
+                String.format(
+                        Locale.ROOT, "It holds in all %,d states with %s (TLC).", result.distinct(), model.bounds());
+            default ->
+                String.format(
                         Locale.ROOT,
                         "It holds in the %,d states that TLC explored before its time limit.",
                         result.distinct());
+        };
     }
 
     private FormulaAnswer refuted(String name, Counterexample run) {

@@ -162,13 +162,12 @@ public final class Picture {
     }
 
     private static @Nullable TraceLocation where(Verdict verdict) {
-        if (verdict instanceof Verdict.Diverged diverged) {
-            return diverged.divergence().where();
-        }
-        if (verdict instanceof Verdict.Unsafe unsafe) {
-            return unsafe.where();
-        }
-        return verdict instanceof Verdict.Undecided open ? open.where() : null;
+        return switch (verdict) {
+            case Verdict.Diverged diverged -> diverged.divergence().where();
+            case Verdict.Unsafe unsafe -> unsafe.where();
+            case Verdict.Undecided open -> open.where();
+            default -> null;
+        };
     }
 
     /** A position in a possibly rotated trace, independent of the file name that the validator used. */

@@ -87,17 +87,16 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
             Model model = Model.of(NAME, NAME + ".cfg", List.of(), Model.Expectation.ok());
             CheckOptions options = CheckOptions.defaults().withWorkers(1).forBriefRun();
             CheckResult result = new ModelChecker(SpecFiles.in(folder), options).check(model);
-            if (result.outcome() instanceof CheckOutcome.Violation violation) {
-                return violation.candidates().equals(List.of("IsUnfinished"))
-                        ? new TlcVerdict.Explained(trace.events.size())
-                        : new TlcVerdict.NoVerdict(
-                                "TLC stopped before the end of the trace, at a violation of " + violation.property());
-            }
-            if (result.outcome() instanceof CheckOutcome.Ok) {
-                return trace.noStep(result.depth());
-            }
-            return new TlcVerdict.NoVerdict(
-                    result.outcome() instanceof CheckOutcome.Failure failure ? failure.message() : "TLC ended");
+            return switch (result.outcome()) {
+                case CheckOutcome.Violation violation ->
+                    violation.candidates().equals(List.of("IsUnfinished"))
+                            ? new TlcVerdict.Explained(trace.events.size())
+                            : new TlcVerdict.NoVerdict("TLC stopped before the end of the trace, at a violation of "
+                                    + violation.property());
+                case CheckOutcome.Ok _ -> trace.noStep(result.depth());
+                case CheckOutcome.Failure failure -> new TlcVerdict.NoVerdict(failure.message());
+                case CheckOutcome.Undecided _ -> new TlcVerdict.NoVerdict("TLC ended");
+            };
         } finally {
             Cleanup.delete(folder);
         }

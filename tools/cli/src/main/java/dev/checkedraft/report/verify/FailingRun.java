@@ -95,12 +95,12 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
 
     /** Explains the first event that is not a step of the spec; empty if there is none. */
     public static String explanation(CheckedRun run) {
-        if (run.verdict() instanceof Verdict.Rejected rejected) {
-            return rejected.text();
-        }
-        return run.verdict() instanceof Verdict.Diverged diverged
-                ? Explanation.of(diverged.divergence()).text(false)
-                : "";
+        return switch (run.verdict()) {
+            case Verdict.Rejected rejected -> rejected.text();
+            case Verdict.Diverged diverged ->
+                Explanation.of(diverged.divergence()).text(false);
+            default -> "";
+        };
     }
 
     /** Describes the failure, the shrunk schedule and the command that reproduces it. */
