@@ -114,12 +114,12 @@ public final class CounterexampleTrace {
     }
 
     private static Object field(TlaValue value) {
-        if (value instanceof TlaValue.Int number) {
-            return (long) number.value();
-        } else if (value instanceof TlaValue.Bool flag) {
-            return flag.value();
-        }
-        return value instanceof TlaValue.Tuple ? entries(value) : TlaValue.plainText(value);
+        return switch (value) {
+            case TlaValue.Int number -> (long) number.value();
+            case TlaValue.Bool flag -> flag.value();
+            case TlaValue.Tuple _ -> entries(value);
+            default -> TlaValue.plainText(value);
+        };
     }
 
     private static List<Entry> entries(@Nullable TlaValue value) {

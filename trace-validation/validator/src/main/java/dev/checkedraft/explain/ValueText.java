@@ -6,11 +6,12 @@ import dev.checkedraft.text.EntryText;
 import dev.checkedraft.text.PrintableText;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.RecordValue;
@@ -35,58 +36,50 @@ final class ValueText {
     }
 
     private static String text(@Nullable Object value, boolean whole) {
-        if (value instanceof Optional<?> optional) {
-            return optional.isPresent() ? text(optional.get(), whole) : "null";
-        }
-        if (value instanceof LogChange change) {
-            return text(change.entries(), whole) + " from index " + change.from();
-        }
-        if (value instanceof Entry entry) {
-            return whole ? EntryText.whole(entry) : EntryText.of(entry);
-        }
-        if (value instanceof Map<?, ?> map) {
-            List<String> fields = new ArrayList<>();
-            map.forEach((key, field) -> fields.add(key + " " + text(field, whole)));
-            return String.join(", ", fields);
-        }
-        if (value instanceof Collection<?> list) {
-            List<String> shown = new ArrayList<>();
-            for (Object element : list) {
-                if (!whole && shown.size() == MAX_ELEMENTS && list.size() > MAX_ELEMENTS + 1) {
-                    shown.add("and " + (list.size() - MAX_ELEMENTS) + " more");
-                    break;
-                }
-                shown.add(text(element, whole));
+        return switch (value) {
+            case Optional<?> optional -> optional.isPresent() ? text(optional.get(), whole) : "null";
+            case LogChange change -> text(change.entries(), whole) + " from index " + change.from();
+            case Entry entry -> whole ? EntryText.whole(entry) : EntryText.of(entry);
+            case Map<?, ?> map -> {
+                List<String> fields = new ArrayList<>();
+                map.forEach((key, field) -> fields.add(key + " " + text(field, whole)));
+                yield String.join(", ", fields);
             }
-            return "[" + String.join(", ", shown) + "]";
-        }
-        return PrintableText.of(String.valueOf(value));
+            case Collection<?> list -> {
+                List<String> shown = new ArrayList<>();
+                for (Object element : list) {
+                    if (!whole && shown.size() == MAX_ELEMENTS && list.size() > MAX_ELEMENTS + 1) {
+                        shown.add("and " + (list.size() - MAX_ELEMENTS) + " more");
+                        break;
+                    }
+                    shown.add(text(element, whole));
+                }
+                yield "[" + String.join(", ", shown) + "]";
+            }
+            case null, default -> PrintableText.of(String.valueOf(value));
+        };
     }
 
     /** Formats a value of TLC. */
     static String of(Value value) {
-        if (value instanceof StringValue string) {
-            return string.val.length() == 0 ? "null" : PrintableText.of(string.val.toString());
-        }
-        if (value instanceof BoolValue flag) {
-            return flag.val ? "true" : "false";
-        }
-        if (value instanceof SetEnumValue set) {
-            set.normalize();
-            List<String> members = new ArrayList<>();
-            for (int k = 0; k < set.elems.size(); k++) {
-                members.add(of(set.elems.elementAt(k)));
+        return switch (value) {
+            case StringValue string -> string.val.length() == 0 ? "null" : PrintableText.of(string.val.toString());
+            case BoolValue flag -> flag.val ? "true" : "false";
+            case SetEnumValue set -> {
+                set.normalize();
+                yield Stream.of(set.elems.toArray())
+                        .map(ValueText::of)
+                        .sorted()
+                        .collect(Collectors.joining(", ", "[", "]"));
             }
-            members.sort(Comparator.naturalOrder());
-            return "[" + String.join(", ", members) + "]";
-        }
-        if (value instanceof RecordValue record) {
-            Map<String, String> fields = new TreeMap<>();
-            for (int k = 0; k < record.names.length; k++) {
-                fields.put(record.names[k].toString(), record.names[k] + " " + of(record.values[k]));
+            case RecordValue record -> {
+                Map<String, String> fields = new TreeMap<>();
+                for (int k = 0; k < record.names.length; k++) {
+                    fields.put(record.names[k].toString(), record.names[k] + " " + of(record.values[k]));
+                }
+                yield String.join(", ", fields.values());
             }
-            return String.join(", ", fields.values());
-        }
-        return value.toString();
+            default -> value.toString();
+        };
     }
 }

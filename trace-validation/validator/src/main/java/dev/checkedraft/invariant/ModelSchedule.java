@@ -140,12 +140,12 @@ public final class ModelSchedule {
     }
 
     private boolean isSame(Object value, @Nullable TlaValue other) {
-        if (value instanceof Long number) {
-            return number == number(other);
-        } else if (value instanceof List<?> entries) {
-            return entries.size() == number(other);
-        }
-        return !(value instanceof Boolean flag) || Objects.equals(new TlaValue.Bool(flag), other);
+        return switch (value) {
+            case Long number -> number == number(other);
+            case List<?> entries -> entries.size() == number(other);
+            case Boolean flag -> Objects.equals(new TlaValue.Bool(flag), other);
+            default -> true;
+        };
     }
 
     /** A number, or the length of a sequence. */

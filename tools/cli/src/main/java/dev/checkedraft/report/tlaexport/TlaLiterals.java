@@ -1,9 +1,8 @@
 package dev.checkedraft.report.tlaexport;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.RecordValue;
@@ -17,30 +16,19 @@ final class TlaLiterals {
     private TlaLiterals() {}
 
     static String of(Value value) {
-        if (value instanceof StringValue string) {
-            return quoted(string.getVal().toString());
-        }
-        if (value instanceof IntValue || value instanceof BoolValue) {
-            return value.toString();
-        }
-        if (value instanceof TupleValue tuple) {
-            return "<<" + list(tuple.elems) + ">>";
-        }
-        if (value instanceof SetEnumValue set) {
-            return "{" + list(set.elems.toArray()) + "}";
-        }
-        if (value instanceof RecordValue record) {
+        return switch (value) {
+            case StringValue string -> quoted(string.getVal().toString());
+            case IntValue _, BoolValue _ -> value.toString();
+            case TupleValue tuple -> "<<" + list(tuple.elems) + ">>";
+            case SetEnumValue set -> "{" + list(set.elems.toArray()) + "}";
             // A record without fields is the function with an empty domain, and so is the empty sequence.
-            if (record.names.length == 0) {
-                return "<<>>";
-            }
-            List<String> fields = new ArrayList<>();
-            for (int k = 0; k < record.names.length; k++) {
-                fields.add(record.names[k] + " |-> " + of(record.values[k]));
-            }
-            return "[" + String.join(", ", fields) + "]";
-        }
-        throw new IllegalArgumentException("no expression for a " + value.getKindString());
+            case RecordValue record when record.names.length == 0 -> "<<>>";
+            case RecordValue record ->
+                IntStream.range(0, record.names.length)
+                        .mapToObj(k -> record.names[k] + " |-> " + of(record.values[k]))
+                        .collect(Collectors.joining(", ", "[", "]"));
+            default -> throw new IllegalArgumentException("no expression for a " + value.getKindString());
+        };
     }
 
     /**

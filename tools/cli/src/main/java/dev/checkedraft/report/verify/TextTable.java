@@ -45,12 +45,12 @@ final class TextTable {
     }
 
     private static Cell cell(Object value) {
-        if (value instanceof Double number) {
-            return number(String.format(Locale.ROOT, "%,.1f", number));
-        } else if (value instanceof Number number) {
-            return number(String.format(Locale.ROOT, "%,d", number.longValue()));
-        }
-        return value instanceof Cell cell ? cell : new Cell("<td>" + Html.escape(value.toString()) + "</td>");
+        return switch (value) {
+            case Double number -> number(String.format(Locale.ROOT, "%,.1f", number));
+            case Number number -> number(String.format(Locale.ROOT, "%,d", number.longValue()));
+            case Cell cell -> cell;
+            default -> new Cell("<td>" + Html.escape(value.toString()) + "</td>");
+        };
     }
 
     /** The table's HTML; empty if there are no rows. */
