@@ -4,6 +4,7 @@ import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
 import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TraceSpec;
+import dev.checkedraft.spec.evaluation.TlcFormulas;
 import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceAction;
@@ -26,7 +27,6 @@ import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.Subst;
 import tla2sany.semantic.SubstInNode;
 import tla2sany.st.Location;
 import tlc2.tool.BuiltInOPs;
@@ -128,7 +128,7 @@ final class StepWalk {
             return walk(let.getBody(), context);
         }
         if (node instanceof SubstInNode instance) {
-            return walk(instance.getBody(), substituted(instance, context));
+            return walk(instance.getBody(), TlcFormulas.within(tool, instance, context));
         }
         if (!(node instanceof OpApplNode application)) {
             return null;
@@ -224,18 +224,6 @@ final class StepWalk {
         }
     }
 
-    /**
-     * The context for an instantiated module, whose constants and variables are replaced by those of the instantiating
-     * one.
-     */
-    private Context substituted(SubstInNode instance, Context context) {
-        Context inner = context;
-        for (Subst substitution : instance.getSubsts()) {
-            inner = inner.cons(substitution.getOp(), tool.getVal(substitution.getExpr(), context, false));
-        }
-        return inner;
-    }
-
     private static boolean isCondition(LevelNode node) {
         return node.getLevel() < LevelConstants.ActionLevel;
     }
@@ -315,8 +303,7 @@ final class StepWalk {
     }
 
     private static boolean isArithmetic(OpApplNode application) {
-        String name = application.getOperator().getName().toString();
-        return List.of("+", "-", "<", ">", "\\leq", "\\geq", "<=", ">=", "*").contains(name);
+        return List.of("+", "-", "<", ">", "\\leq", "\\geq", "<=", ">=", "*").contains(Nodes.operator(application));
     }
 
     private void addDefinition(OpDefNode definition, Context context) {

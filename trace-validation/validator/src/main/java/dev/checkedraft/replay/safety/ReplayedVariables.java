@@ -7,6 +7,7 @@ import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.spec.evaluation.State;
+import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.trace.StateField;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ final class ReplayedVariables {
                 names.servers(LogValue.elements(value).all().stream()
                         .map(Variables::text)
                         .toList());
-            default -> Variables.text(value).isEmpty() ? ReplayedConstants.NIL : server(value);
+            default -> Variables.text(value).isEmpty() ? Literal.NIL : server(value);
         };
     }
 
@@ -116,7 +117,7 @@ final class ReplayedVariables {
             return names.addConfiguration(voters);
         }
         return switch (entry.value()) {
-            case Entry.NO_OP -> ReplayedConstants.NO_OP;
+            case Entry.NO_OP -> Literal.NO_OP;
             case Entries.OMITTED -> names.addOmittedValue();
             default -> names.addValue(entry.value());
         };

@@ -1,5 +1,6 @@
 package dev.checkedraft.replay.tlc;
 
+import dev.checkedraft.spec.syntax.Nodes;
 import dev.checkedraft.text.PrintableText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import tla2sany.semantic.AtNode;
-import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
@@ -93,11 +93,7 @@ public final class Branches {
                 collect(arg, operator);
             }
         }
-        if (node.getBdedQuantBounds() != null) {
-            for (ExprNode bound : node.getBdedQuantBounds()) {
-                collect(bound, operator);
-            }
-        }
+        Nodes.bounds(node).forEach(bound -> collect(bound, operator));
     }
 
     private static boolean isInSpec(OpDefNode definition) {
